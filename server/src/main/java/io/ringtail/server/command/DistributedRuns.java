@@ -345,8 +345,6 @@ final class DistributedRuns {
                 return runInParts(command, session, request);
             }
             if (session.context().mayRunBeside() && slotToRunBeside(session, command, request) != MIXED_SLOTS) {
-                // There it is found out again whether it needs the slot's lock.
-                session.context().wantsLock(false);
                 // What it is carried out beside must not hold writes or reads that are carried out again later.
                 return session.context().hasUnsettledWrites() || session.context().hasUnsettledReads() ? Outcome.BEHIND : Outcome.BESIDE;
             }

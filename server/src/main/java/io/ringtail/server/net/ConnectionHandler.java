@@ -451,6 +451,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         if (beside == null) {
             beside = new SideBySide(context, session);
         }
+        // There it is found out again whether it needs the slot's lock.
+        session.context().wantsLock(false);
         context.dispatcher.announce(session, next);
         HeldReply toCome = HeldReply.toCome(this);
         hold(toCome, null);

@@ -1,5 +1,6 @@
 package io.ringtail.server.command;
 
+import io.ringtail.server.process.Patience;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +19,7 @@ final class RespSocket implements AutoCloseable {
     RespSocket(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
+        socket.setSoTimeout(Patience.MILLIS);
         in = new BufferedInputStream(socket.getInputStream());
     }
 

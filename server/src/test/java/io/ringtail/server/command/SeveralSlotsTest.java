@@ -250,4 +250,13 @@ class SeveralSlotsTest {
         assertThat(ask("RENAME none text")).isEqualTo("-ERR no such key");
         assertThat(ask("GET text")).isEqualTo("\"x\"");
     }
+
+    @Test
+    void aPipelineThatDeletesACollectionAndGoesOnInItsSlotIsAnswered() throws IOException {
+        List<List<String>> pipeline = List.of(List.of("DEL", "s"), List.of("EXISTS", "s"));
+        for (RespSocket client : clients) {
+            assertThat(client.ask("SADD s one")).isEqualTo(":1");
+            assertThat(client.askAll(pipeline)).containsExactly(":1", ":0");
+        }
+    }
 }
