@@ -86,10 +86,10 @@ class ArchitectureTest {
                             "cluster.ring", "cluster.topology", "cluster.transport")),
             Map.entry("server.config", List.of()),
             Map.entry("server.metrics", List.of()),
-            Map.entry("server.session", List.of("protocol", "cluster.coordinator")),
+            Map.entry("server.session", List.of("protocol", "cluster.execution")),
             Map.entry(
                     "server.command",
-                    List.of("protocol", "engine.record", "cluster.antientropy", "cluster.clock", "cluster.coordinator", "cluster.gossip", "cluster.hint",
+                    List.of("protocol", "engine.record", "cluster.antientropy", "cluster.clock", "cluster.execution", "cluster.gossip", "cluster.hint",
                             "cluster.membership", "cluster.memory", "cluster.message", "cluster.node", "cluster.quorum", "cluster.ring", "cluster.settle",
                             "cluster.topology", "cluster.transfer", "cluster.transport", "server.config", "server.metrics",
                             "server.peer", "server.session")),
@@ -99,7 +99,7 @@ class ArchitectureTest {
                     List.of("cluster.transport", "cluster.topology", "cluster.message", "server.config", "server.loop")),
             Map.entry(
                     "server.net",
-                    List.of("protocol", "protocol.client", "cluster.coordinator", "cluster.memory", "cluster.quorum", "cluster.transport",
+                    List.of("protocol", "protocol.client", "cluster.execution", "cluster.memory", "cluster.quorum", "cluster.transport",
                             "server.config", "server.loop", "server.metrics", "server.session", "server.command")));
 
     /** What {@code docs/architecture.md} draws: a module knows those its arrows lead to. */

@@ -2,10 +2,10 @@ package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.clock.WallClock;
-import io.ringtail.cluster.coordinator.DataSession;
-import io.ringtail.cluster.coordinator.LocalCoordinator;
-import io.ringtail.cluster.coordinator.SlotLocks;
-import io.ringtail.cluster.coordinator.WaitingSession;
+import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.LocalCoordinator;
+import io.ringtail.cluster.execution.SlotLocks;
+import io.ringtail.cluster.execution.WaitingSession;
 import io.ringtail.cluster.gossip.GossipListener;
 import io.ringtail.cluster.gossip.Gossiper;
 import io.ringtail.cluster.gossip.Liveness;

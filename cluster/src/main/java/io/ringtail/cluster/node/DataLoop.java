@@ -2,11 +2,11 @@ package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.RepairServer;
-import io.ringtail.cluster.coordinator.ClusterSession;
-import io.ringtail.cluster.coordinator.ClusterWalk;
-import io.ringtail.cluster.coordinator.ForwardListener;
-import io.ringtail.cluster.coordinator.Forwarding;
-import io.ringtail.cluster.coordinator.KeyWalks;
+import io.ringtail.cluster.execution.ClusterSession;
+import io.ringtail.cluster.execution.ClusterWalk;
+import io.ringtail.cluster.execution.ForwardListener;
+import io.ringtail.cluster.execution.Forwarding;
+import io.ringtail.cluster.execution.KeyWalks;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;

@@ -4,7 +4,7 @@ import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.coordinator.CommandContext;
+import io.ringtail.cluster.execution.CommandContext;
 import io.ringtail.cluster.quorum.QuorumWorld.Result;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;

@@ -1,6 +1,6 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.coordinator.PausingCursor;
+import io.ringtail.cluster.execution.PausingCursor;
 import io.ringtail.cluster.ring.TokenRanges;
 import io.ringtail.engine.record.Key;
 import java.util.concurrent.ThreadLocalRandom;
@@ -14,7 +14,7 @@ final class AnsweredKeys {
 
     private AnsweredKeys() {}
 
-    /** Walks them, between two tokens; {@link io.ringtail.cluster.coordinator.DataSession#scan} otherwise. */
+    /** Walks them, between two tokens; {@link io.ringtail.cluster.execution.DataSession#scan} otherwise. */
     static PausingCursor scan(Call call, int database, long fromToken, long throughToken) {
         TokenRanges answered = call.session().context().answeredTokens();
         return answered == null

@@ -1,6 +1,6 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.coordinator.WriteRefusedException;
+import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.protocol.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;

@@ -1,7 +1,7 @@
 package io.ringtail.server.command;
 
 import io.netty.channel.EventLoop;
-import io.ringtail.cluster.coordinator.DataSession;
+import io.ringtail.cluster.execution.DataSession;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ForwardHandler;
 import io.ringtail.server.metrics.Metrics;

@@ -1,11 +1,11 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.coordinator.ColdReadException;
-import io.ringtail.cluster.coordinator.DataSession;
-import io.ringtail.cluster.coordinator.LongWorkException;
-import io.ringtail.cluster.coordinator.NotFetchedException;
-import io.ringtail.cluster.coordinator.RingChangedException;
-import io.ringtail.cluster.coordinator.ReplicasAwaitedException;
+import io.ringtail.cluster.execution.ColdReadException;
+import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.LongWorkException;
+import io.ringtail.cluster.execution.NotFetchedException;
+import io.ringtail.cluster.execution.RingChangedException;
+import io.ringtail.cluster.execution.ReplicasAwaitedException;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
@@ -411,7 +411,7 @@ public final class Dispatcher {
             metrics.coldReads.increment();
             reply.rollback(mark);
             return Outcome.NEEDS_WORKER;
-        } catch (io.ringtail.cluster.coordinator.WriteRefusedException e) {
+        } catch (io.ringtail.cluster.execution.WriteRefusedException e) {
             answerError(command, reply, mark, CommandErrors.writeRefused(e));
         } catch (UncheckedIOException e) {
             String reason = reasonOf(e);

@@ -1,8 +1,8 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.coordinator.CommandContext;
-import io.ringtail.cluster.coordinator.DataSession;
-import io.ringtail.cluster.coordinator.ForwardListener;
+import io.ringtail.cluster.execution.CommandContext;
+import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.ForwardListener;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;

@@ -1,7 +1,7 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.coordinator.OpenCollection;
-import io.ringtail.cluster.coordinator.PausingCursor;
+import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.execution.PausingCursor;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;

@@ -7,7 +7,7 @@ import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.coordinator.OpenCollection;
+import io.ringtail.cluster.execution.OpenCollection;
 import io.ringtail.protocol.Request;
 import java.util.function.IntToLongFunction;
 

@@ -1,6 +1,6 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.coordinator.PausingCursor;
+import io.ringtail.cluster.execution.PausingCursor;
 import io.ringtail.cluster.ring.TokenRanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;

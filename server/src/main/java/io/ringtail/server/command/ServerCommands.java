@@ -9,7 +9,7 @@ import static io.ringtail.server.command.CommandFlag.NO_MULTI;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
-import io.ringtail.cluster.coordinator.DataSession;
+import io.ringtail.cluster.execution.DataSession;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.session.ReplyMode;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import static io.ringtail.server.command.CommandFlag.GATHERS;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.coordinator.OpenCollection;
+import io.ringtail.cluster.execution.OpenCollection;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;

@@ -10,8 +10,8 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.coordinator.DataSession;
-import io.ringtail.cluster.coordinator.OpenCollection;
+import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.OpenCollection;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;

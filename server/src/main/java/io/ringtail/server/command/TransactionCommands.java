@@ -10,8 +10,8 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.SKIP_SLOWLOG;
 import static io.ringtail.server.command.CommandFlag.STALE;
 
-import io.ringtail.cluster.coordinator.ColdReadException;
-import io.ringtail.cluster.coordinator.DataSession;
+import io.ringtail.cluster.execution.ColdReadException;
+import io.ringtail.cluster.execution.DataSession;
 import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;

@@ -4,7 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.internal.PlatformDependent;
 import io.ringtail.cluster.antientropy.RepairOptions;
 import io.ringtail.cluster.clock.WallClock;
-import io.ringtail.cluster.coordinator.DataSession;
+import io.ringtail.cluster.execution.DataSession;
 import io.ringtail.cluster.gossip.GossipOptions;
 import io.ringtail.cluster.gossip.SelfReport;
 import io.ringtail.cluster.hint.HintOptions;

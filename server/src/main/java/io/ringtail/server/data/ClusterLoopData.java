@@ -1,6 +1,6 @@
 package io.ringtail.server.data;
 
-import io.ringtail.cluster.coordinator.DataSession;
+import io.ringtail.cluster.execution.DataSession;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.server.command.LoopData;

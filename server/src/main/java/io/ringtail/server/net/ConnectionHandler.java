@@ -11,7 +11,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
-import io.ringtail.cluster.coordinator.WriteRefusedException;
+import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.protocol.BufferMemory;
 import io.ringtail.protocol.ProtocolException;

@@ -2,8 +2,8 @@ package io.ringtail.server.net;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
-import io.ringtail.cluster.coordinator.DataSession;
-import io.ringtail.cluster.coordinator.WriteRefusedException;
+import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.memory.MemoryShare;
 import io.ringtail.cluster.quorum.Acceptances;
 import io.ringtail.cluster.transport.ReplyPath;

@@ -1,6 +1,6 @@
 package io.ringtail.server.net;
 
-import io.ringtail.cluster.coordinator.WriteRefusedException;
+import io.ringtail.cluster.execution.WriteRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /** Something that has replies to send when a turn of its event loop ends. Confined to the event loop. */

@@ -1,7 +1,7 @@
 package io.ringtail.server.net;
 
-import io.ringtail.cluster.coordinator.DataSession;
-import io.ringtail.cluster.coordinator.WriteRefusedException;
+import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Dispatcher;

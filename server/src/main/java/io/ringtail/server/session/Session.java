@@ -1,6 +1,6 @@
 package io.ringtail.server.session;
 
-import io.ringtail.cluster.coordinator.CommandContext;
+import io.ringtail.cluster.execution.CommandContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.coordinator.DataSession;
-import io.ringtail.cluster.coordinator.LocalCoordinator;
+import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;

@@ -2,7 +2,7 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.coordinator.PausingCursor;
+import io.ringtail.cluster.execution.PausingCursor;
 import io.ringtail.cluster.ring.TokenRanges;
 import io.ringtail.cluster.ring.TokenRanges.Slots;
 import io.ringtail.engine.record.Key;

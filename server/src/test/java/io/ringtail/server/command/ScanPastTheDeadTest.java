@@ -2,8 +2,8 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.coordinator.DataSession;
-import io.ringtail.cluster.coordinator.LocalCoordinator;
+import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;

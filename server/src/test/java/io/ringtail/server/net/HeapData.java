@@ -1,9 +1,9 @@
 package io.ringtail.server.net;
 
 import io.netty.channel.EventLoop;
-import io.ringtail.cluster.coordinator.ColdReadException;
-import io.ringtail.cluster.coordinator.DataSession;
-import io.ringtail.cluster.coordinator.WriteRefusedException;
+import io.ringtail.cluster.execution.ColdReadException;
+import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ForwardHandler;
 import io.ringtail.cluster.quorum.QuorumException;

@@ -6,7 +6,7 @@ import io.ringtail.simulation.check.Gauge;
 import io.ringtail.simulation.world.SimulatedLoop;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedTransport;
-import io.ringtail.cluster.coordinator.DataSession;
+import io.ringtail.cluster.execution.DataSession;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.node.ForwardHandler;

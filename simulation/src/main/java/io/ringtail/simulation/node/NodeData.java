@@ -1,7 +1,7 @@
 package io.ringtail.simulation.node;
 
 import io.netty.channel.EventLoop;
-import io.ringtail.cluster.coordinator.DataSession;
+import io.ringtail.cluster.execution.DataSession;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.ForwardHandler;

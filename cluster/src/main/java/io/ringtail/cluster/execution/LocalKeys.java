@@ -1,0 +1,119 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.RecordCursor;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds keys for the commands of a transaction before the transaction takes the exclusive section. Within the section
+ * only hash slots that have changed since are walked. Belongs to a {@link LocalSession}; confined to its thread.
+ */
+final class LocalKeys {
+    /** Bytes of keys that are kept for one transaction, and what each takes besides. */
+    private static final int KEPT_BYTES_MAX = 256 << 20;
+
+    private static final int KEY_OVERHEAD = 24;
+
+    /**
+     * How often slots that have changed during the walk are walked outside before the rest is left for within, and how
+     * few are left at once.
+     */
+    private static final int ROUNDS = 8;
+
+    private static final int FEW_SLOTS = 16;
+
+    private record Question(int database, DataSession.KeyFilter filter) {}
+
+    private final LocalSession session;
+    private final Map<Question, SlotResults<byte[][]>> found = new HashMap<>();
+    private int keptBytes;
+
+    LocalKeys(LocalSession session) {
+        this.session = session;
+    }
+
+    /** The transaction has ended. */
+    void forget() {
+        if (!found.isEmpty()) {
+            found.clear();
+            keptBytes = 0;
+        }
+    }
+
+    /** See {@link DataSession#keysAhead}. */
+    void find(int database, DataSession.KeyFilter filter) {
+        Question question = new Question(database, filter);
+        SlotResults<byte[][]> results = found.computeIfAbsent(question, asked -> new SlotResults<>(session.changes()));
+        try {
+            int rounds = 0;
+            while (refresh(question, results) > FEW_SLOTS && ++rounds < ROUNDS) {
+                continue;
+            }
+        } catch (QuorumException e) {
+            // The command meets it, too, and says so.
+            found.remove(question);
+        }
+    }
+
+    private int refresh(Question question, SlotResults<byte[][]> results) {
+        return results.refresh(
+                session.nowMillis(),
+                (from, through) -> session.scan(question.database, from, through),
+                new Gathering(question.filter));
+    }
+
+    /** See {@link DataSession#eachKey}. */
+    boolean give(int database, DataSession.KeyFilter filter, Consumer<Key> taker) {
+        Question question = new Question(database, filter);
+        SlotResults<byte[][]> results = found.get(question);
+        if (results == null) {
+            return false;
+        }
+        int ignored = refresh(question, results);
+        Key key = new Key();
+        for (int slot = 0; slot < HashSlot.COUNT; slot++) {
+            byte @Nullable [][] keys = results.of(slot);
+            for (int i = 0; keys != null && i < keys.length; i++) {
+                taker.accept(key.set(database, keys[i]));
+            }
+        }
+        return true;
+    }
+
+    private final class Gathering implements SlotResults.Gatherer<byte[][]> {
+        private static final byte[][] NONE = {};
+
+        private final DataSession.KeyFilter filter;
+        private final List<byte[]> keys = new ArrayList<>();
+
+        Gathering(DataSession.KeyFilter filter) {
+            this.filter = filter;
+        }
+
+        @Override
+        public void take(RecordCursor at) {
+            Key key = at.key();
+            if (filter.takes(key.bytes(), key.userKeyOffset(), key.userKeySize())) {
+                keptBytes += key.userKeySize() + KEY_OVERHEAD;
+                if (keptBytes > KEPT_BYTES_MAX) {
+                    throw new QuorumException("ERR the keys are too many for a transaction");
+                }
+                keys.add(key.userKey());
+            }
+        }
+
+        @Override
+        public byte[][] result() {
+            byte[][] all = keys.isEmpty() ? NONE : keys.toArray(byte[][]::new);
+            keys.clear();
+            return all;
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds members of sets for a {@link LocalSession}. A set that is used as a queue may have a million removed members
+ * before the first live one. Confined to the session's thread.
+ *
+ * <p>Long walks are made outside of the exclusive section. {@link KnownMembers} keeps what a walk has found and notes
+ * all changes of the set, until the command that wants the members has ended. A command that meets a long walk within
+ * the section releases the section; see {@link WorkAhead}.
+ */
+final class LocalMembers {
+    /** Records that are looked at within an exclusive stretch before a command lets go of it. */
+    static final int LOOKED_AT_WITHIN_MAX = 4096;
+
+    /**
+     * Members that are looked for beyond those wanted, for the commands that come next: so many times those wanted, and
+     * at most so many.
+     */
+    private static final int AHEAD_TIMES = 8;
+
+    private static final int AHEAD_MAX = 128;
+
+    private final LocalSession session;
+    private final KnownMembers known;
+    private final ReentrantLock exclusive;
+    private final WorkAhead workAhead;
+    /** What was found ahead for the command that runs next, or runs; by the names of the keys. */
+    private final Map<ByteBuffer, KnownMembers.Learning> ahead = new HashMap<>();
+    /** What all that takes. */
+    private int aheadBytes;
+
+    LocalMembers(LocalSession session, KnownMembers known, ReentrantLock exclusive, WorkAhead workAhead) {
+        this.session = session;
+        this.known = known;
+        this.exclusive = exclusive;
+        this.workAhead = workAhead;
+    }
+
+    /** The command for which members were found ahead has ended. */
+    void forgetAhead() {
+        if (!ahead.isEmpty()) {
+            ahead.values().forEach(known::forget);
+            ahead.clear();
+            aheadBytes = 0;
+        }
+    }
+
+    /** See {@link DataSession#gather}. */
+    List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
+        boolean within = exclusive.isHeldByCurrentThread();
+        // Random members are not to be the same few again and again. One that is taken out is not known any more.
+        boolean someWillDo = toChange || wanted == 1 || within;
+        byte[][] held = known(key, header, someWillDo ? wanted : Integer.MAX_VALUE);
+        if (held != null) {
+            return KnownMembers.from(held, fromHash, wanted);
+        }
+        if (!session.mayWait()) {
+            throw ColdReadException.INSTANCE;
+        }
+        MemberCursor.Members gathered = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
+        int passed = within
+                ? gather(key, header, fromHash, gathered, LOOKED_AT_WITHIN_MAX, Integer.MAX_VALUE)
+                : gather(key, header, fromHash, gathered, Integer.MAX_VALUE, KnownMembers.PASSED_MIN);
+        if (passed >= 0) {
+            if (within && !gathered.isEnough() && KnownMembers.isWorthwhile(passed, gathered.list.size())) {
+                known.learn(key, header, gathered.list);
+            }
+            return gathered.list;
+        }
+        if (!within) {
+            return learn(key, null, fromHash, wanted, wanted);
+        }
+        if (workAhead.mayLetGo()) {
+            throw letGo(key, fromHash, withThoseAhead(wanted));
+        }
+        return learn(key, header, fromHash, wanted, withThoseAhead(wanted));
+    }
+
+    /** All members of a set, or at least as many as wanted, if they have been found already; null when not. */
+    private byte @Nullable [][] known(Key key, Record header, int wanted) {
+        KnownMembers.Learning found = exclusive.isHeldByCurrentThread() ? foundAhead(key) : null;
+        byte[][] members = found == null ? null : known.now(found, header, wanted);
+        return members != null ? members : known.some(key, header, wanted);
+    }
+
+    private KnownMembers.@Nullable Learning foundAhead(Key key) {
+        return ahead.isEmpty() ? null : ahead.get(ByteBuffer.wrap(key.bytes(), 0, key.size()));
+    }
+
+    /** See {@link DataSession#countMembers}. */
+    long count(Key key, Record header) {
+        byte[][] all = known(key, header, Integer.MAX_VALUE);
+        if (all != null) {
+            return all.length;
+        }
+        long count = 0;
+        try (PausingCursor cursor = walk(key, header, 0)) {
+            while (cursor.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /** See {@link DataSession#gatherAhead}. */
+    void gatherAhead(Key key, Record header, int wanted) {
+        boolean within = exclusive.isHeldByCurrentThread();
+        KnownMembers.Learning before = within ? null : foundAhead(key);
+        if (before != null && known.isOfUse(before, wanted)) {
+            known.settle(before);
+            return;
+        }
+        if (within && !workAhead.mayLetGo() || known(key, header, wanted) != null) {
+            return;
+        }
+        // All are asked for in their order; a few are to be others each time. What has gone is spread evenly, so the
+        // way to them is as long from everywhere.
+        long fromHash = wanted == Integer.MAX_VALUE ? 0 : ThreadLocalRandom.current().nextLong();
+        MemberCursor.Members found = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
+        if (gather(key, header, fromHash, found, LOOKED_AT_WITHIN_MAX, Integer.MAX_VALUE) >= 0) {
+            // It will not take long within.
+            return;
+        }
+        LongWorkException letGo = letGo(key, fromHash, withThoseAhead(wanted));
+        if (within) {
+            throw letGo;
+        }
+        workAhead.run();
+    }
+
+    private LongWorkException letGo(Key key, long fromHash, int most) {
+        Key copied = new Key().setEncoded(key.bytes(), 0, key.size());
+        return workAhead.letGo(key, () -> findAhead(copied, fromHash, most));
+    }
+
+    private void findAhead(Key key, long fromHash, int most) {
+        KnownMembers.Learning before = ahead.remove(ByteBuffer.wrap(key.bytes(), 0, key.size()));
+        if (before != null) {
+            known.forget(before);
+        }
+        Record header = new Record();
+        KnownMembers.Learning learning = begin(key, header, true);
+        if (learning != null) {
+            ahead.put(ByteBuffer.wrap(key.bytes(), 0, key.size()), learning);
+            MemberCursor.Members found = new MemberCursor.Members(most, MemberCursor.Members.MAX_BYTES - aheadBytes);
+            walk(learning, key, header, fromHash, found);
+            aheadBytes += found.bytes();
+        }
+    }
+
+    private static CollectionType typeOf(Record header) {
+        CollectionType type = header.collectionType();
+        if (type == null) {
+            throw new IllegalStateException("the header of no collection");
+        }
+        return type;
+    }
+
+    private static int withThoseAhead(int wanted) {
+        return wanted >= KnownMembers.MEMBERS_MAX ? wanted : Math.min(KnownMembers.MEMBERS_MAX, wanted + Math.min(AHEAD_MAX, wanted * AHEAD_TIMES));
+    }
+
+    /**
+     * Walks past whatever there is, and has what is found be known.
+     *
+     * @param given the header, if it cannot change meanwhile; null to read it
+     * @param most how many to look for
+     * @return as many as wanted, or all
+     */
+    private List<byte[]> learn(Key key, @Nullable Record given, long fromHash, int wanted, int most) {
+        Record header = given == null ? new Record() : given;
+        KnownMembers.Learning learning = begin(key, header, given == null);
+        if (learning == null) {
+            return List.of();
+        }
+        try {
+            MemberCursor.Members found = new MemberCursor.Members(most, MemberCursor.Members.MAX_BYTES);
+            walk(learning, key, header, fromHash, found);
+            return found.list.size() <= wanted ? found.list : found.list.subList(0, wanted);
+        } finally {
+            known.forget(learning);
+        }
+    }
+
+    /** Begins to note what changes in a set; null when there is none. */
+    private KnownMembers.@Nullable Learning begin(Key key, Record header, boolean readsHeader) {
+        // Nobody is in the midst of a change when the noting of changes begins.
+        exclusive.lock();
+        try {
+            if (readsHeader) {
+                boolean isRead = session.readHeld(key, header);
+                if (!isRead || !header.isLive(session.nowMillis()) || !header.showsCollection()) {
+                    return null;
+                }
+                header.detach();
+            }
+            return known.begin(key, header);
+        } finally {
+            exclusive.unlock();
+        }
+    }
+
+    private void walk(
+            KnownMembers.Learning learning, Key key, Record header, long fromHash, MemberCursor.Members into) {
+        int ignored = gather(key, header, fromHash, into, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        known.found(learning, into.list, !into.isEnough());
+    }
+
+    /**
+     * Gathers members from a hash on, and behind the last from the first.
+     *
+     * @param lookedAtMax records that are looked at
+     * @param passedMax records that are passed in vain, if they are more than the members
+     * @return how many records were passed in vain; negative when it has stopped before the end, and without all that
+     *     are wanted, because there were so many
+     */
+    private int gather(
+            Key key, Record header, long fromHash, MemberCursor.Members into, int lookedAtMax, int passedMax) {
+        int passed = 0;
+        for (long from = fromHash, before = 0; ; from = 0, before = fromHash) {
+            try (MemberCursor cursor = session.walk(key, header, from)) {
+                cursor.pauseAfter(KnownMembers.PASSED_MIN);
+                while (!into.isEnough() && (cursor.next() || cursor.isPaused())) {
+                    long hash = cursor.isPaused() ? cursor.pausedAt() : MemberKeys.hash(cursor.key());
+                    if (before != 0 && Long.compareUnsigned(hash, before) >= 0) {
+                        break;
+                    }
+                    if (cursor.isPaused()) {
+                        known.whileWalking.run();
+                        cursor.pauseAfter(KnownMembers.PASSED_MIN);
+                    } else {
+                        into.add(cursor.key());
+                    }
+                    int passedNow = passed + cursor.passed();
+                    int met = into.list.size();
+                    boolean isLong = passedNow + met >= lookedAtMax || passedNow >= passedMax && passedNow > met;
+                    if (isLong && !into.isEnough()) {
+                        return -1;
+                    }
+                }
+                passed += cursor.passed();
+            }
+            if (from == 0 || into.isEnough()) {
+                return passed;
+            }
+        }
+    }
+
+    /** See {@link DataSession#members}. */
+    PausingCursor walk(Key key, Record header, long fromHash) {
+        byte[][] all = known(key, header, Integer.MAX_VALUE);
+        if (all != null) {
+            return new NameWalk(key, typeOf(header), all, null, fromHash);
+        }
+        MemberCursor walk = session.walk(key, header, fromHash);
+        if (fromHash == 0) {
+            walk.atEnd((passed, met) -> {
+                if (KnownMembers.isWorthwhile(passed, met)) {
+                    // Once more, to keep what is met: the next walk is spared all that was passed.
+                    List<byte[]> ignored = learn(key, null, 0, KnownMembers.MEMBERS_MAX + 1, KnownMembers.MEMBERS_MAX + 1);
+                }
+            });
+        }
+        return walk;
+    }
+}

@@ -1,0 +1,210 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.engine.StoreCursor;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.RecordCursor;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The elements of a collection in the order of their hashes: those that its header holds, and those with records of their
+ * own, over which a cursor is given. Confined to one thread.
+ */
+final class MemberCursor extends PausingWalk {
+    private final RecordCursor all;
+    private final Key key;
+    private final Record header;
+    private final int type;
+    private final long fromHash;
+    private final long nowMillis;
+    private final NameWalk held;
+    /** Whether {@link #all} stands at an element that has not been given out, as one that is held came first. */
+    private boolean isAhead;
+
+    private boolean isAtHeld;
+    private boolean isAtEnd;
+    private int passed;
+    private int met;
+    private @Nullable End end;
+
+    /**
+     * @param all of the records behind the header's, from a hash on
+     * @param header of the collection at {@code key}; neither may change before this is closed
+     * @param fromHash unsigned; elements of smaller hashes are passed over
+     */
+    MemberCursor(RecordCursor all, Key key, Record header, long fromHash, long nowMillis) {
+        this.all = all;
+        this.key = key;
+        this.header = header;
+        this.type = header.causal().type();
+        this.fromHash = fromHash;
+        this.nowMillis = nowMillis;
+        this.held = NameWalk.ofHeld(key, header, fromHash, nowMillis);
+    }
+
+    /**
+     * Is told, at the end of a walk, how many records it has passed that are no members, and how many members it has
+     * met.
+     */
+    @FunctionalInterface
+    interface End {
+        void reached(int passed, int met);
+    }
+
+    /** Has somebody told when the walk comes to its end. */
+    void atEnd(End told) {
+        end = told;
+    }
+
+    @Override
+    public boolean next() {
+        goOn();
+        isAhead = isAhead || nextRecord();
+        byte[] name = held.peek();
+        int order = name == null ? 1 : isAhead ? compareToRecord(name) : -1;
+        if (order <= 0) {
+            isAtHeld = held.next();
+            if (order == 0) {
+                // Two have changed the element at the same time, one here and one there: the later is seen.
+                isAtHeld = held.isLaterThan(all.record());
+                isAhead = false;
+            }
+            met++;
+            return true;
+        }
+        isAtHeld = false;
+        if (isAhead) {
+            isAhead = false;
+            met++;
+            return true;
+        }
+        End told = isPaused() ? null : end;
+        if (told != null) {
+            end = null;
+            told.reached(passed, met);
+        }
+        return false;
+    }
+
+    private int compareToRecord(byte[] name) {
+        Key record = all.key();
+        int order = Long.compareUnsigned(MemberKeys.hash(name, 0, name.length), MemberKeys.hash(record));
+        int offset = MemberKeys.memberOffset(record);
+        return order != 0 ? order : Arrays.compareUnsigned(name, 0, name.length, record.bytes(), offset, record.size());
+    }
+
+    /** Moves to the next record of an element that is there; false at the end, or when the walk pauses. */
+    private boolean nextRecord() {
+        while (!isAtEnd && all.next() && MemberKeys.isMember(all.key(), key, type)) {
+            long hash = MemberKeys.hash(all.key());
+            if (Long.compareUnsigned(hash, fromHash) >= 0 && header.hasMember(all.record(), nowMillis)) {
+                return true;
+            }
+            passed++;
+            if (all instanceof StoreCursor store) {
+                store.metInVain();
+            }
+            // What is held comes before the place where it would pause.
+            if (held.peek() == null && isPauseDue(1, hash)) {
+                return false;
+            }
+        }
+        isAtEnd = true;
+        return false;
+    }
+
+    /** How many records it has met that are no members, of late or any more. */
+    int passed() {
+        return passed;
+    }
+
+    @Override
+    public Key key() {
+        return isAtHeld ? held.key() : all.key();
+    }
+
+    @Override
+    public Record record() {
+        return isAtHeld ? held.record() : all.record();
+    }
+
+    @Override
+    public void close() {
+        all.close();
+    }
+
+    /**
+     * Adds members to a list, from this cursor's place on, until it has so many.
+     *
+     * @param beforeHash unsigned, where to stop; 0 is at the end
+     */
+    void gather(Members into, long beforeHash) {
+        while (!into.isEnough() && next()) {
+            if (beforeHash != 0 && Long.compareUnsigned(MemberKeys.hash(key()), beforeHash) >= 0) {
+                return;
+            }
+            into.add(key());
+        }
+    }
+
+    /** A cursor over nothing: the header holds all there is. */
+    static final RecordCursor NOTHING = new RecordCursor() {
+        @Override
+        public boolean next() {
+            return false;
+        }
+
+        @Override
+        public Key key() {
+            throw new IllegalStateException("nothing is there");
+        }
+
+        @Override
+        public Record record() {
+            throw new IllegalStateException("nothing is there");
+        }
+
+        @Override
+        public void close() {}
+    };
+
+    /** Members gathered for a command. */
+    static final class Members {
+        /** Bytes of members that are gathered for one command. */
+        static final int MAX_BYTES = 256 << 20;
+
+        final int wanted;
+        final List<byte[]> list = new ArrayList<>();
+        private final int maxBytes;
+        private long bytes;
+
+        Members(int wanted, int maxBytes) {
+            this.wanted = wanted;
+            this.maxBytes = maxBytes;
+        }
+
+        boolean isEnough() {
+            return list.size() >= wanted;
+        }
+
+        /** What the list takes. */
+        int bytes() {
+            return (int) Math.min(bytes, Integer.MAX_VALUE);
+        }
+
+        void add(Key member) {
+            int offset = MemberKeys.memberOffset(member);
+            list.add(Arrays.copyOfRange(member.bytes(), offset, member.size()));
+            // What a list and an array take beside the member.
+            bytes += member.size() - offset + 32;
+            if (bytes > maxBytes) {
+                throw new io.ringtail.cluster.quorum.QuorumException(
+                        "ERR the set is too large for this command: its members are more than " + maxBytes + " bytes");
+            }
+        }
+    }
+}

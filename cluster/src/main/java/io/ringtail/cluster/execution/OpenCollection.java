@@ -1,0 +1,256 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.ElementChanges;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ShownElements;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * One collection as a command sees it and changes it, wherever its elements are.
+ *
+ * <p>A command opens it, looks at elements, says what becomes of them, and {@linkplain #commit commits} that as one
+ * event. Reused for every command of a thread; confined to it.
+ */
+public final class OpenCollection {
+    private static final byte[] EMPTY = {};
+
+    private final DataSession data;
+    private final Record header = new Record();
+    private final Record element = new Record();
+    private final Key elementKey = new Key();
+    private final ShownElements held = new ShownElements();
+    private final ElementChanges changes = new ElementChanges();
+    private Key key = new Key();
+    private CollectionType type = CollectionType.SET;
+    private boolean isThere;
+    private boolean hasOutside;
+
+    private byte[] valueArray = EMPTY;
+    private int valueOffset;
+    private int valueSize;
+    private long endMillis;
+
+    public OpenCollection(DataSession data) {
+        this.data = data;
+    }
+
+    /** What there is instead of a collection of the wanted type. */
+    public enum Found {
+        /** There is one, though it may have lost its last element. */
+        COLLECTION,
+        NOTHING,
+        ANOTHER_TYPE
+    }
+
+    /** @param of not to be changed as long as this is used */
+    public Found open(Key of, CollectionType wanted) {
+        key = of;
+        type = wanted;
+        changes.begin(wanted);
+        boolean isLive = data.readRecord(of, header);
+        isThere = isLive && header.collectionType() == wanted;
+        hasOutside = isThere && header.hasElementsOutside();
+        if (isThere) {
+            held.of(header, data.nowMillis());
+        }
+        return isThere ? Found.COLLECTION : isLive ? Found.ANOTHER_TYPE : Found.NOTHING;
+    }
+
+    /** The header that was read; not to be changed. */
+    public Record header() {
+        return header;
+    }
+
+    /** Whether elements have records of their own: looking at all of them may take long. */
+    public boolean isLarge() {
+        return hasOutside;
+    }
+
+    /** Says which elements will be looked at, so that those with records of their own are read together. */
+    public void expect(Key[] elements, int count) {
+        if (hasOutside && count > 1) {
+            data.expect(elements, count);
+        }
+    }
+
+    /** Finds an element; what it is, {@link #valueArray} and the others tell. */
+    public boolean find(byte[] name, int offset, int size) {
+        if (!isThere) {
+            return false;
+        }
+        boolean isHeld = held.find(name, offset, size);
+        if (hasOutside && isOutside(name, offset, size) && !(isHeld && held.isLaterThan(element))) {
+            valueArray = element.valueArray();
+            valueOffset = element.valueOffset();
+            valueSize = element.valueSize();
+            endMillis = element.expireAtMillis();
+            return true;
+        }
+        if (isHeld) {
+            showHeld();
+        }
+        return isHeld;
+    }
+
+    private boolean isOutside(byte[] name, int offset, int size) {
+        MemberKeys.set(elementKey, key, type.id(), name, offset, size);
+        if (!data.readRecord(elementKey, element) || !header.hasMember(element, data.nowMillis())) {
+            return false;
+        }
+        Record ignored = header.withoutVoidCounts(element);
+        return element.isLive(data.nowMillis());
+    }
+
+    private void showHeld() {
+        valueArray = held.valueArray();
+        valueOffset = held.valueOffset();
+        valueSize = held.valueSize();
+        endMillis = held.endMillis();
+    }
+
+    /** Valid until another element is looked at. */
+    public byte[] valueArray() {
+        return valueArray;
+    }
+
+    public int valueOffset() {
+        return valueOffset;
+    }
+
+    public int valueSize() {
+        return valueSize;
+    }
+
+    /** When the element ends, in milliseconds since 1970; 0 is never. */
+    public long endMillis() {
+        return endMillis;
+    }
+
+    /** How many elements there are. May have to count them. */
+    public long size() {
+        if (!isThere) {
+            return 0;
+        }
+        long outside = held.outside();
+        return outside < 0 ? data.countMembers(key, header) : outside + held.count();
+    }
+
+    /**
+     * Told of elements, one after the other; what is given is valid for the call, and {@link #endMillis} tells when the
+     * element ends.
+     */
+    @FunctionalInterface
+    public interface Visitor {
+        void element(byte[] name, int nameOffset, int nameSize, byte[] value, int valueOffset, int valueSize);
+    }
+
+    /**
+     * Goes over all elements: of a small collection in the order in which they were added, of another in that of their
+     * hashes.
+     */
+    public void forEach(Visitor visitor) {
+        if (!isThere) {
+            return;
+        }
+        if (!hasOutside) {
+            held.of(header, data.nowMillis());
+            while (held.next()) {
+                endMillis = held.endMillis();
+                visitor.element(held.nameArray(), held.nameOffset(), held.nameSize(), held.valueArray(), held.valueOffset(), held.valueSize());
+            }
+            return;
+        }
+        try (PausingCursor cursor = data.members(key, header, 0)) {
+            while (cursor.next()) {
+                Key at = cursor.key();
+                int offset = MemberKeys.memberOffset(at);
+                Record record = header.withoutVoidCounts(cursor.record());
+                endMillis = record.hasValue() ? record.expireAtMillis() : 0;
+                if (!type.hasValues()) {
+                    visitor.element(at.bytes(), offset, at.size() - offset, EMPTY, 0, 0);
+                } else if (record.hasValue()) {
+                    visitor.element(at.bytes(), offset, at.size() - offset, record.valueArray(), record.valueOffset(), record.valueSize());
+                } else if (find(at.bytes(), offset, at.size() - offset)) {
+                    visitor.element(at.bytes(), offset, at.size() - offset, valueArray, valueOffset, valueSize);
+                }
+            }
+        }
+    }
+
+    /** Walks the elements in the order of their hashes, from one on. */
+    public PausingCursor walk(long fromHash) {
+        return data.members(key, header, fromHash);
+    }
+
+    /**
+     * Names of some elements, or of all: in the order of their hashes from a random one on.
+     *
+     * @param wanted how many, if there are so many
+     * @param toChange whether the command goes on to change them
+     */
+    public List<byte[]> some(int wanted, boolean toChange) {
+        return isThere ? data.gather(key, header, ThreadLocalRandom.current().nextLong(), wanted, toChange) : List.of();
+    }
+
+    // ---- changes
+
+    /** Puts an element in place of what {@link #find} has found at its name. Nothing is copied. */
+    public void put(byte[] name, int nameOffset, int nameSize, byte[] value, int offset, int size, long end, boolean wasFound) {
+        changes.put(name, nameOffset, nameSize, value, offset, size, end, wasFound);
+    }
+
+    /** Removes an element that {@link #find} has found. */
+    public void remove(byte[] name, int offset, int size) {
+        changes.remove(name, offset, size);
+    }
+
+    /** Adds to the number at a name. Whether the sum fits has been looked at. */
+    public void add(byte[] name, int offset, int size, long delta, boolean wasFound) {
+        changes.add(name, offset, size, delta, wasFound);
+    }
+
+    /** How many elements were put that were not there. */
+    public int added() {
+        return changes.added();
+    }
+
+    public int removed() {
+        return changes.removed();
+    }
+
+    /**
+     * Makes the changes. A collection that loses its last element is deleted. What it was is not to be looked at any more.
+     */
+    public void commit() {
+        if (changes.count() == 0) {
+            return;
+        }
+        if (!changes.leavesAny() && leavesNothing()) {
+            data.delete(key, null);
+        } else {
+            data.changeElements(key, header, changes, begins());
+        }
+    }
+
+    private boolean leavesNothing() {
+        long outside = held.outside();
+        return outside >= 0 && outside + held.count() <= changes.removed() && data.gathersAll(key);
+    }
+
+    /**
+     * Whether the collection begins with what is put: also when the one that was there has lost all its elements, and
+     * its end is not to be this one's.
+     */
+    private boolean begins() {
+        return !isThere
+                || (header.expireAtMillis() != 0
+                        && !header.isSurelyFilled()
+                        // Who cannot be sure keeps what may be there.
+                        && data.gathersAll(key)
+                        && some(1, false).isEmpty());
+    }
+}

@@ -1,0 +1,61 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.RecordCursor;
+
+/**
+ * A walk over what readers see, keys or members of a set, that can pause between two of them: there may be a million
+ * deleted ones in a row, and whoever answers a client page by page does not want to pass them all for one page.
+ *
+ * <p>Without a {@link #pauseAfter} it never pauses.
+ */
+public interface PausingCursor extends RecordCursor {
+    /**
+     * Has {@link #next} answer false, and {@link #isPaused} true, once so many more records have been looked at in
+     * vain. It goes on where it was when it is called again, after another {@code pauseAfter}.
+     *
+     * @param records at least 1; what counts as one is up to the walk, which may look at somewhat more
+     */
+    default void pauseAfter(int records) {}
+
+    /** Whether {@link #next} has answered false before the end. */
+    default boolean isPaused() {
+        return false;
+    }
+
+    /**
+     * Where a paused walk stands, unsigned: a token, or among members a hash. Whatever comes before it has been passed.
+     */
+    default long pausedAt() {
+        throw new IllegalStateException("this walk does not pause");
+    }
+
+    /** The walk itself if it can pause, or else the same as one that never does. */
+    static PausingCursor of(RecordCursor walk) {
+        return walk instanceof PausingCursor pausing ? pausing : new Unpausing(walk);
+    }
+
+    /** A walk that never pauses. Owns it. */
+    record Unpausing(RecordCursor walk) implements PausingCursor {
+        @Override
+        public boolean next() {
+            return walk.next();
+        }
+
+        @Override
+        public Key key() {
+            return walk.key();
+        }
+
+        @Override
+        public Record record() {
+            return walk.record();
+        }
+
+        @Override
+        public void close() {
+            walk.close();
+        }
+    }
+}

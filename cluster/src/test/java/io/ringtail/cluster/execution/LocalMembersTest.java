@@ -1,0 +1,271 @@
+package io.ringtail.cluster.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreListener;
+import io.ringtail.engine.StoreOptions;
+import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Who waits while a set is walked through which much has passed: nobody but the command that wants its members. */
+class LocalMembersTest {
+    private static final int PASSED = 4 * LocalMembers.LOOKED_AT_WITHIN_MAX;
+    /** As {@code SPOP} gathers them, from some place on. */
+    private static final int CANDIDATES = 17;
+
+    private static final long SOMEWHERE = 0x7654_3210_7654_3210L;
+
+    private final Key queue = new Key().set(0, "queue".getBytes(StandardCharsets.UTF_8));
+    private Store store;
+    private LocalCoordinator coordinator;
+    private DataSession worker;
+    private DataSession loop;
+    /** How often a walk was met with the exclusive section free, and held. */
+    private int stepsOutside;
+
+    private int stepsWithin;
+
+    @BeforeEach
+    void open() throws IOException {
+        // Without threads what was removed stays, however often it is walked past.
+        StoreOptions options = StoreOptions.of(Path.of("/store"))
+                .withFileSystem(new SimulatedFileSystem())
+                .withSizes(32 << 20, 0, 1 << 20, 32 << 20)
+                .withoutThreads();
+        store = Store.open(options, StoreListener.NONE);
+        coordinator = new LocalCoordinator(store, () -> 1_700_000_000_000L);
+        worker = coordinator.session(true);
+        loop = coordinator.session(false);
+        coordinator.knownMembers().whileWalking = () -> {
+            if (store.writeLock().isLocked()) {
+                stepsWithin++;
+            } else {
+                stepsOutside++;
+            }
+        };
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        loop.close();
+        worker.close();
+        store.close();
+    }
+
+    private void change(DataSession session, boolean adds, List<String> names) {
+        Key[] members = names.stream()
+                .map(name -> name.getBytes(StandardCharsets.UTF_8))
+                .map(bytes -> MemberKeys.set(new Key(), queue, Record.TYPE_SET, bytes, 0, bytes.length))
+                .toArray(Key[]::new);
+        session.enterExclusive();
+        try {
+            session.changeElements(queue, null, SetChanges.of(adds, members), !session.readRecord(queue, new Record()));
+        } finally {
+            session.exitExclusive();
+            session.endTurn();
+        }
+    }
+
+    private static List<String> names(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+    }
+
+    /** Has much pass through the set, so that a few members stay. */
+    private void pass(int stays) {
+        change(worker, true, names("stays", stays));
+        change(worker, true, names("passed", PASSED));
+        change(worker, false, names("passed", PASSED));
+    }
+
+    private List<String> gatherWithin(DataSession session, int wanted) {
+        session.enterExclusive();
+        try {
+            session.boundWork();
+            Record header = new Record();
+            assertThat(session.readRecord(queue, header)).isTrue();
+            return session.gather(queue, header, SOMEWHERE, wanted, true).stream().map(member -> new String(member, StandardCharsets.UTF_8)).toList();
+        } finally {
+            session.exitExclusive();
+        }
+    }
+
+    private void letGo(int wanted) {
+        assertThatThrownBy(() -> gatherWithin(worker, wanted)).isSameAs(LongWorkException.INSTANCE);
+    }
+
+    @Test
+    void nobodyWaitsForTheWalk() {
+        pass(10);
+        letGo(CANDIDATES);
+        assertThat(stepsOutside).isZero();
+        assertThat(stepsWithin).as("steps with everybody waiting").isLessThanOrEqualTo(LocalMembers.LOOKED_AT_WITHIN_MAX / KnownMembers.PASSED_MIN + 1);
+        stepsWithin = 0;
+        worker.workAhead();
+        assertThat(stepsWithin).isZero();
+        assertThat(stepsOutside).isGreaterThan(PASSED / KnownMembers.PASSED_MIN / 2);
+        stepsOutside = 0;
+        assertThat(gatherWithin(worker, CANDIDATES)).hasSize(10);
+        assertThat(gatherWithin(loop, CANDIDATES)).as("on an event loop, which never walks").hasSize(10);
+        assertThat(stepsOutside + stepsWithin).isZero();
+    }
+
+    @Test
+    void whatChangesDuringTheWalkIsInWhatItFinds() {
+        pass(10);
+        letGo(CANDIDATES);
+        Runnable look = coordinator.knownMembers().whileWalking;
+        int[] steps = {0};
+        coordinator.knownMembers().whileWalking = () -> {
+            look.run();
+            int step = steps[0]++;
+            // A queue in use: some come, and go again, all over the set.
+            change(loop, true, List.of("new" + step));
+            change(loop, false, step % 2 == 0 ? List.of("new" + step) : List.of("stays" + step));
+        };
+        worker.workAhead();
+        coordinator.knownMembers().whileWalking = look;
+        assertThat(steps[0]).isGreaterThan(20);
+        TreeSet<String> expected = new TreeSet<>(names("stays", 10));
+        for (int step = 0; step < steps[0]; step++) {
+            if (step % 2 != 0) {
+                expected.add("new" + step);
+                expected.remove("stays" + step);
+            }
+        }
+        assertThat(gatherWithin(loop, 2 * expected.size())).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(stepsWithin).isLessThanOrEqualTo(LocalMembers.LOOKED_AT_WITHIN_MAX / KnownMembers.PASSED_MIN + 1);
+    }
+
+    @Test
+    void aSetBegunAnewDuringTheWalkHasOnlyWhatCameSince() {
+        pass(10);
+        letGo(CANDIDATES);
+        Runnable look = coordinator.knownMembers().whileWalking;
+        coordinator.knownMembers().whileWalking = () -> {
+            coordinator.knownMembers().whileWalking = look;
+            loop.enterExclusive();
+            loop.delete(queue, null);
+            loop.exitExclusive();
+            change(loop, true, List.of("first", "second"));
+        };
+        worker.workAhead();
+        assertThat(gatherWithin(loop, CANDIDATES)).containsExactlyInAnyOrder("first", "second");
+    }
+
+    @Test
+    void ofALargerSetSomeMembersAreFoundAhead() {
+        // So many that they are too far apart, though not so far that all are near the end.
+        int wanted = 400;
+        int stays = KnownMembers.MEMBERS_MAX + 1;
+        change(worker, true, names("stays", stays));
+        for (int round = 0; round < 2; round++) {
+            change(worker, true, names("round" + round + "passed", PASSED));
+            change(worker, false, names("round" + round + "passed", PASSED));
+        }
+        letGo(wanted);
+        worker.workAhead();
+        stepsWithin = 0;
+        for (int popped = 0; popped < 100; popped++) {
+            List<String> near = gatherWithin(loop, wanted);
+            assertThat(near).as("not all, as fewer would mean").hasSize(wanted).doesNotHaveDuplicates().allMatch(name -> name.startsWith("stays"));
+            change(loop, false, List.of(near.getFirst()));
+            change(loop, true, List.of("new" + popped));
+        }
+        assertThat(stepsWithin).isZero();
+    }
+
+    @Test
+    void asManyMembersAsACommandWantsAreFoundAhead() {
+        int stays = 3 * KnownMembers.MEMBERS_MAX;
+        pass(stays);
+        letGo(Integer.MAX_VALUE);
+        worker.workAhead();
+        change(loop, true, List.of("added since"));
+        change(loop, false, List.of("stays0"));
+        stepsWithin = 0;
+        assertThat(gatherWithin(worker, Integer.MAX_VALUE)).hasSize(stays).contains("added since").doesNotContain("stays0").doesNotHaveDuplicates();
+        assertThat(stepsWithin).as("steps with everybody waiting").isZero();
+        // What was found for one command is not kept for the next.
+        letGo(Integer.MAX_VALUE);
+    }
+
+    @Test
+    void aTransactionCountsMembersThatWereWalkedBeforeIt() {
+        int stays = 3 * KnownMembers.MEMBERS_MAX;
+        pass(stays);
+        Record header = new Record();
+        assertThat(worker.readRecord(queue, header)).isTrue();
+        worker.gatherAhead(queue, header, Integer.MAX_VALUE);
+        assertThat(stepsWithin).isZero();
+        worker.enterExclusive();
+        try {
+            worker.boundWork();
+            assertThat(worker.readRecord(queue, header)).isTrue();
+            worker.gatherAhead(queue, header, Integer.MAX_VALUE);
+            worker.allowWaiting(true);
+            assertThat(count(header)).isEqualTo(stays);
+            Key member = MemberKeys.set(new Key(), queue, Record.TYPE_SET, new byte[] {'x'}, 0, 1);
+            worker.changeElements(queue, null, SetChanges.of(true, member), false);
+            assertThat(worker.readRecord(queue, header)).isTrue();
+            assertThat(count(header)).as("with what the transaction has added").isEqualTo(stays + 1);
+        } finally {
+            worker.allowWaiting(false);
+            worker.exitExclusive();
+        }
+        assertThat(stepsWithin).as("steps with everybody waiting").isZero();
+    }
+
+    private int count(Record header) {
+        int count = 0;
+        try (PausingCursor cursor = worker.members(queue, header, 0)) {
+            while (cursor.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    @Test
+    void aCommandThatIsHeldUpAgainAndAgainGoesThroughInTheEnd() {
+        pass(10);
+        for (int time = 0; time <= WorkAhead.REPEATED_MAX; time++) {
+            letGo(CANDIDATES);
+            worker.workAhead();
+            // Deleted and made again by others, each time when it has just been walked; what was known is not right any
+            // more.
+            change(loop, true, List.of("another"));
+            coordinator.knownMembers().forgetAll();
+        }
+        assertThat(gatherWithin(worker, CANDIDATES)).hasSize(11);
+        coordinator.knownMembers().forgetAll();
+        letGo(CANDIDATES);
+    }
+
+    @Test
+    void whoHasWrittenOrRunsWithinATransactionDoesNotBeginAgain() {
+        pass(10);
+        worker.enterExclusive();
+        try {
+            worker.boundWork();
+            worker.write(new Key().set(0, new byte[] {1}), new byte[1], 0, 1, 0);
+            Record header = new Record();
+            assertThat(worker.readRecord(queue, header)).isTrue();
+            assertThat(worker.gather(queue, header, SOMEWHERE, CANDIDATES, true)).hasSize(10);
+        } finally {
+            worker.exitExclusive();
+        }
+    }
+}
