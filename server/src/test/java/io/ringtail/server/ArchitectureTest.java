@@ -86,7 +86,7 @@ class ArchitectureTest {
                             "cluster.ring", "cluster.topology", "cluster.transport")),
             Map.entry("server.config", List.of()),
             Map.entry("server.metrics", List.of()),
-            Map.entry("server.session", List.of("protocol", "cluster.execution")),
+            Map.entry("server.session", List.of("protocol", "engine.record", "cluster.execution", "cluster.message")),
             Map.entry(
                     "server.command",
                     List.of("protocol", "engine.record", "cluster.antientropy", "cluster.clock", "cluster.execution", "cluster.gossip", "cluster.hint",

@@ -5,7 +5,7 @@ import io.ringtail.bench.Median;
 import io.ringtail.bench.TemporaryDirectory;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.ServerUnderTest;
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.cluster.execution.OpenCollection;
 import io.ringtail.engine.Store;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench sets}: adds, tests and removes random members of a small set and of a large one by turns, in
- * one store of this process, through the session that commands go through; then walks and deletes the large one. With
+ * one store of this process, through the execution that commands go through; then walks and deletes the large one. With
  * {@code --sockets}, {@link ServerSets} does that to servers. Confined to the main thread.
  */
 @Command(
@@ -104,27 +104,27 @@ public final class SetsBenchCommand implements Callable<Integer> {
     private void measureHere() throws IOException {
         try (TemporaryDirectory directory = TemporaryDirectory.create("ringtail-bench-sets");
                 Store store = Store.open(storeOptions(directory.path().resolve("store")), StoreListener.NONE);
-                DataSession session = new LocalCoordinator(store, System::currentTimeMillis).session(true)) {
+                Execution execution = Execution.alone(new LocalCoordinator(store, System::currentTimeMillis), true)) {
             Key smallSet = new Key().set(0, bytes("small"));
             Key largeSet = new Key().set(0, bytes("large"));
-            load(session, smallSet, small);
-            load(session, largeSet, large);
+            load(execution, smallSet, small);
+            load(execution, largeSet, large);
             TextTable table = new TextTable().row("", "small, us", "large, us", "ratio");
             for (Kind kind : Kind.values()) {
-                measure(session, kind, smallSet, largeSet, table);
+                measure(execution, kind, smallSet, largeSet, table);
             }
             tell(table.toString());
             long begin = System.nanoTime();
             long members = 0;
-            if (session.readRecord(largeSet, header)) {
-                try (RecordCursor cursor = session.members(largeSet, header, 0)) {
+            if (execution.view().readRecord(largeSet, header)) {
+                try (RecordCursor cursor = execution.view().members(largeSet, header, 0)) {
                     while (cursor.next()) {
                         members++;
                     }
                 }
             }
             long walked = System.nanoTime();
-            change(session, () -> session.delete(largeSet, null));
+            change(execution, () -> execution.view().delete(largeSet, null));
             long deleted = System.nanoTime();
             tell(String.format(Locale.ROOT, "walking %,d members: %s ms; deleting them: %s ms%n", members,
                     TextTable.number((walked - begin) / 1e6), TextTable.number((deleted - walked) / 1e6)));
@@ -150,22 +150,23 @@ public final class SetsBenchCommand implements Callable<Integer> {
         return bytes("member:" + number);
     }
 
-    private static void change(DataSession session, Runnable change) {
-        session.enterExclusive();
+    private static void change(Execution execution, Runnable change) {
+        execution.enter();
+        execution.admit(true);
         try {
             change.run();
         } finally {
-            session.exitExclusive();
-            session.endTurn();
+            execution.exit();
+            execution.endTurn();
         }
     }
 
-    private void load(DataSession session, Key set, int count) {
-        OpenCollection members = new OpenCollection(session);
+    private void load(Execution execution, Key set, int count) {
+        OpenCollection members = new OpenCollection(execution.view());
         for (int from = 0; from < count; from += BATCH) {
             int first = from;
             int behind = Math.min(from + BATCH, count);
-            change(session, () -> {
+            change(execution, () -> {
                 OpenCollection.Found ignored = members.open(set, CollectionType.SET);
                 for (int i = first; i < behind; i++) {
                     put(members, member(i), false);
@@ -179,13 +180,13 @@ public final class SetsBenchCommand implements Callable<Integer> {
         set.put(member, 0, member.length, NO_VALUE, 0, 0, 0, wasFound);
     }
 
-    private void measure(DataSession session, Kind kind, Key smallSet, Key largeSet, TextTable table) {
+    private void measure(Execution execution, Kind kind, Key smallSet, Key largeSet, TextTable table) {
         double[] ofSmall = new double[rounds];
         double[] ofLarge = new double[rounds];
         // The first is for the compiler.
         for (int round = -1; round < rounds; round++) {
-            double inSmall = round(session, kind, smallSet, small);
-            double inLarge = round(session, kind, largeSet, large);
+            double inSmall = round(execution, kind, smallSet, small);
+            double inLarge = round(execution, kind, largeSet, large);
             if (round >= 0) {
                 ofSmall[round] = inSmall;
                 ofLarge[round] = inLarge;
@@ -200,20 +201,20 @@ public final class SetsBenchCommand implements Callable<Integer> {
     /**
      * Microseconds for one: turns of so many, as a pipeline brings them. What is removed is put in again, unmeasured.
      */
-    private double round(DataSession session, Kind kind, Key set, int count) {
-        OpenCollection members = new OpenCollection(session);
+    private double round(Execution execution, Kind kind, Key set, int count) {
+        OpenCollection members = new OpenCollection(execution.view());
         long nanos = 0;
         for (int done = 0; done < operations; done += TURN) {
             int[] numbers = random.ints(TURN, 0, count).toArray();
             long begin = System.nanoTime();
-            change(session, () -> {
+            change(execution, () -> {
                 for (int number : numbers) {
                     operate(members, kind, set, number);
                 }
             });
             nanos += System.nanoTime() - begin;
             if (kind == Kind.REMOVE) {
-                change(session, () -> {
+                change(execution, () -> {
                     for (int number : numbers) {
                         operate(members, Kind.ADD, set, number);
                     }

@@ -10,7 +10,6 @@ import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.RecordCursor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -160,7 +159,10 @@ public final class ClusterWalk extends PausingWalk {
     private WalkPage take() {
         CompletableFuture<WalkPage> answer = asked;
         asked = null;
-        WalkPage taken = await(answer == null ? ask() : answer);
+        // A page that fails ends the walk.
+        atEnd = true;
+        WalkPage taken = await(answer == null ? ask() : answer, timeoutMillis);
+        atEnd = false;
         pagesTaken++;
         byte[] horizon = taken.horizon();
         if (horizon != null) {
@@ -193,11 +195,10 @@ public final class ClusterWalk extends PausingWalk {
         return answer;
     }
 
-    private WalkPage await(CompletableFuture<WalkPage> answer) {
-        atEnd = true;
-        WalkPage found;
+    /** Waits for what an event loop was asked for. */
+    static <T> T await(CompletableFuture<T> answer, long timeoutMillis) {
         try {
-            found = answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
+            return answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof QuorumException known ? known : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
@@ -206,8 +207,6 @@ public final class ClusterWalk extends PausingWalk {
             Thread.currentThread().interrupt();
             throw new QuorumException("ERR this server is stopping");
         }
-        atEnd = false;
-        return found;
     }
 
     private WalkPage current() {

@@ -2,6 +2,7 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.memory.MemoryShare;
+import io.ringtail.cluster.quorum.QuorumException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What one loop's commands hold of records that were read from replicas, as part of the {@link MemoryBudget} of all
  * clients. Small records of few keys are not counted.
  *
- * <p>A command's records go when its {@link CommandContext} is cleared, for whatever reason; that is seen here at the
+ * <p>A command's records go when its {@link Fetched} is cleared, for whatever reason; that is seen here at the
  * end of the turn, or when memory is short. Confined to the loop.
  */
 final class FetchedMemory {
@@ -20,17 +21,17 @@ final class FetchedMemory {
     private static final int KEY_BYTES = 500;
 
     private static final class Held {
-        final CommandContext of;
+        final Fetched of;
         final int fetchNumber;
         long bytes;
 
-        Held(CommandContext of) {
+        Held(Fetched of) {
             this.of = of;
-            this.fetchNumber = of.fetchNumber;
+            this.fetchNumber = of.number;
         }
 
         boolean isGone() {
-            return of.fetchNumber != fetchNumber;
+            return of.number != fetchNumber;
         }
     }
 
@@ -41,13 +42,16 @@ final class FetchedMemory {
         this.memory = new MemoryShare(budget);
     }
 
-    /** Counts what so many keys will take; why they cannot be read, or null when they can. */
-    @Nullable String addKeys(CommandContext of, int count) {
-        return count < MANY_KEYS ? null : add(of, (long) count * KEY_BYTES);
+    /** Counts what so many keys will take, or throws when there is no room for them. */
+    void addKeys(Fetched of, int count) {
+        String refusal = count < MANY_KEYS ? null : add(of, (long) count * KEY_BYTES);
+        if (refusal != null) {
+            throw new QuorumException(refusal);
+        }
     }
 
     /** Counts a large record; why it cannot be kept, or null when it can. */
-    @Nullable String add(CommandContext of, long bytes) {
+    @Nullable String add(Fetched of, long bytes) {
         if (!memory.budget().hasRoomFor(bytes)) {
             release();
             if (!memory.budget().hasRoomFor(bytes)) {
@@ -68,7 +72,7 @@ final class FetchedMemory {
      * Whether there is no memory for a large record now, but may soon be: what is missing others hold, and not the
      * command itself.
      */
-    boolean isToBeAwaited(CommandContext of, long bytes) {
+    boolean isToBeAwaited(Fetched of, long bytes) {
         if (memory.budget().hasRoomFor(bytes)) {
             return false;
         }

@@ -1,10 +1,8 @@
 package io.ringtail.cluster.execution;
 
-/** Told, once and on the loop, what became of a command that was forwarded. */
+/** Is told how a command ended that another node was to carry out. Called on the loop that has sent it. */
+@FunctionalInterface
 public interface ForwardListener {
-    /** What the other node answered, valid until this returns. */
+    /** The reply in the client's protocol, valid until this returns; a {@code TIMEOUT} error if none has come. */
     void replied(byte[] array, int offset, int size);
-
-    /** @param error an error reply: the outcome is unknown */
-    void failed(String error);
 }

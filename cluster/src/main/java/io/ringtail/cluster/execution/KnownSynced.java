@@ -5,7 +5,7 @@ package io.ringtail.cluster.execution;
  * answers in a transaction, which does not wait.
  *
  * <p>It is about what the client had written when its command began, not about what the transaction itself writes. Made
- * with the client's {@link CommandContext} and confined to whoever runs its commands.
+ * with the client's {@link ClientState} and confined to whoever runs its commands.
  */
 final class KnownSynced {
     /** Commands that have changed anything, here or where they were carried out. */
@@ -21,7 +21,7 @@ final class KnownSynced {
     /** What the client was told when it last waited for nodes to sync, after so many changes. */
     private int toldChanges = -1;
 
-    private DataSession.SyncedCopies told = new DataSession.SyncedCopies(false, 0);
+    private Execution.SyncedCopies told = new Execution.SyncedCopies(false, 0);
     /** Of a command carried out for another node nothing is known: its client wrote there. */
     private boolean isOfAnother;
 
@@ -65,7 +65,7 @@ final class KnownSynced {
     }
 
     /** The client has waited for nodes to sync all that it has written. */
-    void told(DataSession.SyncedCopies synced) {
+    void told(Execution.SyncedCopies synced) {
         toldChanges = changes;
         told = synced;
     }
@@ -75,12 +75,12 @@ final class KnownSynced {
      * @param others nodes there are beside this one: as many have all that a client has written that has written
      * nothing
      */
-    DataSession.SyncedCopies known(long durablePosition, int others) {
+    Execution.SyncedCopies known(long durablePosition, int others) {
         if (isOfAnother) {
-            return new DataSession.SyncedCopies(false, 0);
+            return new Execution.SyncedCopies(false, 0);
         }
         boolean isTold = toldChanges == changesBefore;
         boolean here = (isTold && told.here()) || (loggedChanges >= changesBefore && loggedPosition <= durablePosition);
-        return new DataSession.SyncedCopies(here, changesBefore == 0 ? others : isTold ? told.others() : 0);
+        return new Execution.SyncedCopies(here, changesBefore == 0 ? others : isTold ? told.others() : 0);
     }
 }

@@ -11,18 +11,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The coordinator of a cluster of one: every key is here, every quorum is this node, and the path to the store is a
- * method call.
+ * What the {@link Execution}s of all threads of a node share: its store, its clock and the exclusive section.
  *
- * <p>Opened by the server over an open store, which stays the server's to close. {@link #session} and what this class
- * offers itself are safe for concurrent use; sessions are confined to their threads.
+ * <p>Made over an open store, which stays its opener's to close. Safe for concurrent use.
  *
  * <p>All writing goes through one exclusive section, the store's write lock, as Redis' does through one thread:
  * commands that read and then write, and transactions, are atomic by holding it throughout. Single reads take no lock;
@@ -51,7 +47,7 @@ public final class LocalCoordinator {
     private final int heldElementsMax;
     private final SiblingWriter.Counters siblingCounters = new SiblingWriter.Counters();
     private final KnownMembers knownMembers = new KnownMembers();
-    private final List<LocalSession> sessions = new CopyOnWriteArrayList<>();
+    private final List<DataView> views = new CopyOnWriteArrayList<>();
     private final LongAdder closedHits = new LongAdder();
     private final LongAdder closedMisses = new LongAdder();
 
@@ -87,37 +83,25 @@ public final class LocalCoordinator {
         this.census = new KeyspaceCensus(store);
     }
 
-    /**
-     * A session for one thread.
-     *
-     * @param mayBlock whether its reads may wait for a disk
-     */
-    public DataSession session(boolean mayBlock) {
-        return localSession(mayBlock, LockSupport::parkNanos);
+    void opened(DataView view) {
+        views.add(view);
     }
 
-    /** @param pause holds up the session's thread for so many nanoseconds */
-    LocalSession localSession(boolean mayBlock, LongConsumer pause) {
-        LocalSession session = new LocalSession(this, store, mayBlock, pause);
-        sessions.add(session);
-        return session;
-    }
-
-    void forget(LocalSession session) {
-        if (sessions.remove(session)) {
-            closedHits.add(session.hits);
-            closedMisses.add(session.misses);
+    void closed(DataView view) {
+        if (views.remove(view)) {
+            closedHits.add(view.hits);
+            closedMisses.add(view.misses);
         }
     }
 
     /** Reads that found something, as of about now. */
     public long readHits() {
-        return closedHits.sum() + sessions.stream().mapToLong(session -> session.hits).sum();
+        return closedHits.sum() + views.stream().mapToLong(view -> view.hits).sum();
     }
 
     /** Reads that found nothing, as of about now. */
     public long readMisses() {
-        return closedMisses.sum() + sessions.stream().mapToLong(session -> session.misses).sum();
+        return closedMisses.sum() + views.stream().mapToLong(view -> view.misses).sum();
     }
 
     WallClock wallClock() {
@@ -179,9 +163,12 @@ public final class LocalCoordinator {
         return siblingCounters.pruned.sum();
     }
 
-    /** The version's time of a new write. The caller is in the exclusive section. */
-    long tick(long nowMillis) {
-        return clock.tick(nowMillis);
+    NodeClock clock() {
+        return clock;
+    }
+
+    Store store() {
+        return store;
     }
 
     /** How many live keys a database has, exactly. May take as long as walking them all. */

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.SlotChanges;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.RecordCursor;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds keys for the commands of a transaction before the transaction takes the exclusive section. Within the section
- * only hash slots that have changed since are walked. Belongs to a {@link LocalSession}; confined to its thread.
+ * only hash slots that have changed since are walked. Belongs to a {@link StoreSource}; confined to its thread.
  */
 final class LocalKeys {
     /** Bytes of keys that are kept for one transaction, and what each takes besides. */
@@ -29,14 +30,18 @@ final class LocalKeys {
 
     private static final int FEW_SLOTS = 16;
 
-    private record Question(int database, DataSession.KeyFilter filter) {}
+    private record Question(int database, DataView.KeyFilter filter) {}
 
-    private final LocalSession session;
+    private final StoreSource source;
+    private final Section section;
+    private final SlotChanges changes;
     private final Map<Question, SlotResults<byte[][]>> found = new HashMap<>();
     private int keptBytes;
 
-    LocalKeys(LocalSession session) {
-        this.session = session;
+    LocalKeys(StoreSource source, Section section, SlotChanges changes) {
+        this.source = source;
+        this.section = section;
+        this.changes = changes;
     }
 
     /** The transaction has ended. */
@@ -47,10 +52,10 @@ final class LocalKeys {
         }
     }
 
-    /** See {@link DataSession#keysAhead}. */
-    void find(int database, DataSession.KeyFilter filter) {
+    /** See {@link Execution#keysAhead}. */
+    void find(int database, DataView.KeyFilter filter) {
         Question question = new Question(database, filter);
-        SlotResults<byte[][]> results = found.computeIfAbsent(question, asked -> new SlotResults<>(session.changes()));
+        SlotResults<byte[][]> results = found.computeIfAbsent(question, asked -> new SlotResults<>(changes));
         try {
             int rounds = 0;
             while (refresh(question, results) > FEW_SLOTS && ++rounds < ROUNDS) {
@@ -64,13 +69,13 @@ final class LocalKeys {
 
     private int refresh(Question question, SlotResults<byte[][]> results) {
         return results.refresh(
-                session.nowMillis(),
-                (from, through) -> session.scan(question.database, from, through),
+                section.nowMillis(),
+                (from, through) -> source.scan(question.database, from, through),
                 new Gathering(question.filter));
     }
 
-    /** See {@link DataSession#eachKey}. */
-    boolean give(int database, DataSession.KeyFilter filter, Consumer<Key> taker) {
+    /** See {@link DataView#eachKey}. */
+    boolean give(int database, DataView.KeyFilter filter, Consumer<Key> taker) {
         Question question = new Question(database, filter);
         SlotResults<byte[][]> results = found.get(question);
         if (results == null) {
@@ -90,10 +95,10 @@ final class LocalKeys {
     private final class Gathering implements SlotResults.Gatherer<byte[][]> {
         private static final byte[][] NONE = {};
 
-        private final DataSession.KeyFilter filter;
+        private final DataView.KeyFilter filter;
         private final List<byte[]> keys = new ArrayList<>();
 
-        Gathering(DataSession.KeyFilter filter) {
+        Gathering(DataView.KeyFilter filter) {
             this.filter = filter;
         }
 

@@ -1,24 +1,25 @@
 package io.ringtail.cluster.execution;
 
-import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds members of sets for a {@link LocalSession}. A set that is used as a queue may have a million removed members
- * before the first live one. Confined to the session's thread.
+ * Finds members of sets for a {@link StoreSource}. A set that is used as a queue may have a million removed members
+ * before the first live one. Confined to its thread.
  *
  * <p>Long walks are made outside of the exclusive section. {@link KnownMembers} keeps what a walk has found and notes
  * all changes of the set, until the command that wants the members has ended. A command that meets a long walk within
- * the section releases the section; see {@link WorkAhead}.
+ * the section releases the section; see {@link Section}.
  */
 final class LocalMembers {
     /** Records that are looked at within an exclusive stretch before a command lets go of it. */
@@ -32,20 +33,20 @@ final class LocalMembers {
 
     private static final int AHEAD_MAX = 128;
 
-    private final LocalSession session;
+    private final StoreSource source;
     private final KnownMembers known;
     private final ReentrantLock exclusive;
-    private final WorkAhead workAhead;
+    private final Section section;
     /** What was found ahead for the command that runs next, or runs; by the names of the keys. */
     private final Map<ByteBuffer, KnownMembers.Learning> ahead = new HashMap<>();
     /** What all that takes. */
     private int aheadBytes;
 
-    LocalMembers(LocalSession session, KnownMembers known, ReentrantLock exclusive, WorkAhead workAhead) {
-        this.session = session;
+    LocalMembers(StoreSource source, KnownMembers known, ReentrantLock exclusive, Section section) {
+        this.source = source;
         this.known = known;
         this.exclusive = exclusive;
-        this.workAhead = workAhead;
+        this.section = section;
     }
 
     /** The command for which members were found ahead has ended. */
@@ -57,7 +58,7 @@ final class LocalMembers {
         }
     }
 
-    /** See {@link DataSession#gather}. */
+    /** See {@link DataView#gather}. */
     List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
         boolean within = exclusive.isHeldByCurrentThread();
         // Random members are not to be the same few again and again. One that is taken out is not known any more.
@@ -66,9 +67,7 @@ final class LocalMembers {
         if (held != null) {
             return KnownMembers.from(held, fromHash, wanted);
         }
-        if (!session.mayWait()) {
-            throw ColdReadException.INSTANCE;
-        }
+        section.checkMayWait();
         MemberCursor.Members gathered = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
         int passed = within
                 ? gather(key, header, fromHash, gathered, LOOKED_AT_WITHIN_MAX, Integer.MAX_VALUE)
@@ -82,9 +81,7 @@ final class LocalMembers {
         if (!within) {
             return learn(key, null, fromHash, wanted, wanted);
         }
-        if (workAhead.mayLetGo()) {
-            throw letGo(key, fromHash, withThoseAhead(wanted));
-        }
+        section.doOutside(key, kept -> findAhead(kept, fromHash, withThoseAhead(wanted)));
         return learn(key, header, fromHash, wanted, withThoseAhead(wanted));
     }
 
@@ -99,50 +96,29 @@ final class LocalMembers {
         return ahead.isEmpty() ? null : ahead.get(ByteBuffer.wrap(key.bytes(), 0, key.size()));
     }
 
-    /** See {@link DataSession#countMembers}. */
+    /** See {@link DataView#countMembers}. */
     long count(Key key, Record header) {
         byte[][] all = known(key, header, Integer.MAX_VALUE);
-        if (all != null) {
-            return all.length;
-        }
-        long count = 0;
-        try (PausingCursor cursor = walk(key, header, 0)) {
-            while (cursor.next()) {
-                count++;
-            }
-        }
-        return count;
+        return all != null ? all.length : walk(key, header, 0).countRest();
     }
 
-    /** See {@link DataSession#gatherAhead}. */
+    /** See {@link Execution#gatherAhead}. */
     void gatherAhead(Key key, Record header, int wanted) {
-        boolean within = exclusive.isHeldByCurrentThread();
-        KnownMembers.Learning before = within ? null : foundAhead(key);
+        KnownMembers.Learning before = foundAhead(key);
         if (before != null && known.isOfUse(before, wanted)) {
             known.settle(before);
             return;
         }
-        if (within && !workAhead.mayLetGo() || known(key, header, wanted) != null) {
+        if (known(key, header, wanted) != null) {
             return;
         }
         // All are asked for in their order; a few are to be others each time. What has gone is spread evenly, so the
         // way to them is as long from everywhere.
         long fromHash = wanted == Integer.MAX_VALUE ? 0 : ThreadLocalRandom.current().nextLong();
         MemberCursor.Members found = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
-        if (gather(key, header, fromHash, found, LOOKED_AT_WITHIN_MAX, Integer.MAX_VALUE) >= 0) {
-            // It will not take long within.
-            return;
+        if (gather(key, header, fromHash, found, LOOKED_AT_WITHIN_MAX, Integer.MAX_VALUE) < 0) {
+            section.doOutside(key, kept -> findAhead(kept, fromHash, withThoseAhead(wanted)));
         }
-        LongWorkException letGo = letGo(key, fromHash, withThoseAhead(wanted));
-        if (within) {
-            throw letGo;
-        }
-        workAhead.run();
-    }
-
-    private LongWorkException letGo(Key key, long fromHash, int most) {
-        Key copied = new Key().setEncoded(key.bytes(), 0, key.size());
-        return workAhead.letGo(key, () -> findAhead(copied, fromHash, most));
     }
 
     private void findAhead(Key key, long fromHash, int most) {
@@ -158,14 +134,6 @@ final class LocalMembers {
             walk(learning, key, header, fromHash, found);
             aheadBytes += found.bytes();
         }
-    }
-
-    private static CollectionType typeOf(Record header) {
-        CollectionType type = header.collectionType();
-        if (type == null) {
-            throw new IllegalStateException("the header of no collection");
-        }
-        return type;
     }
 
     private static int withThoseAhead(int wanted) {
@@ -200,8 +168,8 @@ final class LocalMembers {
         exclusive.lock();
         try {
             if (readsHeader) {
-                boolean isRead = session.readHeld(key, header);
-                if (!isRead || !header.isLive(session.nowMillis()) || !header.showsCollection()) {
+                source.read(key, header, ValuePart.ALL);
+                if (!header.isLive(section.nowMillis()) || !header.showsCollection()) {
                     return null;
                 }
                 header.detach();
@@ -230,7 +198,7 @@ final class LocalMembers {
             Key key, Record header, long fromHash, MemberCursor.Members into, int lookedAtMax, int passedMax) {
         int passed = 0;
         for (long from = fromHash, before = 0; ; from = 0, before = fromHash) {
-            try (MemberCursor cursor = session.walk(key, header, from)) {
+            try (MemberCursor cursor = source.walk(key, header, from)) {
                 cursor.pauseAfter(KnownMembers.PASSED_MIN);
                 while (!into.isEnough() && (cursor.next() || cursor.isPaused())) {
                     long hash = cursor.isPaused() ? cursor.pausedAt() : MemberKeys.hash(cursor.key());
@@ -258,13 +226,13 @@ final class LocalMembers {
         }
     }
 
-    /** See {@link DataSession#members}. */
+    /** See {@link DataView#members}. */
     PausingCursor walk(Key key, Record header, long fromHash) {
         byte[][] all = known(key, header, Integer.MAX_VALUE);
         if (all != null) {
-            return new NameWalk(key, typeOf(header), all, null, fromHash);
+            return new NameWalk(key, Objects.requireNonNull(header.collectionType()), all, null, fromHash);
         }
-        MemberCursor walk = session.walk(key, header, fromHash);
+        MemberCursor walk = source.walk(key, header, fromHash);
         if (fromHash == 0) {
             walk.atEnd((passed, met) -> {
                 if (KnownMembers.isWorthwhile(passed, met)) {

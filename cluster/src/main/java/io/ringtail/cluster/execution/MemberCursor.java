@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.StoreCursor;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -151,27 +152,6 @@ final class MemberCursor extends PausingWalk {
         }
     }
 
-    /** A cursor over nothing: the header holds all there is. */
-    static final RecordCursor NOTHING = new RecordCursor() {
-        @Override
-        public boolean next() {
-            return false;
-        }
-
-        @Override
-        public Key key() {
-            throw new IllegalStateException("nothing is there");
-        }
-
-        @Override
-        public Record record() {
-            throw new IllegalStateException("nothing is there");
-        }
-
-        @Override
-        public void close() {}
-    };
-
     /** Members gathered for a command. */
     static final class Members {
         /** Bytes of members that are gathered for one command. */
@@ -200,9 +180,14 @@ final class MemberCursor extends PausingWalk {
             int offset = MemberKeys.memberOffset(member);
             list.add(Arrays.copyOfRange(member.bytes(), offset, member.size()));
             // What a list and an array take beside the member.
-            bytes += member.size() - offset + 32;
+            count(member.size() - offset + 32);
+        }
+
+        /** Counts memory that the members take, and throws when it is too much. */
+        void count(int more) {
+            bytes += more;
             if (bytes > maxBytes) {
-                throw new io.ringtail.cluster.quorum.QuorumException(
+                throw new QuorumException(
                         "ERR the set is too large for this command: its members are more than " + maxBytes + " bytes");
             }
         }

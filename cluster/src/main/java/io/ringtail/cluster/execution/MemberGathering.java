@@ -6,11 +6,16 @@ import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WalkPage;
 import io.ringtail.cluster.replica.ReplicaScan;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
-import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,15 +29,12 @@ final class MemberGathering {
     /** Bytes of members that wait in memory for one command of an event loop. */
     static final int MAX_BYTES = 64 << 20;
 
-    /** Members that one command has the records of, as it may take them out; somewhat more than a command takes. */
-    static final int MAX_CHANGED = (1 << 16) + 64;
+    /** What a kept record takes beside its bytes and its key. */
+    private static final int RECORD_OVERHEAD = 128;
 
     private static final int FIRST_ENTRIES = 64;
     private static final int GROWTH = 4;
     private static final int ENTRIES_MAX = 4096;
-
-    /** A member as it was read. */
-    record Found(Key key, Record record) {}
 
     private final Key key;
     private final Record header;
@@ -40,7 +42,9 @@ final class MemberGathering {
     private final long fromHash;
     private final boolean toChange;
     private final MemberCursor.Members members;
-    private final List<Found> found = new ArrayList<>();
+    /** The encoded records of the members, if they have values or are to be changed. */
+    private final Map<ByteBuffer, byte[]> records = new HashMap<>();
+    private final boolean keepsRecords;
     private boolean isAround;
     private int entries;
     private boolean isDone;
@@ -52,19 +56,14 @@ final class MemberGathering {
         this.type = header.causal().type();
         this.fromHash = fromHash;
         this.toChange = toChange;
+        this.keepsRecords = toChange || Objects.requireNonNull(CollectionType.of(type)).hasValues();
         this.members = new MemberCursor.Members(wanted, MAX_BYTES);
         this.entries = Math.clamp(wanted, FIRST_ENTRIES, ENTRIES_MAX);
     }
 
     /** Whether it is what a command asks for that is begun again, from whatever hash. */
     boolean isOf(Key asked, int wanted, boolean asksToChange) {
-        return members.wanted == wanted && toChange == asksToChange && asked.size() == key.size()
-                && Key.compare(asked.bytes(), 0, asked.size(), key.bytes(), 0, key.size()) == 0;
-    }
-
-    /** Whether it reads members of the set at a key that may be changed. */
-    boolean isToChange(Key asked) {
-        return toChange && Key.compare(asked.bytes(), 0, asked.size(), key.bytes(), 0, key.size()) == 0;
+        return members.wanted == wanted && toChange == asksToChange && Fetched.isSame(asked, key);
     }
 
     boolean isDone() {
@@ -79,9 +78,13 @@ final class MemberGathering {
         return members.list;
     }
 
-    /** What was read of them, when they are to be changed. */
-    List<Found> found() {
-        return found;
+    /** Reads the record of a member that was met; false when it was not kept. */
+    boolean read(Key member, Record into) {
+        byte[] record = records.get(Fetched.name(member));
+        if (record != null) {
+            into.wrapOwn(record, 0, record.length);
+        }
+        return record != null;
     }
 
     /**
@@ -130,12 +133,10 @@ final class MemberGathering {
                 }
                 if ((isAround || Long.compareUnsigned(hash, fromHash) >= 0) && header.hasMember(page.record(), nowMillis)) {
                     members.add(page.key());
-                    if (toChange) {
-                        if (found.size() == MAX_CHANGED) {
-                            throw new QuorumException("ERR at most " + MAX_CHANGED + " members are taken out at a time in a cluster");
-                        }
-                        found.add(new Found(
-                                new Key().setEncoded(page.key().bytes(), 0, page.key().size()), new Record().copyOf(page.record())));
+                    if (keepsRecords) {
+                        byte[] record = new byte[page.record().size()];
+                        members.count(page.record().encode(record, 0) + page.key().size() + RECORD_OVERHEAD);
+                        records.put(ByteBuffer.wrap(Arrays.copyOf(page.key().bytes(), page.key().size())), record);
                     }
                     if (members.isEnough()) {
                         return null;

@@ -8,6 +8,7 @@ import io.ringtail.engine.record.ShownElements;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,12 @@ final class NameWalk implements PausingCursor {
         this.names = names;
         this.values = values;
         this.next = KnownMembers.firstFrom(names, fromHash);
+    }
+
+    /** Over names in any order. */
+    static NameWalk of(Key key, Record header, List<byte[]> names, long fromHash) {
+        CollectionType type = Objects.requireNonNull(header.collectionType());
+        return new NameWalk(key, type, KnownMembers.sorted(names), null, fromHash);
     }
 
     /** Over the elements that the header of a collection holds itself. */

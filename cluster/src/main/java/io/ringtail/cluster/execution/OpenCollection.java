@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class OpenCollection {
     private static final byte[] EMPTY = {};
 
-    private final DataSession data;
+    private final DataView data;
     private final Record header = new Record();
     private final Record element = new Record();
     private final Key elementKey = new Key();
@@ -34,7 +34,7 @@ public final class OpenCollection {
     private int valueSize;
     private long endMillis;
 
-    public OpenCollection(DataSession data) {
+    public OpenCollection(DataView data) {
         this.data = data;
     }
 

@@ -1,7 +1,5 @@
 package io.ringtail.cluster.execution;
 
-import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 
 /**
@@ -31,31 +29,14 @@ public interface PausingCursor extends RecordCursor {
         throw new IllegalStateException("this walk does not pause");
     }
 
-    /** The walk itself if it can pause, or else the same as one that never does. */
-    static PausingCursor of(RecordCursor walk) {
-        return walk instanceof PausingCursor pausing ? pausing : new Unpausing(walk);
-    }
-
-    /** A walk that never pauses. Owns it. */
-    record Unpausing(RecordCursor walk) implements PausingCursor {
-        @Override
-        public boolean next() {
-            return walk.next();
-        }
-
-        @Override
-        public Key key() {
-            return walk.key();
-        }
-
-        @Override
-        public Record record() {
-            return walk.record();
-        }
-
-        @Override
-        public void close() {
-            walk.close();
+    /** Counts what is left of the walk, and closes it. */
+    default long countRest() {
+        try (this) {
+            long count = 0;
+            while (next()) {
+                count++;
+            }
+            return count;
         }
     }
 }

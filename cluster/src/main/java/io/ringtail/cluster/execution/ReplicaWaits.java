@@ -6,7 +6,6 @@ import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.transport.Loop;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * {@code WAIT} and {@code WAITAOF} on one loop: holds a command until as many nodes as it wants have, or have synced,
@@ -45,21 +44,17 @@ final class ReplicaWaits {
     private final RingView ringView;
     private final Loop loop;
     private final Forwarding forwarding;
-    private final LongSupplier durablePosition;
 
-    /** @param durablePosition of this node's log */
-    ReplicaWaits(
-            long selfId, Quorums quorums, RingView ringView, Loop loop, Forwarding forwarding, LongSupplier durablePosition) {
-        this.selfId = selfId;
-        this.quorums = quorums;
-        this.ringView = ringView;
-        this.loop = loop;
-        this.forwarding = forwarding;
-        this.durablePosition = durablePosition;
+    ReplicaWaits(Peers peers) {
+        this.selfId = peers.selfId();
+        this.quorums = peers.quorums();
+        this.ringView = peers.ringView();
+        this.loop = peers.loop();
+        this.forwarding = peers.forwarding();
     }
 
-    /** {@link DataSession#awaitReplicas}, for a client. */
-    int awaitReplicas(CommandContext of, long wanted, long timeoutMillis, Runnable resume) {
+    /** {@link Execution#awaitReplicas}, for a client. */
+    int awaitReplicas(ClientState of, long wanted, long timeoutMillis, Runnable resume) {
         if (ringView.ring().isAlone()) {
             of.endWait();
             return 0;
@@ -72,20 +67,17 @@ final class ReplicaWaits {
         }
         int number = of.wait.number;
         whenReached(of, wanted, () -> resumeWait(of, number, resume));
-        throw ReplicasAwaitedException.INSTANCE;
+        throw Restart.Reason.CALLBACK.restart();
     }
 
     /** Has {@code listener} called by the loop, and not from within what counts the acceptances. */
-    private void whenReached(CommandContext of, long wanted, Runnable listener) {
+    private void whenReached(ClientState of, long wanted, Runnable listener) {
         of.copies.own.whenReached((int) Math.min(wanted, Integer.MAX_VALUE - 1) + 1, () -> loop.execute(listener));
     }
 
-    /** {@link DataSession#awaitSynced}, for a client. */
-    DataSession.SyncedCopies awaitSynced(
-            CommandContext of, boolean here, long wanted, long timeoutMillis, Runnable resume) {
-        if (timeoutMillis < 0) {
-            return of.synced.known(durablePosition.getAsLong(), others(Integer.MAX_VALUE));
-        }
+    /** {@link Execution#awaitSynced}, for a client. */
+    Execution.SyncedCopies awaitSynced(
+            ClientState of, boolean here, long wanted, long timeoutMillis, Runnable resume) {
         beginWait(of, timeoutMillis, true, resume);
         int held = others(of.wait.syncedCopies);
         boolean isEnough = held >= wanted && (of.wait.syncedHere || !here);
@@ -95,7 +87,7 @@ final class ReplicaWaits {
             if (failed) {
                 throw new QuorumException("ERR the log could not be synced");
             }
-            DataSession.SyncedCopies synced = new DataSession.SyncedCopies(of.wait.syncedHere, held);
+            Execution.SyncedCopies synced = new Execution.SyncedCopies(of.wait.syncedHere, held);
             of.synced.told(synced);
             return synced;
         }
@@ -106,14 +98,14 @@ final class ReplicaWaits {
                 ask(of, number, true, resume);
             }
         });
-        throw ReplicasAwaitedException.INSTANCE;
+        throw Restart.Reason.CALLBACK.restart();
     }
 
-    private int others(int copies) {
+    int others(int copies) {
         return Math.clamp(copies - 1L, 0, ringView.ring().topology().members().size() - 1);
     }
 
-    private void beginWait(CommandContext of, long timeoutMillis, boolean sync, Runnable resume) {
+    private void beginWait(ClientState of, long timeoutMillis, boolean sync, Runnable resume) {
         if (of.wait.isWaiting) {
             return;
         }
@@ -138,16 +130,16 @@ final class ReplicaWaits {
         }
     }
 
-    private boolean isUp(CommandContext of, long timeoutMillis) {
+    private boolean isUp(ClientState of, long timeoutMillis) {
         return timeoutMillis < 0 || (timeoutMillis > 0 && of.wait.untilNanos - loop.nanoTime() <= 0);
     }
 
-    private void endWait(CommandContext of) {
+    private void endWait(ClientState of) {
         of.endWait();
         of.copies.told();
     }
 
-    private void resumeWait(CommandContext of, int number, Runnable resume) {
+    private void resumeWait(ClientState of, int number, Runnable resume) {
         if (of.wait.isWaiting && of.wait.number == number) {
             resume.run();
         }
@@ -157,7 +149,7 @@ final class ReplicaWaits {
      * Has a command that waits begun again when its time is up. In short steps: a client that is gone keeps nothing
      * here for longer.
      */
-    private void checkWait(CommandContext of, int number, Runnable resume) {
+    private void checkWait(ClientState of, int number, Runnable resume) {
         if (!of.wait.isWaiting || of.wait.number != number) {
             return;
         }
@@ -174,7 +166,7 @@ final class ReplicaWaits {
      * Asks the members that carried out commands of the client who has what they wrote; then, to have it synced, all
      * those. And again as long as the client waits.
      */
-    private void ask(CommandContext of, int number, boolean sync, Runnable resume) {
+    private void ask(ClientState of, int number, boolean sync, Runnable resume) {
         // One more than are asked, so that none of the answers is taken for the last.
         of.wait.unanswered = 1;
         WrittenCopies copies = of.copies;
@@ -201,7 +193,7 @@ final class ReplicaWaits {
         answered(of, number, sync, resume);
     }
 
-    private void answered(CommandContext of, int number, boolean sync, Runnable resume) {
+    private void answered(ClientState of, int number, boolean sync, Runnable resume) {
         if (--of.wait.unanswered > 0) {
             return;
         }
@@ -216,7 +208,7 @@ final class ReplicaWaits {
      * Every node that has any of it syncs its log: what it had accepted before is synced then. For each that does not,
      * one copy fewer is counted of all.
      */
-    private void askToSync(CommandContext of, int number, Runnable resume) {
+    private void askToSync(ClientState of, int number, Runnable resume) {
         int copies = Math.min(quorums.copies(of.copies.own), of.copies.elsewhere());
         MemberSet holders = of.copies.holders();
         holders.add(selfId);
@@ -249,13 +241,13 @@ final class ReplicaWaits {
         }
     }
 
-    private void asked(CommandContext of, int number, boolean sync, Runnable resume) {
+    private void asked(ClientState of, int number, boolean sync, Runnable resume) {
         askLater(of, number, sync, resume);
         loop.execute(() -> resumeWait(of, number, resume));
     }
 
     /** Also when there is nobody to be asked: hints may have brought what a replica lacked. */
-    private void askLater(CommandContext of, int number, boolean sync, Runnable resume) {
+    private void askLater(ClientState of, int number, boolean sync, Runnable resume) {
         loop.schedule(
                 () -> {
                     if (of.wait.isWaiting && of.wait.number == number && of.wait.unanswered == 0) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Makes what a write leaves of a key whose conflicts are kept. The {@link #state} is filled first, with all that this
  * node has of the key and all that it has read: what is made says of this node's own writes that they are all known,
  * and goes to the replicas whole, for a part that claimed as much would have them forget siblings that nobody has seen.
- * The caller is in the exclusive section. Confined to its session.
+ * The caller is in the exclusive section. Confined to its thread.
  */
 final class SiblingWriter {
     /** What has been done about bounds, for INFO; safe for concurrent use. */
@@ -40,26 +40,20 @@ final class SiblingWriter {
         this.flaws = flaws;
     }
 
-    /** What is held of the key, to be filled by a reader who sees it all: {@link #readAll} follows. */
+    /** To be filled with what the command reads of the key; {@link #begin} follows. */
     Record state() {
         return state;
     }
 
-    /** What the command has read is all there is. */
-    void readAll() {
-        sawAll = true;
-    }
-
-    /**
-     * What the command has read of the key, and what this node holds now; what has come here meanwhile the command has
-     * not seen.
-     */
-    void begin(Record readByCommand, Record held) {
-        sawAll = false;
-        read.of(readByCommand);
-        state.copyOf(readByCommand).merge(held);
-        if (flaws.contains(Flaw.SIBLING_SENT_ALONE)) {
-            state.clear();
+    /** @param held what this node holds beside that, which the command has not seen; null when there is no more */
+    void begin(@Nullable Record held) {
+        sawAll = held == null;
+        if (held != null) {
+            read.of(state);
+            state.merge(held);
+            if (flaws.contains(Flaw.SIBLING_SENT_ALONE)) {
+                state.clear();
+            }
         }
     }
 
@@ -101,10 +95,6 @@ final class SiblingWriter {
 
     Record expire(long nowMillis, long expireAtMillis) {
         return checked(state.expire(tick(nowMillis, state, null), actor, expireAtMillis, nowMillis));
-    }
-
-    Record increment(long nowMillis, long delta) {
-        return increment(state, nowMillis, delta);
     }
 
     /** Adds to what is counted in a record that has in it all that is held of the key. */

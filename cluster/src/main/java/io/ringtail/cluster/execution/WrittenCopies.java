@@ -8,7 +8,7 @@ import java.util.Arrays;
  * Who has what one client has written: what was written here, counted as it is accepted, and what other nodes wrote for
  * it, which are asked when the client wants to know.
  *
- * <p>Made with the client's {@link CommandContext}. Confined to the loop. An ordinary command costs it nothing but the
+ * <p>Made with the client's {@link ClientState}. Confined to the loop. An ordinary command costs it nothing but the
  * counting; one carried out elsewhere a look into a short list.
  */
 final class WrittenCopies {

@@ -1,18 +1,13 @@
 /**
- * The interface between commands and data, wherever the data is.
+ * How commands read and change the data, on one node or many.
  *
- * <ul>
- *   <li>{@code DataSession} is the interface. {@code LocalSession} implements it for a single node,
- *       {@code ClusterSession} for an event loop of a cluster, {@code WaitingSession} for a worker, which may block.
- *   <li>{@code CommandContext} keeps what a command needs when it runs again after its records have been fetched.
- *   <li>{@code SlotLocks} makes commands that read and then write run one after the other. {@code ClusterWalk} reads
- *       the keys of all nodes.
- * </ul>
+ * <p>A handler sees a {@code DataView}: its own staged {@code Changes} over a {@code Source}. When it has ended, the
+ * changes go to a {@code Commit}. The {@code Execution} of its thread chooses source and commit. A command that lacks
+ * something ends with a {@code Restart}, and {@code Fetcher} brings what it lacks.
  *
  * <p>Uses {@code cluster.quorum}, {@code cluster.replica}, {@code cluster.ring}, {@code cluster.topology},
  * {@code cluster.transport}, {@code cluster.message}, {@code cluster.clock} and the engine. Start reading at
- * {@link io.ringtail.cluster.execution.DataSession}, then {@link io.ringtail.cluster.execution.LocalSession}, then
- * {@link io.ringtail.cluster.execution.ClusterSession}.
+ * {@link io.ringtail.cluster.execution.DataView}, then {@link io.ringtail.cluster.execution.Execution}.
  */
 @NullMarked
 package io.ringtail.cluster.execution;

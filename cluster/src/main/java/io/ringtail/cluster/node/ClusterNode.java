@@ -2,10 +2,9 @@ package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.clock.WallClock;
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.cluster.execution.SlotLocks;
-import io.ringtail.cluster.execution.WaitingSession;
 import io.ringtail.cluster.gossip.GossipListener;
 import io.ringtail.cluster.gossip.Gossiper;
 import io.ringtail.cluster.gossip.Liveness;
@@ -413,12 +412,12 @@ public final class ClusterNode implements RingView {
         return made;
     }
 
-    /** A session for a worker, whose requests are made on one of the event loops in turn. */
-    public DataSession waitingSession() {
+    /** An execution for a worker, whose requests are made on one of the event loops in turn. */
+    public Execution workerExecution() {
         List<DataLoop> loops = dataLoops();
         DataLoop loop = loops.get(Math.floorMod(nextLoop.getAndIncrement(), loops.size()));
         long timeoutMillis = 2L * options.quorums().readTimeoutMillis() + options.quorums().writeTimeoutMillis();
-        return new WaitingSession(local, loop.quorums(), loop.loop(), this, this::refusal, loop.walks(), timeoutMillis);
+        return Execution.onWorker(local, loop.peers(), timeoutMillis);
     }
 
     /**

@@ -2,11 +2,10 @@ package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.RepairServer;
-import io.ringtail.cluster.execution.ClusterSession;
-import io.ringtail.cluster.execution.ClusterWalk;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.ForwardListener;
 import io.ringtail.cluster.execution.Forwarding;
-import io.ringtail.cluster.execution.KeyWalks;
+import io.ringtail.cluster.execution.Peers;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
@@ -30,13 +29,14 @@ import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.Transport;
 import io.ringtail.cluster.transport.TransportListener;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one event loop has of the cluster: its requests to others, its share of theirs, and the session through which
+ * What one event loop has of the cluster: its requests to others, its share of theirs, and the execution through which
  * its clients' commands reach the data.
  *
  * <p>The loop runs turns: it hands in messages and commands, then calls {@link #sendRequests}, hands what was written
@@ -54,7 +54,8 @@ public final class DataLoop implements TransportListener, Forwarding {
     private final Relay relay;
     private final RepairServer repairs;
     private final Reachability reachability;
-    private final ClusterSession session;
+    private final Peers peers;
+    private final Execution execution;
     private final ForwardHandler forwardHandler;
     private final MessageReader reader = new MessageReader();
     private final MessageWriter forwarded = new MessageWriter();
@@ -97,16 +98,9 @@ public final class DataLoop implements TransportListener, Forwarding {
         replica = new Replica(data, node, node.clock(), hints, options.memory(), loop, beginTurn);
         relay = new Relay(node.selfId(), replica, calls, reachability::isReachable, options.writeTimeoutMillis(), beginTurn);
         repairs = node.antiEntropy().server(loop, beginTurn);
-        session = new ClusterSession(
-                new ClusterSession.Self(node.selfId(), node.store().actor(), node::refusal, this::needs),
-                node.local(),
-                quorums,
-                node,
-                reachability,
-                node.locks(),
-                node.clock(),
-                loop,
-                this);
+        peers = new Peers(
+                node.selfId(), loop, quorums, node, reachability, node.locks(), this, node::refusal, this::needs);
+        execution = Execution.onLoop(node.local(), peers);
     }
 
     Calls calls() {
@@ -161,8 +155,12 @@ public final class DataLoop implements TransportListener, Forwarding {
     }
 
     /** The way to the data for the commands of this loop's clients. */
-    public ClusterSession session() {
-        return session;
+    public Execution execution() {
+        return execution;
+    }
+
+    Peers peers() {
+        return peers;
     }
 
     /**
@@ -181,13 +179,6 @@ public final class DataLoop implements TransportListener, Forwarding {
             }
         }
         return true;
-    }
-
-    /** Walks over the cluster's keys that are made on this loop. */
-    KeyWalks walks() {
-        long timeoutMillis = 2L * node.options().quorums().readTimeoutMillis();
-        return (database, from, through, level, now) ->
-                new ClusterWalk(quorums, loop, database, from, through, level, now, timeoutMillis);
     }
 
     public int pendingCalls() {
@@ -315,8 +306,9 @@ public final class DataLoop implements TransportListener, Forwarding {
 
             @Override
             public void failed(long member, boolean timedOut) {
-                listener.failed("TIMEOUT the outcome of this command is unknown: the node that carries it out "
-                        + (timedOut ? "did not answer within " + forwardTimeoutMillis + " ms" : "was lost"));
+                String error = "-TIMEOUT the outcome of this command is unknown: the node that carries it out "
+                        + (timedOut ? "did not answer within " + forwardTimeoutMillis + " ms" : "was lost") + "\r\n";
+                listener.replied(error.getBytes(StandardCharsets.US_ASCII), 0, error.length());
             }
         });
     }
@@ -381,7 +373,7 @@ public final class DataLoop implements TransportListener, Forwarding {
 
     /** Gives back what the loop holds. */
     public void close() {
-        session.close();
+        execution.close();
         replica.close();
     }
 }

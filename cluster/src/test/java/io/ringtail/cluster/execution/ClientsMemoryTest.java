@@ -22,10 +22,10 @@ class ClientsMemoryTest {
     private static final int LARGE_BYTES = 3 << 20;
 
     private final QuorumWorld world = new QuorumWorld(3);
-    private final ClusterSession session = world.node(1).session;
+    private final Execution execution = world.node(1).execution;
     /** That of all worlds, which has no bound to speak of: most of it is taken here, and given back. */
     private final MemoryBudget memory = world.node(1).quorums.memory();
-    private final CommandContext client = new CommandContext();
+    private final ClientState client = new ClientState();
     private final List<String> resumed = new ArrayList<>();
 
     @AfterEach
@@ -36,7 +36,7 @@ class ClientsMemoryTest {
 
     private void begin() {
         world.node(1).beginTurn();
-        assertThat(session.begin(client)).isTrue();
+        assertThat(execution.begin(client)).isTrue();
     }
 
     /** Has so many bytes be left for all clients. */
@@ -47,7 +47,7 @@ class ClientsMemoryTest {
     /** Whether there is nothing to wait for. */
     private boolean fetch(Key... keys) {
         begin();
-        return session.fetch(keys, keys.length, -1, () -> resumed.add("resumed"));
+        return execution.fetcher().fetch(client, keys, keys.length, -1, () -> resumed.add("resumed"));
     }
 
     @Test
@@ -55,10 +55,9 @@ class ClientsMemoryTest {
         Key[] keys = new Key[MANY];
         Arrays.fill(keys, key("a"));
         leave(1 << 20);
-        assertThat(fetch(keys)).isTrue();
-        assertThat(client.failure()).startsWith("OOM ").contains("all clients together");
+        assertThatThrownBy(() -> fetch(keys)).hasMessageStartingWith("OOM ").hasMessageContaining("all clients together");
         assertThat(world.sent).isEmpty();
-        session.finish();
+        execution.fetcher().release(client);
     }
 
     @Test
@@ -70,7 +69,7 @@ class ClientsMemoryTest {
         world.pass(5);
         assertThat(resumed).hasSize(1);
         begin();
-        session.finish();
+        execution.fetcher().release(client);
         world.pass(5);
         assertThat(memory.occupiedBytes()).isZero();
     }
@@ -88,11 +87,10 @@ class ClientsMemoryTest {
         world.pass(100);
         assertThat(resumed).hasSize(1);
         begin();
-        client.readable(true);
         Record found = new Record();
-        assertThat(session.read(key("large"), found)).isTrue();
+        assertThat(execution.view().read(key("large"), found)).isTrue();
         assertThat(found.valueSize()).isEqualTo(LARGE_BYTES);
-        session.finish();
+        execution.fetcher().release(client);
     }
 
     @Test
@@ -105,24 +103,27 @@ class ClientsMemoryTest {
         world.pass(10_000);
         assertThat(resumed).hasSize(1);
         begin();
-        client.readable(true);
-        assertThatThrownBy(() -> session.read(key("large"), new Record()))
+        assertThatThrownBy(() -> execution.view().read(key("large"), new Record()))
                 .isInstanceOf(QuorumException.class)
                 .hasMessageStartingWith("OOM ");
-        session.finish();
+        execution.fetcher().release(client);
     }
 
     @Test
     void aCommandThatWritesMoreKeysThanThereIsMemoryForIsRefusedBeforeItsFirstWrite() {
         leave(1 << 20);
         begin();
+        execution.enter();
         assertThatThrownBy(() -> {
                     for (int i = 0; i < MANY; i++) {
-                        session.checkWritable(key("a"));
+                        execution.view().delete(key("a"));
                     }
                 })
                 .isInstanceOf(QuorumException.class)
                 .hasMessageStartingWith("OOM ");
-        session.finish();
+        execution.exit();
+        world.pass(5);
+        assertThat(world.sent).isEmpty();
+        execution.fetcher().release(client);
     }
 }

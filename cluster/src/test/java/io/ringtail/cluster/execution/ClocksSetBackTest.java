@@ -19,7 +19,7 @@ class ClocksSetBackTest {
 
     private final QuorumWorld world = new QuorumWorld(3);
     private final Key set = key("set");
-    private final CommandContext client = new CommandContext();
+    private final ClientState client = new ClientState();
 
     @AfterEach
     void nothingIsLeft() {
@@ -41,18 +41,18 @@ class ClocksSetBackTest {
     /** Runs a change under the lock of a slot, when its keys have been read. */
     private void change(QuorumWorld.Node node, Runnable change, Key... keys) {
         node.beginTurn();
-        node.session.begin(client);
-        if (!node.session.fetch(keys, keys.length, keys[0].slot(), () -> {})) {
+        node.execution.begin(client);
+        if (!node.execution.fetcher().fetch(client, keys, keys.length, keys[0].slot(), () -> {})) {
             world.pass(50);
         }
-        client.readable(true);
         node.beginTurn();
-        node.session.enterExclusive();
+        node.execution.enter();
         try {
             change.run();
+            node.execution.commit();
         } finally {
-            node.session.exitExclusive();
-            node.session.finish();
+            node.execution.exit();
+            node.execution.fetcher().release(client);
         }
         world.pass(50);
     }
@@ -60,21 +60,22 @@ class ClocksSetBackTest {
     private void add(QuorumWorld.Node node, String name) {
         Key[] members = {member(name)};
         change(node, () -> {
-            boolean begins = !node.session.readRecord(set, new Record());
-            node.session.changeElements(set, null, SetChanges.of(true, members), begins);
+            boolean begins = !node.execution.view().readRecord(set, new Record());
+            node.execution.view().changeElements(set, null, SetChanges.of(true, members), begins);
         }, set, members[0]);
     }
 
     private void write(QuorumWorld.Node node, byte[] value) {
-        change(node, () -> node.session.write(key("string"), value, 0, 1, 0), key("string"));
+        change(node, () -> node.execution.view().write(key("string"), value, 0, 1, 0), key("string"));
     }
 
     private void clear(QuorumWorld.Node node) {
         node.beginTurn();
-        node.session.begin(client);
-        node.session.enterExclusive();
-        node.session.clearDatabase(0);
-        node.session.exitExclusive();
+        node.execution.begin(client);
+        node.execution.enter();
+        node.execution.view().clearDatabase(0);
+        node.execution.commit();
+        node.execution.exit();
         world.pass(50);
     }
 
@@ -96,7 +97,7 @@ class ClocksSetBackTest {
         add(world.node(1), "b");
         write(world.node(2), NEW);
         assertHeld("b", NEW);
-        change(world.node(3), () -> world.node(3).session.delete(set, null), set);
+        change(world.node(3), () -> world.node(3).execution.view().delete(set, null), set);
         assertThat(world.node(1).held(set).isLive(world.millis())).isFalse();
     }
 

@@ -14,6 +14,7 @@ import io.ringtail.cluster.settle.ClosedBooks;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,8 @@ import org.junit.jupiter.api.Test;
 /** What commands of a cluster's clients read, write, lock and wait for, over an in-memory network. */
 class ClusterSessionTest {
     private final QuorumWorld world = new QuorumWorld(3);
-    private final ClusterSession session = world.node(1).session;
-    private final CommandContext client = new CommandContext();
+    private final Execution execution = world.node(1).execution;
+    private final ClientState client = new ClientState();
     private final List<String> resumed = new ArrayList<>();
 
     @AfterEach
@@ -33,39 +34,40 @@ class ClusterSessionTest {
         world.end();
     }
 
-    private void begin(CommandContext of) {
+    private void begin(ClientState of) {
         world.node(1).beginTurn();
-        assertThat(session.begin(of)).isTrue();
+        assertThat(execution.begin(of)).isTrue();
     }
 
-    private void set(CommandContext of, String name) {
+    private void set(ClientState of, String name) {
         set(of, name, "v");
     }
 
-    private void set(CommandContext of, String name, String text) {
+    private void set(ClientState of, String name, String text) {
         begin(of);
         byte[] value = text.getBytes(StandardCharsets.UTF_8);
-        session.enterExclusive();
+        execution.enter();
         try {
-            session.write(key(name), value, 0, value.length, 0);
+            execution.view().write(key(name), value, 0, value.length, 0);
+            execution.commit();
         } finally {
-            session.exitExclusive();
+            execution.exit();
         }
     }
 
     /** Answers as {@code WAIT} would: a number, or that it waits. */
-    private String await(CommandContext of, int replicas, long timeoutMillis) {
+    private String await(ClientState of, int replicas, long timeoutMillis) {
         begin(of);
         try {
-            return Integer.toString(session.awaitReplicas(replicas, timeoutMillis, () -> resumed.add("resumed")));
-        } catch (ReplicasAwaitedException e) {
+            return Integer.toString(execution.awaitReplicas(replicas, timeoutMillis, () -> resumed.add("resumed")));
+        } catch (Restart e) {
             return "waits";
         }
     }
 
-    private boolean fetch(CommandContext of, String name, int slot, String label) {
+    private boolean fetch(ClientState of, String name, int slot, String label) {
         begin(of);
-        return session.fetch(new Key[] {key(name)}, 1, slot, () -> resumed.add(label));
+        return execution.fetcher().fetch(of, new Key[] {key(name)}, 1, slot, () -> resumed.add(label));
     }
 
     @Test
@@ -74,18 +76,17 @@ class ClusterSessionTest {
             node.put(key("a"), hlc(0), "v");
         }
         begin(client);
-        client.readable(true);
-        assertThatThrownBy(() -> session.read(key("a"), new Record())).isInstanceOf(NotFetchedException.class);
+        assertThatThrownBy(() -> execution.view().read(key("a"), new Record())).isSameAs(Restart.Reason.FETCH.restart());
         assertThat(fetch(client, "a", -1, "a")).isFalse();
         world.pass(5);
         assertThat(resumed).containsExactly("a");
         begin(client);
         Record record = new Record();
-        assertThat(session.read(key("a"), record)).isTrue();
+        assertThat(execution.view().read(key("a"), record)).isTrue();
         assertThat(record.value()).asString(StandardCharsets.UTF_8).isEqualTo("v");
-        assertThatThrownBy(() -> session.read(key("b"), new Record())).isInstanceOf(NotFetchedException.class);
-        session.finish();
-        assertThatThrownBy(() -> session.read(key("a"), new Record())).isInstanceOf(NotFetchedException.class);
+        assertThatThrownBy(() -> execution.view().read(key("b"), new Record())).isSameAs(Restart.Reason.FETCH.restart());
+        execution.fetcher().release(client);
+        assertThatThrownBy(() -> execution.view().read(key("a"), new Record())).isSameAs(Restart.Reason.FETCH.restart());
     }
 
     @Test
@@ -100,15 +101,14 @@ class ClusterSessionTest {
         for (int i = 0; i < ahead.length; i++) {
             ahead[i] = key("k" + i);
         }
-        session.fetchAlso(ahead, ahead.length);
+        execution.fetcher().fetchAhead(client, ahead, ahead.length, ahead.length);
         world.pass(5);
         assertThat(resumed).containsExactly("all");
         begin(client);
-        client.readable(true);
         for (int i : new int[] {0, 1, 2, 39, 3, 3, 0, 20, 19}) {
             assertThat(read("k" + i)).isEqualTo("v" + i);
         }
-        session.finish();
+        execution.fetcher().release(client);
     }
 
     @Test
@@ -118,20 +118,19 @@ class ClusterSessionTest {
             node.put(key("b"), hlc(0), "b");
         }
         begin(client);
-        assertThat(session.fetch(new Key[] {key("a"), key("b"), key("a")}, 3, -1, () -> resumed.add("all"))).isFalse();
+        assertThat(execution.fetcher().fetch(client, new Key[] {key("a"), key("b"), key("a")}, 3, -1, () -> resumed.add("all"))).isFalse();
         world.pass(5);
         assertThat(resumed).containsExactly("all");
-        client.readable(true);
         assertThat(read("a")).isEqualTo("old");
         set(client, "a");
         assertThat(read("b")).isEqualTo("b");
         assertThat(read("a")).isEqualTo("v");
-        session.finish();
+        execution.fetcher().release(client);
     }
 
     private String read(String name) {
         Record record = new Record();
-        assertThat(session.read(key(name), record)).as(name).isTrue();
+        assertThat(execution.view().read(key(name), record)).as(name).isTrue();
         return new String(record.value(), StandardCharsets.UTF_8);
     }
 
@@ -140,52 +139,49 @@ class ClusterSessionTest {
         world.isolate(2);
         world.isolate(3);
         begin(client);
-        client.readable(true);
         assertThat(fetch(client, "a", -1, "a")).as("there is nothing to wait for").isTrue();
-        assertThatThrownBy(() -> session.read(key("a"), new Record()))
+        assertThatThrownBy(() -> execution.view().read(key("a"), new Record()))
                 .isInstanceOf(QuorumException.class)
                 .hasMessageStartingWith("NOREPLICAS 2 of 3");
-        session.finish();
+        execution.fetcher().release(client);
     }
 
     @Test
     void commandsThatReadAndThenWriteHaveTheirSlotOneAfterTheOther() {
         int slot = key("a").slot();
-        CommandContext second = new CommandContext();
-        CommandContext third = new CommandContext();
+        ClientState second = new ClientState();
+        ClientState third = new ClientState();
         assertThat(fetch(client, "a", slot, "first")).isFalse();
         assertThat(fetch(second, "a", slot, "second")).isFalse();
         assertThat(fetch(third, "a", slot, "third")).isFalse();
         world.pass(20);
         assertThat(resumed).containsExactly("first");
-        assertThat(client.isLocked()).isTrue();
+        assertThat(client.fetched.isLocked()).isTrue();
         begin(client);
-        session.finish();
+        execution.fetcher().release(client);
         world.pass(20);
         assertThat(resumed).containsExactly("first", "second");
         // One that is gone while it waits does not keep the slot.
-        session.abandon(third);
-        begin(second);
-        session.finish();
+        execution.abandon(third);
+        execution.fetcher().release(second);
         world.pass(20);
         assertThat(resumed).containsExactly("first", "second");
         assertThat(world.node(1).locks.heldCount()).isZero();
     }
 
     /** What a command that counts does once it has its slot and what is there; what it has written. */
-    private WriteGroup increment(CommandContext of) {
+    private WriteGroup increment(ClientState of) {
         begin(of);
-        of.readable(true);
         set(of, "a", Integer.toString(Integer.parseInt(read("a")) + 1));
-        WriteGroup written = Objects.requireNonNull(of.takeGroup());
-        session.finish();
+        WriteGroup written = Objects.requireNonNull(of.unsettled.takeGroup());
+        execution.fetcher().release(of);
         return written;
     }
 
     @Test
     void anIncrementThatABlindWriteHasOvertakenNeverComesOverTheNextOne() {
         int slot = key("a").slot();
-        CommandContext second = new CommandContext();
+        ClientState second = new ClientState();
         for (QuorumWorld.Node node : world.nodes) {
             node.put(key("a"), hlc(0), "5");
         }
@@ -238,8 +234,8 @@ class ClusterSessionTest {
         assertThat(fetch(client, "a", key("a").slot(), "rename")).isFalse();
         world.pass(5);
         set(client, "b", "renamed");
-        WriteGroup written = Objects.requireNonNull(client.takeGroup());
-        session.finish();
+        WriteGroup written = Objects.requireNonNull(client.unsettled.takeGroup());
+        execution.fetcher().release(client);
         world.pass(50);
         assertThat(written.isDone()).isTrue();
         assertThat(written.failures()).isEmpty();
@@ -294,7 +290,7 @@ class ClusterSessionTest {
     @Test
     void whoIsGoneWhileItsRecordsAreFetchedLetsGoOfTheSlot() {
         assertThat(fetch(client, "a", key("a").slot(), "first")).isFalse();
-        session.abandon(client);
+        execution.abandon(client);
         assertThat(world.node(1).locks.heldCount()).isZero();
         world.pass(20);
         assertThat(resumed).isEmpty();
@@ -304,11 +300,11 @@ class ClusterSessionTest {
     void aKeysPrimaryIsItsFirstReplicaThatCanBeReached() {
         begin(client);
         Key key = world.keyOf("k", 2, 3, 1);
-        assertThat(session.primary(key)).isEqualTo(2);
+        assertThat(execution.forwarder().primary(client, key)).isEqualTo(2);
         world.unreachable(1, 2);
-        assertThat(session.primary(key)).isEqualTo(3);
+        assertThat(execution.forwarder().primary(client, key)).isEqualTo(3);
         world.unreachable(1, 3);
-        assertThat(session.primary(key)).as("this node").isZero();
+        assertThat(execution.forwarder().primary(client, key)).as("this node").isZero();
     }
 
     @Test
@@ -347,7 +343,7 @@ class ClusterSessionTest {
         world.pass(10);
         assertThat(await(client, 1, 0)).isEqualTo("1");
         assertThat(await(client, 2, -1)).as("again, without a write in between").isEqualTo("1");
-        assertThat(await(new CommandContext(), 2, 0)).as("a client that has written nothing").isEqualTo("2");
+        assertThat(await(new ClientState(), 2, 0)).as("a client that has written nothing").isEqualTo("2");
         world.heal();
         set(client, "b");
         world.pass(10);
@@ -398,15 +394,8 @@ class ClusterSessionTest {
 
     private void carryOutAt2() {
         begin(client);
-        assertThat(session.primary(world.keyOf("k", 2))).isEqualTo(2);
-        ForwardListener ignoring = new ForwardListener() {
-            @Override
-            public void replied(byte[] array, int offset, int size) {}
-
-            @Override
-            public void failed(String error) {}
-        };
-        assertThat(session.forward(2, new byte[0], 0, 0, ignoring)).isTrue();
+        assertThat(execution.forwarder().primary(client, world.keyOf("k", 2))).isEqualTo(2);
+        execution.forwarder().forward(client, world.keyOf("k", 2), 2, ByteBuffer.allocate(0), (_, _, _) -> {});
         world.node(1).forwarded.removeFirst().replied(":1\r\n".getBytes(StandardCharsets.UTF_8), 0, 4);
     }
 
@@ -431,13 +420,13 @@ class ClusterSessionTest {
         assertThat(await(client, 1, 0)).as("what the answer promises").isEqualTo("1");
     }
 
-    private String awaitSynced(CommandContext of, boolean here, int replicas, long timeoutMillis) {
+    private String awaitSynced(ClientState of, boolean here, int replicas, long timeoutMillis) {
         begin(of);
         try {
-            DataSession.SyncedCopies synced =
-                    session.awaitSynced(here, replicas, timeoutMillis, () -> resumed.add("resumed"));
+            Execution.SyncedCopies synced =
+                    execution.awaitSynced(here, replicas, timeoutMillis, () -> resumed.add("resumed"));
             return (synced.here() ? "here and " : "not here, ") + synced.others();
-        } catch (ReplicasAwaitedException e) {
+        } catch (Restart e) {
             return "waits";
         }
     }
@@ -487,11 +476,12 @@ class ClusterSessionTest {
     private String knownSynced(String... written) {
         begin(client);
         for (String name : written) {
-            session.enterExclusive();
-            session.write(key(name), new byte[] {'v'}, 0, 1, 0);
-            session.exitExclusive();
+            execution.enter();
+            execution.view().write(key(name), new byte[] {'v'}, 0, 1, 0);
+            execution.commit();
+            execution.exit();
         }
-        DataSession.SyncedCopies synced = session.awaitSynced(true, 2, -1, () -> resumed.add("resumed"));
+        Execution.SyncedCopies synced = execution.awaitSynced(true, 2, -1, () -> resumed.add("resumed"));
         return (synced.here() ? "here and " : "not here, ") + synced.others();
     }
 
@@ -568,7 +558,7 @@ class ClusterSessionTest {
         world.silence(1, 2);
         set(client, "a");
         assertThat(await(client, 1, 500)).isEqualTo("waits");
-        session.abandon(client);
+        execution.abandon(client);
         world.pass(3_000);
         assertThat(resumed).isEmpty();
     }
@@ -576,9 +566,10 @@ class ClusterSessionTest {
     @Test
     void clearingCountsAsAWriteToAll() {
         begin(client);
-        session.enterExclusive();
-        session.clearDatabase(0);
-        session.exitExclusive();
+        execution.enter();
+        execution.view().clearDatabase(0);
+        execution.commit();
+        execution.exit();
         world.pass(10);
         assertThat(await(client, 2, 0)).isEqualTo("2");
     }

@@ -17,8 +17,8 @@ class LeftValuesTest {
     private static final String VALUE = "x".repeat(100_000);
 
     private final QuorumWorld world = new QuorumWorld(5);
-    private final ClusterSession session = world.node(1).session;
-    private final CommandContext client = new CommandContext();
+    private final Execution execution = world.node(1).execution;
+    private final ClientState client = new ClientState();
     private final Key first = world.keyOf("first", 2, 3, 4);
     private final Key second = world.keyOf("second", 3, 4, 5);
     private boolean resumed;
@@ -42,21 +42,20 @@ class LeftValuesTest {
 
     private void begin(boolean isAwaited) {
         world.node(1).beginTurn();
-        assertThat(session.begin(client)).isTrue();
-        client.awaited(isAwaited);
-        client.readable(isAwaited);
+        assertThat(execution.begin(client)).isTrue();
+        client.attempt.isPlaced = isAwaited;
     }
 
     /** Has a command that asks whether keys are there wait for that. */
     private void fetch(Key... keys) {
         begin(false);
-        assertThatThrownBy(() -> session.exists(keys[0])).isInstanceOf(NotFetchedException.class);
+        assertThatThrownBy(() -> execution.view().exists(keys[0])).isSameAs(Restart.Reason.FETCH.restart());
         await(keys);
     }
 
     private void await(Key... keys) {
         resumed = false;
-        assertThat(session.fetch(keys, keys.length, -1, () -> resumed = true)).isFalse();
+        assertThat(execution.fetcher().fetch(client, keys, keys.length, -1, () -> resumed = true)).isFalse();
         world.pass(20);
         assertThat(resumed).isTrue();
         begin(true);
@@ -69,17 +68,18 @@ class LeftValuesTest {
         Key ended = world.keyOf("ended", 2, 3, 4);
         put(ended, value(hlc(0), VALUE, QuorumWorld.START_MILLIS - 1000), 2, 3, 4);
         fetch(first, second, ended);
-        assertThat(session.exists(first)).isTrue();
-        assertThat(session.exists(second)).isTrue();
-        assertThat(session.exists(ended)).isFalse();
+        assertThat(execution.view().exists(first)).isTrue();
+        assertThat(execution.view().exists(second)).isTrue();
+        assertThat(execution.view().exists(ended)).isFalse();
         Record record = new Record();
-        assertThat(session.read(first, record, ValuePart.NONE)).isTrue();
+        assertThat(execution.view().read(first, record, ValuePart.NONE)).isTrue();
         assertThat(record.wholeValueSize()).isEqualTo(VALUE.length());
-        session.enterExclusive();
-        session.delete(first);
-        assertThat(session.exists(first)).as("named twice").isFalse();
-        session.exitExclusive();
-        session.finish();
+        execution.enter();
+        execution.view().delete(first);
+        assertThat(execution.view().exists(first)).as("named twice").isFalse();
+        execution.commit();
+        execution.exit();
+        execution.fetcher().release(client);
         world.pass(5);
         assertThat(world.node(3).held(first).isTombstone()).isTrue();
         assertThat(world.sentBytes).isLessThan(VALUE.length() / 10);
@@ -98,9 +98,9 @@ class LeftValuesTest {
             }
             fetch(key);
             Record record = new Record();
-            assertThat(session.read(key, record, ValuePart.NONE)).isTrue();
+            assertThat(execution.view().read(key, record, ValuePart.NONE)).isTrue();
             assertThat(record.wholeValueSize()).as("behind is " + behind).isEqualTo(VALUE.length());
-            session.finish();
+            execution.fetcher().release(client);
         }
         assertThat(world.sentBytes).isLessThan(VALUE.length() / 10);
     }
@@ -110,8 +110,8 @@ class LeftValuesTest {
         put(first, value(hlc(0), VALUE, 0), 3);
         world.isolate(4);
         fetch(first);
-        assertThat(session.exists(first)).isTrue();
-        session.finish();
+        assertThat(execution.view().exists(first)).isTrue();
+        execution.fetcher().release(client);
         assertThat(world.node(2).holds(first)).isEqualTo(VALUE);
     }
 
@@ -120,15 +120,14 @@ class LeftValuesTest {
         put(first, value(hlc(0), VALUE, 0), 2, 3, 4);
         fetch(first);
         Record record = new Record();
-        assertThatThrownBy(() -> session.read(first, record)).as("the same command begins again").isInstanceOf(RingChangedException.class);
+        assertThatThrownBy(() -> execution.view().read(first, record)).as("the same command begins again").isSameAs(Restart.Reason.LATER.restart());
         begin(false);
-        client.readable(true);
-        assertThatThrownBy(() -> session.read(first, record)).as("the next one waits").isInstanceOf(NotFetchedException.class);
-        session.forget();
+        assertThatThrownBy(() -> execution.view().read(first, record)).as("the next one waits").isSameAs(Restart.Reason.FETCH.restart());
+        execution.fetcher().release(client);
         await(first);
-        assertThat(session.read(first, record)).isTrue();
+        assertThat(execution.view().read(first, record)).isTrue();
         assertThat(new String(record.value(), StandardCharsets.UTF_8)).isEqualTo(VALUE);
-        session.finish();
+        execution.fetcher().release(client);
     }
 
     @Test
@@ -136,8 +135,8 @@ class LeftValuesTest {
         put(first, value(hlc(0), "small", 0), 2, 3, 4);
         fetch(first);
         Record record = new Record();
-        assertThat(session.read(first, record)).isTrue();
+        assertThat(execution.view().read(first, record)).isTrue();
         assertThat(new String(record.value(), StandardCharsets.UTF_8)).isEqualTo("small");
-        session.finish();
+        execution.fetcher().release(client);
     }
 }

@@ -29,7 +29,7 @@ class LocalCoordinatorTest {
     private long nowMillis = 1_000;
     private Store store;
     private LocalCoordinator coordinator;
-    private DataSession session;
+    private Execution execution;
 
     @BeforeEach
     void open() throws IOException {
@@ -40,12 +40,12 @@ class LocalCoordinatorTest {
                         .withSizes(128 << 20, 1 << 20, 64 << 20, 1 << 20),
                 StoreListener.NONE);
         coordinator = new LocalCoordinator(store, () -> nowMillis);
-        session = coordinator.session(true);
+        execution = Execution.alone(coordinator, true);
     }
 
     @AfterEach
     void close() throws IOException {
-        session.close();
+        execution.close();
         store.close();
     }
 
@@ -54,35 +54,37 @@ class LocalCoordinatorTest {
     }
 
     private void set(String name, byte[] value, long expireAtMillis) {
-        session.enterExclusive();
+        execution.enter();
         try {
-            session.write(key(name), value, 0, value.length, expireAtMillis);
+            execution.view().write(key(name), value, 0, value.length, expireAtMillis);
+            execution.commit();
         } finally {
-            session.exitExclusive();
+            execution.exit();
         }
     }
 
     @Test
     void keysAreCountedExactlyWhateverCameBetweenTwoCounts() {
-        assertThat(session.countKeys(0)).isZero();
+        assertThat(execution.view().countKeys(0)).isZero();
         set("a", new byte[1], 0);
         set("b", new byte[1], SOON);
         set("a", new byte[2], 0);
-        session.endTurn();
-        assertThat(session.countKeys(0)).isEqualTo(2);
+        execution.endTurn();
+        assertThat(execution.view().countKeys(0)).isEqualTo(2);
         assertThat(coordinator.estimateExpiringKeys(0)).isEqualTo(1);
-        assertThat(session.countKeys(1)).isZero();
+        assertThat(execution.view().countKeys(1)).isZero();
 
         // Nothing is written, but time goes on.
         nowMillis = SOON;
-        session.endTurn();
-        assertThat(session.countKeys(0)).isEqualTo(1);
+        execution.endTurn();
+        assertThat(execution.view().countKeys(0)).isEqualTo(1);
 
-        session.enterExclusive();
-        session.clearDatabase(0);
-        session.exitExclusive();
-        session.endTurn();
-        assertThat(session.countKeys(0)).isZero();
+        execution.enter();
+        execution.view().clearDatabase(0);
+        execution.commit();
+        execution.exit();
+        execution.endTurn();
+        assertThat(execution.view().countKeys(0)).isZero();
     }
 
     @Test
@@ -90,14 +92,14 @@ class LocalCoordinatorTest {
         for (int i = 0; i < 3000; i++) {
             set("key" + i, new byte[1], i == 7 ? SOON : 0);
         }
-        assertThat(session.countKeys(0)).isEqualTo(3000);
+        assertThat(execution.view().countKeys(0)).isEqualTo(3000);
         long walked = coordinator.census().slotsWalked();
         set("one more", new byte[1], 0);
         set("key5", new byte[2], 0);
-        assertThat(session.countKeys(0)).isEqualTo(3001);
+        assertThat(execution.view().countKeys(0)).isEqualTo(3001);
         assertThat(coordinator.census().slotsWalked() - walked).isLessThanOrEqualTo(2);
         nowMillis = SOON;
-        assertThat(session.countKeys(0)).isEqualTo(3000);
+        assertThat(execution.view().countKeys(0)).isEqualTo(3000);
         assertThat(coordinator.census().slotsWalked() - walked).isLessThanOrEqualTo(3);
     }
 
@@ -108,41 +110,43 @@ class LocalCoordinatorTest {
         }
         set("alive", new byte[1], 0);
         nowMillis = SOON;
-        assertThat(session.someKey(0)).isNotNull();
+        assertThat(execution.view().someKey(0)).isNotNull();
         long walked = coordinator.census().slotsWalked();
         for (int i = 0; i < 10; i++) {
-            Key found = session.someKey(0);
+            Key found = execution.view().someKey(0);
             assertThat(found).isNotNull();
             assertThat(new String(found.userKey(), StandardCharsets.UTF_8)).isEqualTo("alive");
         }
         assertThat(coordinator.census().slotsWalked() - walked).isEqualTo(10);
-        session.enterExclusive();
-        session.delete(key("alive"));
-        session.exitExclusive();
-        assertThat(session.someKey(0)).isNull();
-        assertThat(session.someKey(1)).isNull();
+        execution.enter();
+        execution.view().delete(key("alive"));
+        execution.commit();
+        execution.exit();
+        assertThat(execution.view().someKey(0)).isNull();
+        assertThat(execution.view().someKey(1)).isNull();
         set("another", new byte[1], 0);
-        assertThat(session.someKey(0)).isNotNull();
+        assertThat(execution.view().someKey(0)).isNotNull();
     }
 
     @Test
     @Timeout(60)
     void aCountWithinTheExclusiveSectionWaitsForNoneOutside() throws InterruptedException {
         set("a", new byte[1], 0);
-        session.enterExclusive();
+        execution.enter();
         try {
-            session.write(key("b"), new byte[1], 0, 1, 0);
+            execution.view().write(key("b"), new byte[1], 0, 1, 0);
             Thread other = Thread.ofPlatform().start(() -> {
-                try (DataSession another = coordinator.session(true)) {
-                    assertThat(another.countKeys(0)).isPositive();
+                try (Execution another = Execution.alone(coordinator, true)) {
+                    assertThat(another.view().countKeys(0)).isPositive();
                 }
             });
             while (other.isAlive() && other.getState() != Thread.State.WAITING) {
                 Thread.onSpinWait();
             }
-            assertThat(session.countKeys(0)).isEqualTo(2);
+            assertThat(execution.view().countKeys(0)).isEqualTo(2);
+            execution.commit();
         } finally {
-            session.exitExclusive();
+            execution.exit();
         }
     }
 
@@ -151,44 +155,47 @@ class LocalCoordinatorTest {
         for (int i = 0; i < 300; i++) {
             set("key" + i, new byte[1], i == 7 ? SOON : 0);
         }
-        DataSession.KeyFilter ofTens = (array, offset, size) -> array[offset + size - 1] == '0';
-        session.keysAhead(0, ofTens);
-        try (DataSession another = coordinator.session(true)) {
-            another.enterExclusive();
-            another.delete(key("key10"));
-            another.write(key("new0"), new byte[1], 0, 1, 0);
-            another.write(key("new1"), new byte[1], 0, 1, 0);
-            another.exitExclusive();
+        DataView.KeyFilter ofTens = (array, offset, size) -> array[offset + size - 1] == '0';
+        execution.keysAhead(0, ofTens);
+        try (Execution another = Execution.alone(coordinator, true)) {
+            another.enter();
+            another.view().delete(key("key10"));
+            another.view().write(key("new0"), new byte[1], 0, 1, 0);
+            another.view().write(key("new1"), new byte[1], 0, 1, 0);
+            another.commit();
+            another.exit();
         }
-        session.enterExclusive();
+        execution.enter();
         try {
             assertThat(keys(ofTens)).hasSize(30).contains("key0", "new0").doesNotContain("key10", "new1");
-            session.delete(key("key0"));
+            execution.view().delete(key("key0"));
             assertThat(keys(ofTens)).as("with what the transaction has changed itself").hasSize(29).doesNotContain("key0");
+            execution.commit();
         } finally {
-            session.exitExclusive();
+            execution.exit();
         }
     }
 
-    private List<String> keys(DataSession.KeyFilter filter) {
+    private List<String> keys(DataView.KeyFilter filter) {
         List<String> keys = new ArrayList<>();
-        session.eachKey(0, filter, key -> keys.add(new String(key.userKey(), StandardCharsets.UTF_8)));
+        execution.view().eachKey(0, filter, key -> keys.add(new String(key.userKey(), StandardCharsets.UTF_8)));
         return keys;
     }
 
     @Test
     void anExpiryChangesWhenAKeyEndsAndNothingElse() {
         set("k", new byte[] {7}, 0);
-        session.enterExclusive();
-        session.expire(key("k"), SOON);
-        session.exitExclusive();
-        session.endTurn();
-        assertThat(session.read(key("k"), record)).isTrue();
+        execution.enter();
+        execution.view().expire(key("k"), SOON);
+        execution.commit();
+        execution.exit();
+        execution.endTurn();
+        assertThat(execution.view().read(key("k"), record)).isTrue();
         assertThat(record.value()).containsExactly(7);
         assertThat(record.expireAtMillis()).isEqualTo(SOON);
         nowMillis = SOON;
-        session.endTurn();
-        assertThat(session.exists(key("k"))).isFalse();
+        execution.endTurn();
+        assertThat(execution.view().exists(key("k"))).isFalse();
     }
 
     @Test
@@ -196,20 +203,20 @@ class LocalCoordinatorTest {
         byte[] large = new byte[40 << 20];
         files.failAll(SimulatedFileSystem.Operation.WRITE, new IOException("no write goes through"));
         set("large", large, 0);
-        assertThatThrownBy(session::endTurn)
+        assertThatThrownBy(execution::endTurn)
                 .isInstanceOf(WriteRefusedException.class)
                 .hasMessageContaining("MISCONF")
                 .hasMessageContaining("no write goes through");
         assertThatThrownBy(() -> set("next", new byte[1], 0)).isInstanceOf(WriteRefusedException.class);
-        session.endTurn();
+        execution.endTurn();
 
         files.heal();
-        DataSession another = coordinator.session(true);
+        Execution another = Execution.alone(coordinator, true);
         awaitWritable();
         set("next", new byte[1], 0);
-        session.endTurn();
-        assertThat(another.exists(key("large"))).isTrue();
-        assertThat(another.exists(key("next"))).isTrue();
+        execution.endTurn();
+        assertThat(another.view().exists(key("large"))).isTrue();
+        assertThat(another.view().exists(key("next"))).isTrue();
         another.close();
     }
 

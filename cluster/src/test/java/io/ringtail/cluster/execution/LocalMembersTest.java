@@ -31,8 +31,8 @@ class LocalMembersTest {
     private final Key queue = new Key().set(0, "queue".getBytes(StandardCharsets.UTF_8));
     private Store store;
     private LocalCoordinator coordinator;
-    private DataSession worker;
-    private DataSession loop;
+    private Execution worker;
+    private Execution loop;
     /** How often a walk was met with the exclusive section free, and held. */
     private int stepsOutside;
 
@@ -47,8 +47,8 @@ class LocalMembersTest {
                 .withoutThreads();
         store = Store.open(options, StoreListener.NONE);
         coordinator = new LocalCoordinator(store, () -> 1_700_000_000_000L);
-        worker = coordinator.session(true);
-        loop = coordinator.session(false);
+        worker = Execution.alone(coordinator, true);
+        loop = Execution.alone(coordinator, false);
         coordinator.knownMembers().whileWalking = () -> {
             if (store.writeLock().isLocked()) {
                 stepsWithin++;
@@ -65,17 +65,18 @@ class LocalMembersTest {
         store.close();
     }
 
-    private void change(DataSession session, boolean adds, List<String> names) {
+    private void change(Execution execution, boolean adds, List<String> names) {
         Key[] members = names.stream()
                 .map(name -> name.getBytes(StandardCharsets.UTF_8))
                 .map(bytes -> MemberKeys.set(new Key(), queue, Record.TYPE_SET, bytes, 0, bytes.length))
                 .toArray(Key[]::new);
-        session.enterExclusive();
+        execution.enter();
         try {
-            session.changeElements(queue, null, SetChanges.of(adds, members), !session.readRecord(queue, new Record()));
+            execution.view().changeElements(queue, null, SetChanges.of(adds, members), !execution.view().readRecord(queue, new Record()));
+            execution.commit();
         } finally {
-            session.exitExclusive();
-            session.endTurn();
+            execution.exit();
+            execution.endTurn();
         }
     }
 
@@ -90,20 +91,19 @@ class LocalMembersTest {
         change(worker, false, names("passed", PASSED));
     }
 
-    private List<String> gatherWithin(DataSession session, int wanted) {
-        session.enterExclusive();
+    private List<String> gatherWithin(Execution execution, int wanted) {
+        execution.enter();
         try {
-            session.boundWork();
             Record header = new Record();
-            assertThat(session.readRecord(queue, header)).isTrue();
-            return session.gather(queue, header, SOMEWHERE, wanted, true).stream().map(member -> new String(member, StandardCharsets.UTF_8)).toList();
+            assertThat(execution.view().readRecord(queue, header)).isTrue();
+            return execution.view().gather(queue, header, SOMEWHERE, wanted, true).stream().map(member -> new String(member, StandardCharsets.UTF_8)).toList();
         } finally {
-            session.exitExclusive();
+            execution.exit();
         }
     }
 
     private void letGo(int wanted) {
-        assertThatThrownBy(() -> gatherWithin(worker, wanted)).isSameAs(LongWorkException.INSTANCE);
+        assertThatThrownBy(() -> gatherWithin(worker, wanted)).isSameAs(Restart.Reason.LONG_WORK.restart());
     }
 
     @Test
@@ -156,9 +156,10 @@ class LocalMembersTest {
         Runnable look = coordinator.knownMembers().whileWalking;
         coordinator.knownMembers().whileWalking = () -> {
             coordinator.knownMembers().whileWalking = look;
-            loop.enterExclusive();
-            loop.delete(queue, null);
-            loop.exitExclusive();
+            loop.enter();
+            loop.view().delete(queue, null);
+            loop.commit();
+            loop.exit();
             change(loop, true, List.of("first", "second"));
         };
         worker.workAhead();
@@ -207,30 +208,27 @@ class LocalMembersTest {
         int stays = 3 * KnownMembers.MEMBERS_MAX;
         pass(stays);
         Record header = new Record();
-        assertThat(worker.readRecord(queue, header)).isTrue();
+        assertThat(worker.view().readRecord(queue, header)).isTrue();
         worker.gatherAhead(queue, header, Integer.MAX_VALUE);
         assertThat(stepsWithin).isZero();
-        worker.enterExclusive();
+        worker.enter();
         try {
-            worker.boundWork();
-            assertThat(worker.readRecord(queue, header)).isTrue();
-            worker.gatherAhead(queue, header, Integer.MAX_VALUE);
-            worker.allowWaiting(true);
+            assertThat(worker.view().readRecord(queue, header)).isTrue();
             assertThat(count(header)).isEqualTo(stays);
             Key member = MemberKeys.set(new Key(), queue, Record.TYPE_SET, new byte[] {'x'}, 0, 1);
-            worker.changeElements(queue, null, SetChanges.of(true, member), false);
-            assertThat(worker.readRecord(queue, header)).isTrue();
+            worker.view().changeElements(queue, null, SetChanges.of(true, member), false);
+            assertThat(worker.view().readRecord(queue, header)).isTrue();
             assertThat(count(header)).as("with what the transaction has added").isEqualTo(stays + 1);
+            worker.commit();
         } finally {
-            worker.allowWaiting(false);
-            worker.exitExclusive();
+            worker.exit();
         }
         assertThat(stepsWithin).as("steps with everybody waiting").isZero();
     }
 
     private int count(Record header) {
         int count = 0;
-        try (PausingCursor cursor = worker.members(queue, header, 0)) {
+        try (PausingCursor cursor = worker.view().members(queue, header, 0)) {
             while (cursor.next()) {
                 count++;
             }
@@ -241,7 +239,7 @@ class LocalMembersTest {
     @Test
     void aCommandThatIsHeldUpAgainAndAgainGoesThroughInTheEnd() {
         pass(10);
-        for (int time = 0; time <= WorkAhead.REPEATED_MAX; time++) {
+        for (int time = 0; time <= Section.REPEATED_MAX; time++) {
             letGo(CANDIDATES);
             worker.workAhead();
             // Deleted and made again by others, each time when it has just been walked; what was known is not right any
@@ -255,17 +253,18 @@ class LocalMembersTest {
     }
 
     @Test
-    void whoHasWrittenOrRunsWithinATransactionDoesNotBeginAgain() {
+    void aCommandThatHasCommittedSomethingDoesNotBeginAgain() {
         pass(10);
-        worker.enterExclusive();
+        worker.enter();
         try {
-            worker.boundWork();
-            worker.write(new Key().set(0, new byte[] {1}), new byte[1], 0, 1, 0);
+            worker.admit(true);
+            worker.view().write(new Key().set(0, new byte[] {1}), new byte[1], 0, 1, 0);
             Record header = new Record();
-            assertThat(worker.readRecord(queue, header)).isTrue();
-            assertThat(worker.gather(queue, header, SOMEWHERE, CANDIDATES, true)).hasSize(10);
+            assertThat(worker.view().readRecord(queue, header)).isTrue();
+            assertThat(worker.view().gather(queue, header, SOMEWHERE, CANDIDATES, true)).hasSize(10);
+            worker.commit();
         } finally {
-            worker.exitExclusive();
+            worker.exit();
         }
     }
 }

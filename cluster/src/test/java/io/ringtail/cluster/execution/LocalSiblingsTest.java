@@ -34,7 +34,7 @@ class LocalSiblingsTest {
     private long nowMillis = 1_000;
     private Store store;
     private LocalCoordinator coordinator;
-    private DataSession session;
+    private Execution execution;
     private StoreSession others;
 
     private void open() throws IOException {
@@ -48,13 +48,13 @@ class LocalSiblingsTest {
         NodeClock clock = new NodeClock(
                 () -> nowMillis, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
         coordinator = new LocalCoordinator(store, () -> nowMillis, clock, key -> true, Set.of(), 128);
-        session = coordinator.session(true);
+        execution = Execution.alone(coordinator, true);
         others = store.session();
     }
 
     private void close() throws IOException {
         others.close();
-        session.close();
+        execution.close();
         store.close();
     }
 
@@ -63,12 +63,13 @@ class LocalSiblingsTest {
     }
 
     private void write(Runnable change) {
-        session.enterExclusive();
+        execution.enter();
         try {
             change.run();
+            execution.commit();
         } finally {
-            session.exitExclusive();
-            session.endTurn();
+            execution.exit();
+            execution.endTurn();
         }
     }
 
@@ -87,14 +88,14 @@ class LocalSiblingsTest {
     private void act(int kind, int number) {
         Key key = key(number);
         switch (kind) {
-            case 0 -> session.write(key, new byte[] {'7'}, 0, 1, 0);
-            case 1 -> session.write(key, new byte[] {'8', '9'}, 0, 2, nowMillis + 20);
-            case 2 -> session.delete(key);
-            case 3 -> session.expire(key, nowMillis + 30);
-            case 4 -> session.write(key, new byte[] {'5'}, 0, 1, 0, new Context());
+            case 0 -> execution.view().write(key, new byte[] {'7'}, 0, 1, 0);
+            case 1 -> execution.view().write(key, new byte[] {'8', '9'}, 0, 2, nowMillis + 20);
+            case 2 -> execution.view().delete(key);
+            case 3 -> execution.view().expire(key, nowMillis + 30);
+            case 4 -> execution.view().write(key, new byte[] {'5'}, 0, 1, 0, new Context());
             default -> {
-                boolean ignored = session.read(key, record);
-                session.increment(key, 3, record);
+                boolean ignored = execution.view().read(key, record);
+                execution.view().increment(key, 3, record);
             }
         }
     }

@@ -66,46 +66,43 @@ class PatchedValuesPropertyTest {
 
     /** As {@code SETRANGE} would, somewhere in the value or at its end. */
     private static boolean change(QuorumWorld world, QuorumWorld.Node node, Random random) {
-        CommandContext client = new CommandContext();
-        ClusterSession session = node.session;
+        ClientState client = new ClientState();
+        Execution execution = node.execution;
         boolean[] resumed = new boolean[1];
         begin(node, client);
-        client.readable(false);
         try {
-            boolean ignored = session.read(KEY, new Record(), new ValuePart().bytes(0, 9));
-        } catch (NotFetchedException e) {
+            boolean ignored = execution.view().read(KEY, new Record(), new ValuePart().bytes(0, 9));
+        } catch (Restart e) {
             // It is fetched.
         }
-        resumed[0] = session.fetch(new Key[] {KEY}, 1, KEY.slot(), () -> resumed[0] = true);
+        resumed[0] = execution.fetcher().fetch(client, new Key[] {KEY}, 1, KEY.slot(), () -> resumed[0] = true);
         world.pass(random.nextInt(30));
         if (!resumed[0]) {
-            session.abandon(client);
+            execution.abandon(client);
             return false;
         }
         begin(node, client);
-        client.readable(true);
-        session.enterExclusive();
+        execution.enter();
         try {
             Record read = new Record();
-            if (!session.read(KEY, read, new ValuePart().bytes(0, 9))) {
+            if (!execution.view().read(KEY, read, new ValuePart().bytes(0, 9))) {
                 return false;
             }
             byte[] bytes = Long.toString(random.nextLong()).getBytes(StandardCharsets.US_ASCII);
             int size = read.wholeValueSize();
-            session.patch(KEY, read, random.nextBoolean() ? size : random.nextInt(size), bytes, 0, bytes.length);
+            execution.view().patch(KEY, read, random.nextBoolean() ? size : random.nextInt(size), bytes, 0, bytes.length);
             return true;
-        } catch (RingChangedException | QuorumException e) {
+        } catch (Restart | QuorumException e) {
             return false;
         } finally {
-            session.exitExclusive();
-            session.finish();
+            execution.exit();
+            execution.fetcher().release(client);
         }
     }
 
-    private static void begin(QuorumWorld.Node node, CommandContext client) {
+    private static void begin(QuorumWorld.Node node, ClientState client) {
         node.beginTurn();
-        assertThat(node.session.begin(client)).isTrue();
-        client.mayBeginAgain(true);
+        assertThat(node.execution.begin(client)).isTrue();
     }
 
     private static void check(QuorumWorld world, int seed, int step) {

@@ -34,8 +34,8 @@ class PatchedValuesTest {
     private static final Key KEY = key("log");
 
     private final QuorumWorld world = new QuorumWorld(3);
-    private final ClusterSession session = world.node(1).session;
-    private final CommandContext client = new CommandContext();
+    private final Execution execution = world.node(1).execution;
+    private final ClientState client = new ClientState();
     private String expected = "x".repeat(SIZE);
     private boolean resumed;
 
@@ -53,8 +53,7 @@ class PatchedValuesTest {
 
     private void begin() {
         world.node(1).beginTurn();
-        assertThat(session.begin(client)).isTrue();
-        client.mayBeginAgain(true);
+        assertThat(execution.begin(client)).isTrue();
     }
 
     /**
@@ -64,29 +63,28 @@ class PatchedValuesTest {
     private void fetch() {
         begin();
         resumed = false;
-        client.readable(false);
-        assertThatThrownBy(() -> session.read(KEY, new Record(), new ValuePart().bytes(0, 9))).isInstanceOf(NotFetchedException.class);
-        assertThat(session.fetch(new Key[] {KEY}, 1, KEY.slot(), () -> resumed = true)).isFalse();
+        assertThatThrownBy(() -> execution.view().read(KEY, new Record(), new ValuePart().bytes(0, 9))).isSameAs(Restart.Reason.FETCH.restart());
+        assertThat(execution.fetcher().fetch(client, new Key[] {KEY}, 1, KEY.slot(), () -> resumed = true)).isFalse();
     }
 
     private WriteGroup change(String added) {
         begin();
-        client.readable(true);
         byte[] bytes = added.getBytes(StandardCharsets.UTF_8);
-        session.enterExclusive();
+        execution.enter();
         try {
             Record read = new Record();
-            assertThat(session.read(KEY, read, new ValuePart().bytes(0, 9))).isTrue();
-            session.patch(KEY, read, read.wholeValueSize(), bytes, 0, bytes.length);
+            assertThat(execution.view().read(KEY, read, new ValuePart().bytes(0, 9))).isTrue();
+            execution.view().patch(KEY, read, read.wholeValueSize(), bytes, 0, bytes.length);
             expected += added;
             Record now = new Record();
-            assertThat(session.read(KEY, now)).isTrue();
+            assertThat(execution.view().read(KEY, now)).isTrue();
             assertThat(new String(now.value(), StandardCharsets.UTF_8)).as("what the command itself reads next").isEqualTo(expected);
+            execution.commit();
         } finally {
-            session.exitExclusive();
+            execution.exit();
         }
-        WriteGroup written = Objects.requireNonNull(client.takeGroup());
-        session.finish();
+        WriteGroup written = Objects.requireNonNull(client.unsettled.takeGroup());
+        execution.fetcher().release(client);
         return written;
     }
 
@@ -119,22 +117,21 @@ class PatchedValuesTest {
             }
         }
         begin();
-        client.readable(false);
-        assertThatThrownBy(() -> session.exists(KEY)).isInstanceOf(NotFetchedException.class);
-        assertThat(session.fetch(new Key[] {KEY, other}, 2, -1, () -> resumed = true)).isFalse();
+        assertThatThrownBy(() -> execution.view().exists(KEY)).isSameAs(Restart.Reason.FETCH.restart());
+        assertThat(execution.fetcher().fetch(client, new Key[] {KEY, other}, 2, -1, () -> resumed = true)).isFalse();
         world.pass(5);
         assertThat(resumed).isTrue();
         begin();
-        client.readable(true);
-        session.enterExclusive();
+        execution.enter();
         for (int i = 0; i < 2; i++) {
-            assertThat(client.records[i].isPart()).isTrue();
-            assertThat(session.exists(client.keys[i])).isTrue();
-            session.delete(client.keys[i]);
-            assertThat(session.exists(client.keys[i])).as("named twice").isFalse();
+            assertThat(client.fetched.entries[i].record.isPart()).isTrue();
+            assertThat(execution.view().exists(client.fetched.entries[i].key)).isTrue();
+            execution.view().delete(client.fetched.entries[i].key);
+            assertThat(execution.view().exists(client.fetched.entries[i].key)).as("named twice").isFalse();
         }
-        session.exitExclusive();
-        session.finish();
+        execution.commit();
+        execution.exit();
+        execution.fetcher().release(client);
         world.pass(5);
         assertThat(world.node(2).held(other).isTombstone()).isTrue();
     }
@@ -253,10 +250,9 @@ class PatchedValuesTest {
             node.put(KEY, hlc(3), expected);
         }
         begin();
-        client.readable(true);
-        assertThatThrownBy(() -> session.read(KEY, new Record(), new ValuePart().bytes(0, 9))).isInstanceOf(RingChangedException.class);
-        assertThat(client.retriesForRing()).isTrue();
-        session.finish();
+        assertThatThrownBy(() -> execution.view().read(KEY, new Record(), new ValuePart().bytes(0, 9))).isSameAs(Restart.Reason.LATER.restart());
+        assertThat(client.attempt.retries()).isTrue();
+        execution.fetcher().release(client);
         WriteGroup written = append("one");
         world.pass(5);
         isAcknowledged(written);
@@ -275,20 +271,20 @@ class PatchedValuesTest {
         world.pass(5);
         assertThat(resumed).isTrue();
         begin();
-        client.readable(true);
         byte[] bytes = added.getBytes(StandardCharsets.UTF_8);
-        session.enterExclusive();
+        execution.enter();
         try {
             Record read = new Record();
-            assertThat(session.read(KEY, read, new ValuePart().bytes(0, 9))).isTrue();
-            assertThatThrownBy(() -> session.patch(KEY, read, read.wholeValueSize(), bytes, 0, bytes.length))
-                    .isInstanceOf(NotFetchedException.class);
+            assertThat(execution.view().read(KEY, read, new ValuePart().bytes(0, 9))).isTrue();
+            assertThatThrownBy(() -> execution.view().patch(KEY, read, read.wholeValueSize(), bytes, 0, bytes.length))
+                    .isSameAs(Restart.Reason.FETCH.restart());
+            execution.commit();
         } finally {
-            session.exitExclusive();
+            execution.exit();
         }
-        assertThat(client.wantsCopy()).isTrue();
+        assertThat(client.fetched.copy).isNotNull();
         resumed = false;
-        session.fetchCopy(() -> resumed = true);
+        execution.fetcher().fetchMissing(client);
     }
 
     @Test

@@ -11,20 +11,17 @@ import org.junit.jupiter.api.Test;
 
 /** What was read for a pipeline serves the commands it was read for, and shows what they have changed. */
 class ReadAheadTest {
-    private final CommandContext context = new CommandContext();
+    private final ClientState client = new ClientState();
 
     @Test
     void commandsThatCameLaterReadAnew() {
-        int ignored = context.add(key("a"));
-        context.readAheadFor(2);
-        context.awaited(true);
-        context.commandBegins();
-        context.awaited(false);
-        context.commandBegins();
-        context.commandBegins();
-        assertThat(context.hasFetched()).isTrue();
-        context.commandBegins();
-        assertThat(context.hasFetched()).isFalse();
+        client.fetched.add(key("a"));
+        client.fetched.ahead = 2;
+        client.nextCommand();
+        client.nextCommand();
+        assertThat(client.hasFetched()).isTrue();
+        client.nextCommand();
+        assertThat(client.hasFetched()).isFalse();
     }
 
     @Test
@@ -35,17 +32,17 @@ class ReadAheadTest {
             for (QuorumWorld.Node each : world.nodes) {
                 each.put(keys[0], hlc(-1000), "v");
             }
-            assertThat(node.session.begin(context)).isTrue();
-            assertThat(node.session.fetch(keys, 1, -1, () -> {})).isFalse();
+            assertThat(node.execution.begin(client)).isTrue();
+            assertThat(node.execution.fetcher().fetch(client, keys, 1, -1, () -> {})).isFalse();
             world.pass(10);
-            context.readable(true);
             Record found = new Record();
-            assertThat(node.session.read(keys[0], found)).isTrue();
+            assertThat(node.execution.view().read(keys[0], found)).isTrue();
             node.beginTurn();
-            node.session.enterExclusive();
-            node.session.clearDatabase(0);
-            node.session.exitExclusive();
-            assertThat(node.session.read(keys[0], found)).isFalse();
+            node.execution.enter();
+            node.execution.view().clearDatabase(0);
+            node.execution.commit();
+            node.execution.exit();
+            assertThat(node.execution.view().read(keys[0], found)).isFalse();
             world.pass(10);
         }
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a session writes of sets, message by message, in a keyspace where the last writer wins: five members, of which
+ * What an execution writes of sets, message by message, in a keyspace where the last writer wins: five members, of which
  * three have a key.
  */
 class SetSessionTest {
@@ -30,7 +30,7 @@ class SetSessionTest {
 
     private final QuorumWorld world = new QuorumWorld(5, SLOPPY);
     private final Key key = world.keyOf("k", 1, 2, 3);
-    private final CommandContext client = new CommandContext();
+    private final ClientState client = new ClientState();
 
     @AfterEach
     void nothingIsLeft() {
@@ -45,16 +45,16 @@ class SetSessionTest {
     /** Locks the key's slot and reads the header and members. */
     private void begin(QuorumWorld.Node node, String... names) {
         node.beginTurn();
-        node.session.begin(client);
+        node.execution.begin(client);
+        client.attempt.writes = true;
         Key[] keys = new Key[names.length + 1];
         keys[0] = key;
         for (int i = 0; i < names.length; i++) {
             keys[i + 1] = member(names[i]);
         }
-        if (!node.session.fetch(keys, keys.length, key.slot(), () -> {})) {
+        if (!node.execution.fetcher().fetch(client, keys, keys.length, key.slot(), () -> {})) {
             world.pass(50);
         }
-        client.readable(true);
     }
 
     private void change(QuorumWorld.Node node, boolean adds, String... names) {
@@ -69,26 +69,27 @@ class SetSessionTest {
         for (int i = 0; i < names.length; i++) {
             keys[i] = member(names[i]);
         }
-        node.session.enterExclusive();
+        node.execution.enter();
         try {
-            boolean begins = !node.session.readRecord(key, new Record());
-            node.session.changeElements(key, null, SetChanges.of(adds, keys), begins);
+            boolean begins = !node.execution.view().readRecord(key, new Record());
+            node.execution.view().changeElements(key, null, SetChanges.of(adds, keys), begins);
+            node.execution.commit();
         } finally {
-            node.session.exitExclusive();
-            node.session.finish();
+            node.execution.exit();
+            node.execution.fetcher().release(client);
         }
     }
 
     private void delete(QuorumWorld.Node node) {
         begin(node);
         node.beginTurn();
-        node.session.enterExclusive();
+        node.execution.enter();
         try {
-            node.session.changesSet(key);
-            node.session.delete(key, null);
+            node.execution.view().delete(key, null);
+            node.execution.commit();
         } finally {
-            node.session.exitExclusive();
-            node.session.finish();
+            node.execution.exit();
+            node.execution.fetcher().release(client);
         }
         world.pass(50);
     }
@@ -138,10 +139,8 @@ class SetSessionTest {
         QuorumWorld.Node node = world.node(1);
         change(node, true, "a", "b");
         node.beginTurn();
-        node.session.begin(client);
-        assertThatThrownBy(() -> node.session.changesSet(key)).isInstanceOf(NotFetchedException.class);
-        assertThat(client.wantsLock()).isTrue();
-        client.wantsLock(false);
+        node.execution.begin(client);
+        assertThatThrownBy(() -> node.execution.view().delete(key, null)).isSameAs(Restart.Reason.LOCK.restart());
         // Somebody else adds one, of which this node hears when it has read already, and before it deletes.
         begin(node);
         Record header = new Record().copyOf(node.held(key));
@@ -149,10 +148,11 @@ class SetSessionTest {
         node.put(key, header.changeMembers(meanwhile, 77, Record.TYPE_SET, true, new Context().of(header), false, world.millis()));
         node.put(member("x"), new Record().addSibling(meanwhile, 77, new Context(), new byte[0], 0, 0, 0));
         node.beginTurn();
-        node.session.enterExclusive();
-        node.session.delete(key, null);
-        node.session.exitExclusive();
-        node.session.finish();
+        node.execution.enter();
+        node.execution.view().delete(key, null);
+        node.execution.commit();
+        node.execution.exit();
+        node.execution.fetcher().release(client);
         world.pass(50);
         assertThat(held(1, "a", "b", "x")).containsExactly("x");
         assertThat(isThere(node.held(key), world.millis())).isTrue();
@@ -201,14 +201,15 @@ class SetSessionTest {
         QuorumWorld.Node node = world.node(2);
         begin(node);
         Record header = new Record();
-        assertThat(node.session.readRecord(key, header)).isTrue();
-        assertThatThrownBy(() -> node.session.gather(key, header, 99, Integer.MAX_VALUE, true)).isInstanceOf(NotFetchedException.class);
-        assertThat(client.wantsMembers()).isTrue();
+        assertThat(node.execution.view().readRecord(key, header)).isTrue();
+        assertThatThrownBy(() -> node.execution.view().gather(key, header, 99, Integer.MAX_VALUE, true)).isSameAs(Restart.Reason.FETCH.restart());
+        assertThat(client.awaitsElements()).isTrue();
         boolean[] resumed = new boolean[1];
-        assertThat(node.session.fetchMembers(() -> resumed[0] = true)).isFalse();
+        client.fetched.resume = () -> resumed[0] = true;
+        assertThat(node.execution.fetcher().fetchMissing(client)).isFalse();
         world.pass(500);
         assertThat(resumed[0]).isTrue();
-        List<String> gathered = node.session.gather(key, header, 12345, Integer.MAX_VALUE, true).stream()
+        List<String> gathered = node.execution.view().gather(key, header, 12345, Integer.MAX_VALUE, true).stream()
                 .map(each -> new String(each, StandardCharsets.UTF_8))
                 .toList();
         TreeSet<String> expected = new TreeSet<>(List.of(names));
@@ -232,25 +233,34 @@ class SetSessionTest {
         assertThat(held(2, "a", "b")).containsExactly("a");
         QuorumWorld.Node node = world.node(2);
         begin(node, "a");
-        Record header = new Record();
-        assertThat(node.session.readRecord(key, header)).isTrue();
-        assertThatThrownBy(() -> node.session.gatherAhead(key, header, 1)).isInstanceOf(NotFetchedException.class);
-        assertThat(node.session.fetchMembers(() -> {})).isFalse();
-        world.pass(100);
-        node.beginTurn();
-        node.session.enterExclusive();
-        try {
-            node.session.gatherAhead(key, header, 1);
-            node.session.allowWaiting(true);
-            node.session.changeElements(key, null, SetChanges.of(false, member("a")), false);
-            assertThat(node.session.exists(key)).as("b is left").isTrue();
-            node.session.changeElements(key, null, SetChanges.of(false, member("b")), false);
-            assertThat(node.session.exists(key)).isFalse();
-        } finally {
-            node.session.allowWaiting(false);
-            node.session.exitExclusive();
-            node.session.finish();
+        DataView view = node.execution.view();
+        runToItsEnd(node, () -> {
+            view.changeElements(key, null, SetChanges.of(false, member("a")), false);
+            assertThat(view.exists(key)).as("b is left").isTrue();
+            view.changeElements(key, null, SetChanges.of(false, member("b")), false);
+            assertThat(view.exists(key)).isFalse();
+        });
+    }
+
+    /** Starts a command again until it has all that it needs. */
+    private void runToItsEnd(QuorumWorld.Node node, Runnable command) {
+        for (int attempts = 0; attempts < 5; attempts++) {
+            node.beginTurn();
+            node.execution.enter();
+            try {
+                command.run();
+                node.execution.commit();
+                node.execution.fetcher().release(client);
+                return;
+            } catch (Restart e) {
+                assertThat(e.reason()).isEqualTo(Restart.Reason.FETCH);
+            } finally {
+                node.execution.exit();
+            }
+            node.execution.fetcher().fetchMissing(client);
+            world.pass(100);
         }
+        throw new AssertionError("the command does not end");
     }
 
     @Test
@@ -259,11 +269,11 @@ class SetSessionTest {
         change(world.node(2), false, "a");
         QuorumWorld.Node node = world.node(3);
         begin(node);
-        assertThat(node.session.readRecord(key, new Record())).isTrue();
-        assertThatThrownBy(() -> node.session.exists(key)).isInstanceOf(NotFetchedException.class);
-        assertThat(node.session.fetchMembers(() -> {})).isFalse();
+        assertThat(node.execution.view().readRecord(key, new Record())).isTrue();
+        assertThatThrownBy(() -> node.execution.view().exists(key)).isSameAs(Restart.Reason.FETCH.restart());
+        assertThat(node.execution.fetcher().fetchMissing(client)).isFalse();
         world.pass(100);
-        assertThat(node.session.exists(key)).isFalse();
-        node.session.finish();
+        assertThat(node.execution.view().exists(key)).isFalse();
+        node.execution.fetcher().release(client);
     }
 }

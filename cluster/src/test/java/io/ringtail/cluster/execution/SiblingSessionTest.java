@@ -18,12 +18,12 @@ import io.ringtail.engine.record.Record;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.jspecify.annotations.Nullable;
 
 /**
- * What a session writes of keys whose siblings are kept, message by message: five members, of which three have a key.
+ * What an execution writes of keys whose siblings are kept, message by message: five members, of which three have a key.
  */
 class SiblingSessionTest {
     private static final Keyspace SLOPPY = new Keyspace(
@@ -31,7 +31,7 @@ class SiblingSessionTest {
 
     private final QuorumWorld world = new QuorumWorld(5, SLOPPY);
     private final Key key = world.keyOf("k", 1, 2, 3);
-    private final CommandContext client = new CommandContext();
+    private final ClientState client = new ClientState();
 
     @AfterEach
     void nothingIsLeft() {
@@ -61,8 +61,8 @@ class SiblingSessionTest {
     /** Locks the key's slot and reads the key. */
     private void begin(QuorumWorld.Node node) {
         node.beginTurn();
-        node.session.begin(client);
-        if (node.session.fetch(new Key[] {key}, 1, key.slot(), () -> {})) {
+        node.execution.begin(client);
+        if (node.execution.fetcher().fetch(client, new Key[] {key}, 1, key.slot(), () -> {})) {
             return;
         }
         world.pass(50);
@@ -70,14 +70,14 @@ class SiblingSessionTest {
 
     private void write(QuorumWorld.Node node, String value, @Nullable Context seen) {
         node.beginTurn();
-        node.session.begin(client);
-        client.readable(true);
-        node.session.enterExclusive();
+        node.execution.begin(client);
+        node.execution.enter();
         try {
-            node.session.write(key, bytes(value), 0, bytes(value).length, 0, seen);
+            node.execution.view().write(key, bytes(value), 0, bytes(value).length, 0, seen);
+            node.execution.commit();
         } finally {
-            node.session.exitExclusive();
-            node.session.finish();
+            node.execution.exit();
+            node.execution.fetcher().release(client);
         }
     }
 
@@ -90,10 +90,11 @@ class SiblingSessionTest {
     void aWriteIsOfWhatHasBeenReadUnderTheLock() {
         QuorumWorld.Node node = world.node(1);
         node.beginTurn();
-        node.session.begin(client);
-        node.session.enterExclusive();
-        assertThatThrownBy(() -> node.session.write(key, bytes("v"), 0, 1, 0)).isInstanceOf(NotFetchedException.class);
-        node.session.exitExclusive();
+        node.execution.begin(client);
+        node.execution.enter();
+        assertThatThrownBy(() -> node.execution.view().write(key, bytes("v"), 0, 1, 0)).isSameAs(Restart.Reason.LOCK.restart());
+        node.execution.commit();
+        node.execution.exit();
         set(node, "one");
         world.pass(50);
         set(world.node(2), "two");
@@ -133,7 +134,7 @@ class SiblingSessionTest {
         QuorumWorld.Node node = world.node(4);
         begin(node);
         assertThatThrownBy(() -> write(node, "v", null)).isInstanceOf(QuorumException.class).hasMessageContaining("no replica");
-        assertThat(client.isLocked()).isFalse();
+        assertThat(client.fetched.isLocked()).isFalse();
     }
 
     @Test
@@ -147,7 +148,7 @@ class SiblingSessionTest {
         world.slow(1, 4, 200);
         world.slow(1, 5, 200);
         write(node, "first", null);
-        WriteGroup group = client.takeGroup();
+        WriteGroup group = client.unsettled.takeGroup();
         assertThat(group).isNotNull();
         Record first = node.held(key);
         world.slow(1, 4, 0);
@@ -205,24 +206,24 @@ class SiblingSessionTest {
 
     @Test
     void twoNodesThatCarryOutChangesOfAKeyAtOnceLeaveAsManySiblingsAsThereWereNodes() {
-        CommandContext other = new CommandContext();
+        ClientState other = new ClientState();
         for (int i = 0; i < 5; i++) {
             QuorumWorld.Node one = world.node(1);
             QuorumWorld.Node two = world.node(2);
             begin(one);
             two.beginTurn();
-            two.session.begin(other);
-            if (!two.session.fetch(new Key[] {key}, 1, key.slot(), () -> {})) {
+            two.execution.begin(other);
+            if (!two.execution.fetcher().fetch(other, new Key[] {key}, 1, key.slot(), () -> {})) {
                 world.pass(50);
             }
             write(one, "one " + i, null);
             two.beginTurn();
-            two.session.begin(other);
-            other.readable(true);
-            two.session.enterExclusive();
-            two.session.write(key, bytes("two " + i), 0, bytes("two " + i).length, 0);
-            two.session.exitExclusive();
-            two.session.finish();
+            two.execution.begin(other);
+            two.execution.enter();
+            two.execution.view().write(key, bytes("two " + i), 0, bytes("two " + i).length, 0);
+            two.execution.commit();
+            two.execution.exit();
+            two.execution.fetcher().release(other);
             world.pass(50);
             hold("one " + i, "two " + i);
         }

@@ -4,7 +4,7 @@ import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.CommandContext;
+import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.quorum.QuorumWorld.Result;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
@@ -245,10 +245,10 @@ class DatacenterLevelsTest {
     }
 
     private long primary(int node, Key of, @Nullable ConsistencyLevel level) {
-        CommandContext client = new CommandContext();
+        ClientState client = new ClientState();
         client.writeLevel(level);
-        assertThat(world.node(node).session.begin(client)).isTrue();
-        long primary = world.node(node).session.primary(of);
+        assertThat(world.node(node).execution.begin(client)).isTrue();
+        long primary = world.node(node).execution.forwarder().primary(client, of);
         return primary == 0 ? node : primary;
     }
 

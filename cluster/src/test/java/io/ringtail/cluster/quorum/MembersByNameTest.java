@@ -3,7 +3,7 @@ package io.ringtail.cluster.quorum;
 import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.CommandContext;
+import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -26,7 +26,7 @@ class MembersByNameTest {
     private final QuorumWorld world = new QuorumWorld(5);
     private final Key set = world.keyOf("set", 1, 2, 3);
     private final Key member = MemberKeys.set(new Key(), set, Record.TYPE_SET, new byte[] {'m'}, 0, 1);
-    private final CommandContext client = new CommandContext();
+    private final ClientState client = new ClientState();
 
     private final Record begun = changed(new Record(), hlc(0), FIRST, true, true);
     private final Record added = added(hlc(0), FIRST);
@@ -59,20 +59,19 @@ class MembersByNameTest {
     private boolean isMember(Runnable meanwhile) {
         QuorumWorld.Node node = world.node(4);
         node.beginTurn();
-        node.session.begin(client);
+        node.execution.begin(client);
         boolean[] resumed = new boolean[1];
-        assertThat(node.session.fetch(new Key[] {set, member}, 2, -1, () -> resumed[0] = true)).isFalse();
+        assertThat(node.execution.fetcher().fetch(client, new Key[] {set, member}, 2, -1, () -> resumed[0] = true)).isFalse();
         world.pass(2);
         meanwhile.run();
         world.pass(500);
         assertThat(resumed[0]).isTrue();
-        client.readable(true);
         Record header = new Record();
         Record found = new Record();
-        boolean isThere = node.session.readRecord(set, header)
-                && node.session.readRecord(member, found)
-                && header.hasMember(found, node.session.nowMillis());
-        node.session.finish();
+        boolean isThere = node.execution.view().readRecord(set, header)
+                && node.execution.view().readRecord(member, found)
+                && header.hasMember(found, node.execution.view().nowMillis());
+        node.execution.fetcher().release(client);
         return isThere;
     }
 

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.RepairOptions;
 import io.ringtail.cluster.antientropy.RepairServer;
-import io.ringtail.cluster.execution.ClusterSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.ForwardListener;
 import io.ringtail.cluster.execution.Forwarding;
 import io.ringtail.cluster.execution.LocalCoordinator;
+import io.ringtail.cluster.execution.Peers;
 import io.ringtail.cluster.execution.SlotLocks;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.hint.HintOptions;
@@ -307,7 +308,7 @@ public final class QuorumWorld implements AutoCloseable {
         public final Relay relay;
         public final ReplicaData data;
         public final SlotLocks locks = new SlotLocks();
-        public final ClusterSession session;
+        public final Execution execution;
         /** {@code "2 name"}: for whom, which key. */
         public final List<String> hints = new ArrayList<>();
         public final List<String> heard = new ArrayList<>();
@@ -372,11 +373,10 @@ public final class QuorumWorld implements AutoCloseable {
                     id, calls, this, this, reachability, data, clock, this, QuorumOptions.DEFAULT, this::beginTurn);
             replica = new Replica(data, this, clock, this, this, this::beginTurn);
             relay = new Relay(id, replica, calls, this::isReachable, QuorumOptions.DEFAULT.writeTimeoutMillis(), this::beginTurn);
-            session = new ClusterSession(
-                    new ClusterSession.Self(id, store.actor(), () -> null, needed -> needed <= spokenByAll ? null : "not all can read that"),
+            execution = Execution.onLoop(
                     new LocalCoordinator(store, this::wallMillis, clock, each -> ring().keepsSiblings(each.bytes(), each.userKeyOffset(), each.userKeySize()), Set.of(), 128),
-                    quorums, this, reachability, locks, clock, this,
-                    new TestForwarding());
+                    new Peers(id, this, quorums, this, reachability, locks, new TestForwarding(), () -> null,
+                            needed -> needed <= spokenByAll ? null : "not all can read that"));
         }
 
         private final class TestForwarding implements Forwarding {
@@ -440,7 +440,7 @@ public final class QuorumWorld implements AutoCloseable {
             if (hintStore != null) {
                 endHints(hintStore);
             }
-            long position = session.endTurn();
+            long position = execution.endTurn();
             if (position != 0) {
                 throw new AssertionError("nothing here waits for the disk");
             }
@@ -691,7 +691,7 @@ public final class QuorumWorld implements AutoCloseable {
 
         void close() {
             try {
-                session.close();
+                execution.close();
                 replica.close();
                 store.close();
                 if (hintStore != null && !hintStore.store().isReadOnlyForGood()) {

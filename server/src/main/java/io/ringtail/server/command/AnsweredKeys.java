@@ -14,22 +14,22 @@ final class AnsweredKeys {
 
     private AnsweredKeys() {}
 
-    /** Walks them, between two tokens; {@link io.ringtail.cluster.execution.DataSession#scan} otherwise. */
+    /** Walks them, between two tokens; {@link io.ringtail.cluster.execution.DataView#scan} otherwise. */
     static PausingCursor scan(Call call, int database, long fromToken, long throughToken) {
-        TokenRanges answered = call.session().context().answeredTokens();
+        TokenRanges answered = call.session().state().answeredTokens();
         return answered == null
-                ? PausingCursor.of(call.data().scan(database, fromToken, throughToken))
-                : new RangesWalk(answered, fromToken, throughToken, (from, through) -> PausingCursor.of(call.data().scan(database, from, through)));
+                ? call.data().scan(database, fromToken, throughToken)
+                : new RangesWalk(answered, fromToken, throughToken, (from, through) -> call.data().scan(database, from, through));
     }
 
     /** Whether a key is one of them. */
     static boolean has(Call call, Key key) {
-        TokenRanges answered = call.session().context().answeredTokens();
+        TokenRanges answered = call.session().state().answeredTokens();
         return answered == null || answered.contains(key.token());
     }
 
     static long count(Call call) {
-        if (call.session().context().answeredTokens() == null) {
+        if (call.session().state().answeredTokens() == null) {
             return call.data().countKeys(call.database());
         }
         long count = 0;
@@ -44,7 +44,7 @@ final class AnsweredKeys {
     /** A place at random among them. */
     static long randomToken(Call call) {
         long random = ThreadLocalRandom.current().nextLong();
-        TokenRanges answered = call.session().context().answeredTokens();
+        TokenRanges answered = call.session().state().answeredTokens();
         return answered == null ? random : answered.pick(random);
     }
 }

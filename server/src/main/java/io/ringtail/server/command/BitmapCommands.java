@@ -1,11 +1,12 @@
 package io.ringtail.server.command;
 
-import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
-import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.CHANGES_PART;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
+import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
+import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.READONLY;
+import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.engine.record.Key;
@@ -42,7 +43,7 @@ final class BitmapCommands {
 
     static void register(CommandTable table) {
         table.add("setbit", 4, BitmapCommands::setbit)
-                .flags(WRITE, DENYOOM, CHANGES_PART)
+                .flags(WRITE, DENYOOM, CHANGES_PART, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs(
                         "bitmap",

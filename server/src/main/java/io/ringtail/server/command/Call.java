@@ -1,6 +1,7 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.DataView;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.OpenCollection;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
@@ -24,11 +25,12 @@ public final class Call {
     private static final int MAX_QUOTED_BYTES = 128;
 
     private static final int MAX_KEPT_ELEMENT_KEYS = 64;
-    private static final int MAX_KEPT_SCRATCH_BYTES = 64 * 1024;
+    private static final int MAX_KEPT_SCRATCH_BYTES = DataView.REUSABLE_BYTES_MAX;
     /** Longer values are changed where they are; shorter ones are written anew, which takes no longer. */
     private static final int MAX_REWRITTEN_BYTES = 4096;
 
-    private final DataSession data;
+    private final Execution execution;
+    private final DataView data;
     private final Key key = new Key();
     private final Record record = new Record();
     private final Key otherKey = new Key();
@@ -39,9 +41,9 @@ public final class Call {
     private final OpenCollection collection;
     private final OpenCollection otherCollection;
     private Key[] elementKeys = {new Key()};
-    private final Key[] expectedKeys = new Key[DataSession.PREFETCH_MAX];
-    private final Key[] expectedMembers = new Key[DataSession.PREFETCH_MAX];
-    private final int[] expectedOffsets = new int[DataSession.PREFETCH_MAX];
+    private final Key[] expectedKeys = new Key[Execution.PREFETCH_MAX];
+    private final Key[] expectedMembers = new Key[Execution.PREFETCH_MAX];
+    private final int[] expectedOffsets = new int[Execution.PREFETCH_MAX];
     private byte @Nullable [] expectedArray;
     private int expectedDatabase;
     private int expectedCount;
@@ -55,10 +57,11 @@ public final class Call {
     private int database;
     private @Nullable Session session;
     private long clockNanos;
-    private @Nullable Dispatcher dispatcher;
+    private @Nullable NamedElements named;
 
-    public Call(DataSession data) {
-        this.data = data;
+    public Call(Execution execution) {
+        this.execution = execution;
+        this.data = execution.view();
         this.collection = new OpenCollection(data);
         this.otherCollection = new OpenCollection(data);
         Arrays.setAll(expectedKeys, i -> new Key());
@@ -66,7 +69,8 @@ public final class Call {
     }
 
     /** Points this call at the next command. */
-    public Call begin(Request request, ReplyWriter reply, int database) {
+    public Call begin(Command command, Request request, ReplyWriter reply, int database) {
+        this.named = command.elements();
         this.request = request;
         this.reply = reply;
         this.database = database;
@@ -87,19 +91,6 @@ public final class Call {
         return current;
     }
 
-    void dispatcher(Dispatcher dispatcher) {
-        this.dispatcher = dispatcher;
-    }
-
-    /** What runs this thread's commands; {@code EXEC} runs others through it. */
-    Dispatcher dispatcher() {
-        Dispatcher current = dispatcher;
-        if (current == null) {
-            throw new IllegalStateException("a command is run without a dispatcher");
-        }
-        return current;
-    }
-
     /** The monotonic clock as it was when this was last asked for or set; a command's end is the next one's start. */
     long clockNanos() {
         return clockNanos;
@@ -110,8 +101,13 @@ public final class Call {
         clockNanos = System.nanoTime();
     }
 
-    public DataSession data() {
+    public DataView data() {
         return data;
+    }
+
+    /** For the path, and for commands that wait for replicas. Commands on data need only {@link #data}. */
+    public Execution execution() {
+        return execution;
     }
 
     public ReplyWriter reply() {
@@ -172,9 +168,9 @@ public final class Call {
         expectedDatabase = inDatabase;
         expectedCount = count;
         expectedNext = 0;
-        data.prefetch(expectedKeys, count);
+        execution.prefetch(expectedKeys, count);
         if (memberCount > 0) {
-            data.prefetch(expectedMembers, memberCount);
+            execution.prefetch(expectedMembers, memberCount);
         }
     }
 
@@ -272,7 +268,7 @@ public final class Call {
         if ((long) start + size > before) {
             checkValueSize((long) start + size);
         }
-        if (read != null && !isRewritten(before) || start - before > DataSession.COPIED_AT_ONCE_MAX) {
+        if (read != null && !isRewritten(before) || start - before > DataView.COPIED_AT_ONCE_MAX) {
             data.patch(of, read == null ? otherRecord.clear() : read, start, bytes, offset, size);
             return;
         }
@@ -320,8 +316,7 @@ public final class Call {
     public boolean open(CollectionType type) {
         Key of = key(1);
         boolean found = open(collection, of, type);
-        NamedElements named = dispatcher == null || !collection.isLarge() ? null : dispatcher.elementsOf(request);
-        if (named != null && named.count(request) > 1) {
+        if (named != null && collection.isLarge() && named.count(request) > 1) {
             Key[] elements = elementKeys(named.count(request));
             int count = 0;
             for (int i = named.first(request); i < request.count(); i += named.step()) {

@@ -18,7 +18,7 @@ public final class Command {
     private final int arity;
     private final CommandHandler handler;
     private final Set<CommandFlag> flags = EnumSet.noneOf(CommandFlag.class);
-    private int flagMask;
+    private long flagMask;
     private String fullName;
     private int index = -1;
     private @Nullable CommandIndex subcommandIndex;
@@ -56,7 +56,7 @@ public final class Command {
     public Command flags(CommandFlag... more) {
         for (CommandFlag flag : more) {
             flags.add(flag);
-            flagMask |= 1 << flag.ordinal();
+            flagMask |= 1L << flag.ordinal();
         }
         return this;
     }
@@ -173,7 +173,12 @@ public final class Command {
     }
 
     public boolean has(CommandFlag flag) {
-        return (flagMask & 1 << flag.ordinal()) != 0;
+        return (flagMask & 1L << flag.ordinal()) != 0;
+    }
+
+    /** Whether it reads or writes the keys that it names and does nothing else, so that any session can run it. */
+    boolean usesNamedKeysOnly() {
+        return (has(CommandFlag.READONLY) || has(CommandFlag.WRITE)) && !has(CommandFlag.WORKER) && !has(CommandFlag.NO_MULTI);
     }
 
     public Map<String, Command> subcommands() {

@@ -19,42 +19,36 @@ public enum CommandFlag {
     NO_MULTI,
     MOVABLEKEYS,
     ALLOW_BUSY,
-    /**
-     * Ringtail's own, not shown to clients: reads several keys at one moment, so it runs exclusively though it writes
-     * nothing.
-     */
+
+    // Ringtail's own, which clients are not shown.
+
+    /** Reads several keys at one moment, so it runs in the exclusive section though it writes nothing. */
     EXCLUSIVE,
-    /**
-     * Ringtail's own, not shown to clients: does with each of its keys the same, whatever the others hold. In a cluster
-     * any node carries it out, whosever the keys are, and each key is a write by itself.
-     */
+    /** May write its key without reading it. In a cluster any node then carries it out. */
+    OVERWRITES,
+    /** Does the same with each of its keys, whatever the others hold. In a cluster any node carries it out. */
     KEYWISE,
     /**
-     * Ringtail's own, not shown to clients: reads and writes its first key, and overwrites others unseen. In a cluster
-     * it is the first key's. One that is {@link #KEYWISE} writes its first key, and only reads the others.
+     * Reads and writes its first key, and overwrites others unseen. In a cluster it runs at the primary of the first
+     * key. One that is {@link #KEYWISE} writes its first key, and only reads the others.
      */
     FIRST_KEY,
-    /**
-     * Ringtail's own, not shown to clients: changes a collection, which is there in every keyspace as it is where siblings
-     * are kept. In a cluster it is carried out at one replica of the key, under its slot's lock.
-     */
+    /** Neither fails nor reads anything new after its first change, so a node alone need not stage its changes. */
+    READS_FIRST,
+    /** Changes a collection. In a cluster it runs at a replica of the key, under its slot's lock. */
     CHANGES_COLLECTION,
-    /**
-     * Ringtail's own, not shown to clients: walks elements before it writes. In a cluster it waits for them, which a
-     * transaction cannot.
-     */
-    GATHERS,
-    /** Ringtail's own, not shown to clients: walks all elements of the collections that it reads. */
+    /** Picks random elements of a collection: one, or as many as the argument behind the key says. */
+    PICKS,
+    /** Walks all elements of the collections that it reads. */
     WALKS,
-    /** Ringtail's own, not shown to clients: changes a part of a string, which may be large. */
+    /** Changes a part of a string, which may be large. */
     CHANGES_PART,
-    /** Ringtail's own, not shown to clients: may take long, so a worker runs it, never an event loop. */
+    /** May take long, so a worker runs it, never an event loop. */
     WORKER,
-    /**
-     * Ringtail's own, not shown to clients: tells of the client's connection, or changes it. Another node, which
-     * carries out a transaction for it, has none.
-     */
+    /** Tells of the client's connection, or changes it. Another node that runs a transaction for it has none. */
     CONNECTION,
-    /** Ringtail's own, not shown to clients: runs the command that its arguments are, and tells how that went. */
+    /** Runs the commands of the client's transaction. */
+    RUNS_QUEUE,
+    /** Runs the command that its arguments are, and tells how that went. */
     TRACES
 }

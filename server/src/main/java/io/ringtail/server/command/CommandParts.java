@@ -228,7 +228,7 @@ final class CommandParts {
             for (int i = 3; i < request.count(); i++) {
                 if (request.size(i) == 2) {
                     i++;
-                    into = TransactionCommands.database(request, i, database, databaseCount);
+                    into = TransactionRun.database(request, i, database, databaseCount);
                 } else {
                     replaces = true;
                 }

@@ -108,6 +108,16 @@ public final class CommandTable {
         return subcommand == null ? command : subcommand;
     }
 
+    /** {@link #resolve} of a request that has passed the dispatcher's checks. */
+    public Command require(Request request) {
+        Command command = resolve(request);
+        if (command == null || !command.takes(request.count())) {
+            // The node that has forwarded it is of a later version.
+            throw new CommandException("ERR this node does not carry out a command it was forwarded");
+        }
+        return command;
+    }
+
     /** All commands and subcommands, each at its {@link Command#index}. */
     public List<Command> indexed() {
         return indexed;

@@ -191,8 +191,8 @@ final class ConnectionCommands {
     private void reset(Call call) {
         Session session = call.session();
         session.endTransaction();
-        session.context().readLevel(null);
-        session.context().writeLevel(null);
+        session.state().readLevel(null);
+        session.state().writeLevel(null);
         services.sessions().stopMonitor(session);
         session.database(0);
         session.name("");

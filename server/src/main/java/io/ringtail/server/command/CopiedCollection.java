@@ -1,6 +1,6 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.DataView;
 import io.ringtail.cluster.execution.OpenCollection;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ElementChanges;
@@ -53,12 +53,12 @@ final class CopiedCollection {
         return elements;
     }
 
-    void write(DataSession data, Key to) {
+    void write(DataView data, Key to) {
         write(data, to, elements, endMillis);
     }
 
     /** Stores a collection in place of whatever a key holds. */
-    static void write(DataSession data, Key to, ElementChanges elements, long endMillis) {
+    static void write(DataView data, Key to, ElementChanges elements, long endMillis) {
         for (int i = 0; i < elements.count(); i++) {
             Call.checkElement(to, elements.name(i).length);
         }

@@ -2,6 +2,7 @@ package io.ringtail.server.command;
 
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
+import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.engine.record.Key;
@@ -26,19 +27,19 @@ final class CounterCommands {
 
     static void register(CommandTable table) {
         table.add("incr", 2, call -> add(call, 1))
-                .flags(WRITE, DENYOOM, FAST)
+                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs("string", "1.0.0", "O(1)", "Adds one to the integer a key holds; none counts as 0.", "key");
         table.add("decr", 2, call -> add(call, -1))
-                .flags(WRITE, DENYOOM, FAST)
+                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs("string", "1.0.0", "O(1)", "Takes one from the integer a key holds; none counts as 0.", "key");
         table.add("incrby", 3, call -> add(call, call.integer(2)))
-                .flags(WRITE, DENYOOM, FAST)
+                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs("string", "1.0.0", "O(1)", "Adds to the integer a key holds; none counts as 0.", "key increment");
         table.add("decrby", 3, CounterCommands::decrby)
-                .flags(WRITE, DENYOOM, FAST)
+                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs(
                         "string",

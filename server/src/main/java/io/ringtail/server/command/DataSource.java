@@ -1,7 +1,7 @@
 package io.ringtail.server.command;
 
 import io.netty.channel.EventLoop;
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ForwardHandler;
 import io.ringtail.server.metrics.Metrics;
@@ -10,8 +10,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data behind this server, as its assembly hands them over: sessions for threads, and what the server has to tell
- * or to do about storage as a whole. Implemented over the cluster's coordinator and, in tests, over a map on the heap.
+ * The data behind this server, as its assembly hands them over: an execution for each thread, and what the server has to tell
+ * or to do about storage as a whole. Tests and the simulation have their own.
  *
  * <p>Safe for concurrent use.
  */
@@ -22,8 +22,8 @@ public interface DataSource extends AutoCloseable {
     /** What is under way for clients may occupy, here and in messages between nodes. The same each time. */
     MemoryBudget memory();
 
-    /** A session for one thread; {@code mayBlock} on workers, never on an event loop. The caller closes it. */
-    DataSession session(boolean mayBlock);
+    /** What one worker runs commands with. The caller closes it. */
+    Execution workerExecution();
 
     /**
      * What one event loop has of the data. Called once for each, before anything else of the loop's.
@@ -31,10 +31,7 @@ public interface DataSource extends AutoCloseable {
      * @param beginTurn called when there is something for the end of a turn, so that there will be one
      * @param forwarded carries out what other nodes send
      */
-    default LoopData openLoop(EventLoop loop, Runnable beginTurn, ForwardHandler forwarded) {
-        DataSession session = session(false);
-        return () -> session;
-    }
+    LoopData openLoop(EventLoop loop, Runnable beginTurn, ForwardHandler forwarded);
 
     /**
      * Takes up the node's place among others. Called once, before clients are served.

@@ -4,7 +4,7 @@ import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.DataView;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -75,18 +75,14 @@ final class ExpiryCommands {
     private static void expire(Call call, boolean seconds, boolean relative, String command) {
         int options = options(call);
         long expireAtMillis = ExpireTime.ofCommand(call, 2, seconds, relative, command);
-        DataSession data = call.data();
+        DataView data = call.data();
         Key key = call.key(1);
         Record record = call.record();
         boolean found = data.read(key, record, ValuePart.NONE)
                 && (options == 0 || allows(options, record.expireAtMillis(), expireAtMillis));
         if (found) {
             if (expireAtMillis <= data.nowMillis()) {
-                if (record.showsCollection()) {
-                    data.delete(key, null);
-                } else {
-                    data.delete(key);
-                }
+                data.deleteFound(key, record);
             } else {
                 data.expire(key, expireAtMillis);
             }

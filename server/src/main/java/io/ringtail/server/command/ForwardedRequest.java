@@ -1,6 +1,6 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.execution.CommandContext;
+import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
@@ -39,7 +39,7 @@ public record ForwardedRequest(
     /** Writes what {@code session} has asked for, ready to be sent behind a message's header. */
     static void write(MessageWriter out, Session session, Request request, ReplyWriter reply) {
         Transaction transaction = session.transaction();
-        CommandContext context = session.context();
+        ClientState context = session.state();
         out.begin(MessageType.FORWARD)
                 .writeByte(reply.protocolVersion())
                 .writeByte(session.database())

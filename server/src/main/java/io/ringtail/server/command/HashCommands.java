@@ -5,6 +5,7 @@ import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.READONLY;
+import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
@@ -36,12 +37,12 @@ final class HashCommands {
 
     static void register(CommandTable table) {
         table.add("hset", -4, call -> call.reply().integer(set(call)))
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION)
+                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION, READS_FIRST)
                 .keys(1, 1, 1)
                 .elements(HASH, 2, 2)
                 .docs(GROUP, "2.0.0", "O(N), N fields named", "Sets fields of a hash; creates the key if it holds none.", "key field value [field value ...]");
         table.add("hmset", -4, HashCommands::hmset)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION)
+                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION, READS_FIRST)
                 .keys(1, 1, 1)
                 .elements(HASH, 2, 2)
                 .docs(GROUP, "2.0.0", "O(N), N fields named", "Sets fields of a hash; HSET does that, too.", "key field value [field value ...]");
@@ -61,7 +62,7 @@ final class HashCommands {
                 .elements(HASH, 2, 1)
                 .docs(GROUP, "2.0.0", "O(N), N fields named", "Answers the values of fields.", "key field [field ...]");
         table.add("hdel", -3, HashCommands::hdel)
-                .flags(WRITE, FAST, CHANGES_COLLECTION)
+                .flags(WRITE, FAST, CHANGES_COLLECTION, READS_FIRST)
                 .keys(1, 1, 1)
                 .elements(HASH, 2, 1)
                 .docs(GROUP, "2.0.0", "O(N), N fields named", "Removes fields; the last one takes the key with it.", "key field [field ...]");
@@ -92,7 +93,7 @@ final class HashCommands {
                 .keys(1, 1, 1)
                 .docs(GROUP, "2.0.0", "O(N), N fields", "Lists the values of a hash.", "key");
         table.add("hincrby", 4, HashCommands::hincrby)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION)
+                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION, READS_FIRST)
                 .keys(1, 1, 1)
                 .elements(HASH, 2, 2)
                 .docs(GROUP, "2.0.0", "O(1)", "Adds to the integer of a field; none counts as 0.", "key field increment");
@@ -102,7 +103,7 @@ final class HashCommands {
                 .elements(HASH, 2, 2)
                 .docs(GROUP, "2.6.0", "O(1)", "Adds to the floating-point number of a field; none counts as 0.", "key field increment");
         table.add("hrandfield", -2, HashCommands::hrandfield)
-                .flags(READONLY)
+                .flags(READONLY, CommandFlag.PICKS)
                 .keys(1, 1, 1)
                 .docs(GROUP, "6.2.0", "O(N), N fields answered", "Answers random fields of a hash.", "key [count [WITHVALUES]]");
         table.add("hscan", -3, call -> ElementScan.run(call, HASH, "HSCAN"))

@@ -482,7 +482,7 @@ final class InfoCommand {
     }
 
     private void keyspace(Lines lines, Call call) {
-        TokenRanges answered = call.session().context().answeredTokens();
+        TokenRanges answered = call.session().state().answeredTokens();
         if (answered != null) {
             answeredKeyspace(lines, call, answered);
             return;

@@ -1,23 +1,19 @@
 package io.ringtail.server.command;
 
-import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
-import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.EXCLUSIVE;
 import static io.ringtail.server.command.CommandFlag.FAST;
+import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
+import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.DataSession;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.protocol.Request;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * Keys deleted, looked for, renamed and copied. Stateless; each handler is confined to the thread that runs its call.
@@ -99,43 +95,15 @@ final class KeyCommands {
     }
 
     private static void del(Call call) {
-        DataSession data = call.data();
-        if (call.count() == 2) {
-            Key key = call.key(1);
-            Record record = call.record();
-            boolean found = data.read(key, record, ValuePart.NONE);
-            if (found && record.showsCollection()) {
-                data.changesSet(key);
-                data.delete(key, null);
-            } else if (found) {
-                data.delete(key);
-            }
-            call.reply().integer(found ? 1 : 0);
-            return;
-        }
-        // A key named twice counts once. ByteBuffers are comparable, so colliding hash codes cost no more than a tree.
-        Request request = call.request();
-        Map<ByteBuffer, Boolean> found = new LinkedHashMap<>();
-        Record record = call.record();
+        int deleted = 0;
         for (int i = 1; i < call.count(); i++) {
             Key key = call.key(i);
-            if (data.read(key, record, ValuePart.NONE)) {
-                if (record.showsCollection()) {
-                    data.changesSet(key);
-                }
-                found.put(ByteBuffer.wrap(request.array(), request.offset(i), request.size(i)), record.showsCollection());
+            if (call.data().read(key, call.record(), ValuePart.NONE)) {
+                call.data().deleteFound(key, call.record());
+                deleted++;
             }
         }
-        Key key = call.otherKey();
-        found.forEach((name, isSet) -> {
-            key.set(call.database(), request.array(), name.position(), name.remaining());
-            if (isSet) {
-                data.delete(key, null);
-            } else {
-                data.delete(key);
-            }
-        });
-        call.reply().integer(found.size());
+        call.reply().integer(deleted);
     }
 
     private static void exists(Call call) {
@@ -172,7 +140,7 @@ final class KeyCommands {
         if (!sameKey(call)) {
             Key to = call.key(2, call.otherKey());
             transfer(call, to);
-            delete(call);
+            call.data().deleteFound(call.key(1), call.record());
         }
         call.reply().ok();
     }
@@ -187,7 +155,7 @@ final class KeyCommands {
             return;
         }
         transfer(call, to);
-        delete(call);
+        call.data().deleteFound(call.key(1), call.record());
         call.reply().integer(1);
     }
 
@@ -227,7 +195,7 @@ final class KeyCommands {
             return;
         }
         transfer(call, to);
-        delete(call);
+        call.data().deleteFound(call.key(1), call.record());
         call.reply().integer(1);
     }
 
@@ -235,22 +203,9 @@ final class KeyCommands {
     private static void transfer(Call call, Key to) {
         Record record = call.record();
         if (record.showsCollection()) {
-            Key from = call.key(1);
-            if (!call.data().changesTogether(from, to)) {
-                throw InPartsException.INSTANCE;
-            }
-            CopiedCollection.read(call, from).write(call.data(), to);
-            return;
-        }
-        call.data().copy(call.key(1), record, to);
-    }
-
-    /** Deletes what was carried elsewhere. */
-    private static void delete(Call call) {
-        if (call.record().showsCollection()) {
-            call.data().delete(call.key(1), null);
+            CopiedCollection.read(call, call.key(1)).write(call.data(), to);
         } else {
-            call.data().delete(call.key(1));
+            call.data().copy(call.key(1), record, to);
         }
     }
 

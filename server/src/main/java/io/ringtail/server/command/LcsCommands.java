@@ -4,6 +4,7 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
 import io.ringtail.protocol.ReplyWriter;
 import java.util.Arrays;
 
@@ -63,14 +64,17 @@ final class LcsCommands {
         byte[] b;
         // Both as they are at one moment; what has to be read from disk for that is read before, and the long
         // computation comes after.
-        call.data().bringIntoMemory(call.key(1));
-        call.data().bringIntoMemory(call.key(2));
-        call.data().enterExclusive();
+        for (int i = 1; i <= 2 && call.execution().worksAhead(); i++) {
+            boolean ignored = call.data().read(call.key(i), call.record(), ValuePart.WARM);
+        }
+        boolean hasEntered = call.execution().enter();
         try {
             a = value(call, 1);
             b = value(call, 2);
         } finally {
-            call.data().exitExclusive();
+            if (hasEntered) {
+                call.execution().exit();
+            }
         }
         if ((a.length + 1L) * (b.length + 1L) > call.scratchSizeMax() / 4) {
             throw TOO_LARGE;

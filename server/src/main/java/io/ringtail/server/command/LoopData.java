@@ -1,15 +1,15 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.transport.ReplyPath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one event loop has of the data: the session of its clients' commands and, where there are other nodes, its part
+ * What one event loop has of the data: the execution of its clients' commands and, where there are other nodes, its part
  * in every turn. Confined to the loop.
  */
 public interface LoopData {
-    DataSession session();
+    Execution execution();
 
     /** Whether this turn has something for other nodes, but so little that it is worth a moment to gather more. */
     default boolean hasFewRequests() {
@@ -37,8 +37,8 @@ public interface LoopData {
         throw new IllegalStateException("there are no other nodes");
     }
 
-    /** Closes the session and gives back what else the loop holds. */
+    /** Closes the execution and gives back what else the loop holds. */
     default void close() {
-        session().close();
+        execution().close();
     }
 }

@@ -1,6 +1,6 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.DataView;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -75,12 +75,12 @@ abstract sealed class MemberStream implements AutoCloseable {
     static final class Walked extends MemberStream {
         private static final int STEPS_BEFORE_LEAP = 64;
 
-        private final DataSession data;
+        private final DataView data;
         private final Key key;
         private final Record header;
         private @Nullable RecordCursor cursor;
 
-        Walked(DataSession data, Key key, Record header) {
+        Walked(DataView data, Key key, Record header) {
             this.data = data;
             this.key = key;
             this.header = header;

@@ -14,7 +14,18 @@ final class MonitorFeed {
 
     private MonitorFeed() {}
 
-    static void send(Sessions sessions, Session from, Request request) {
+    /**
+     * Shows a request to those who monitor. Commands of administrators are not shown, as in Redis. What runs in a
+     * session that is no client's, whose id is 0, is shown where the client has sent it.
+     */
+    static void send(Services services, Session session, Request request) {
+        Command command = services.sessions().isMonitored() && session.id() != 0 ? services.table().resolve(request) : null;
+        if (command != null && !command.has(CommandFlag.SKIP_MONITOR) && !command.has(CommandFlag.ADMIN)) {
+            send(services.sessions(), session, request);
+        }
+    }
+
+    private static void send(Sessions sessions, Session from, Request request) {
         long micros = System.currentTimeMillis() * 1000;
         StringBuilder line = new StringBuilder(128);
         line.append(String.format(Locale.ROOT, "+%d.%06d [%d %s]", micros / 1_000_000, micros % 1_000_000,

@@ -2,8 +2,11 @@ package io.ringtail.server.command;
 
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.protocol.Request;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Which arguments of a command name elements of the collections at its keys, so that those with records of their own can
@@ -37,6 +40,15 @@ record NamedElements(CollectionType type, int first, int step) {
             isSame = (request.array()[request.offset(index) + i] | 0x20) == FIELDS[i];
         }
         return isSame;
+    }
+
+    /** Makes the key of each named element of a collection in a key from {@code empty}, and hands it over. */
+    void forEach(Key of, Request request, Supplier<Key> empty, Consumer<Key> taker) {
+        for (int i = first(request); i < request.count(); i += step) {
+            if (of.userKeySize() + request.size(i) <= MemberKeys.MAX_SIZE) {
+                taker.accept(MemberKeys.set(empty.get(), of, type.id(), request.array(), request.offset(i), request.size(i)));
+            }
+        }
     }
 
     int count(Request request) {

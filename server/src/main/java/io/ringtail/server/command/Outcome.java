@@ -6,14 +6,12 @@ public enum Outcome {
     ANSWERED,
     /** Nothing was written: it has to run on a thread that may wait. */
     NEEDS_WORKER,
-    /** Nothing was written: {@code CLIENT PAUSE} holds it back. */
+    /** Nothing was written: it is to be run again in a moment, or when {@code CLIENT PAUSE} ends. */
     POSTPONED,
     /** Nothing was written: the connection is told when it is to be run again, or is given the reply. */
     AWAITED,
     /** Nothing was written: it is to be run again when all that the client has been answered before has gone out. */
     BEHIND,
-    /** Nothing was written: it has to be carried out in parts. Of no concern outside of this package. */
-    IN_PARTS,
     /**
      * Nothing was written: it has to wait for other nodes, and is to be run beside its connection, so that what has
      * come behind it need not wait for it.

@@ -13,6 +13,8 @@ final class RandomElements {
      * more often as nothing is before it.
      */
     private static final int CANDIDATES = 16;
+    /** Elements that one command takes out, all in one moment. */
+    static final int MAX_TAKEN = 1 << 16;
 
     private RandomElements() {}
 
@@ -33,21 +35,14 @@ final class RandomElements {
         return (int) Math.min(wanted, Integer.MAX_VALUE - CANDIDATES) + CANDIDATES;
     }
 
-    /** How many elements a command asks for, of each collection that it reads, without naming them. */
+    /** How many elements a command looks at that {@linkplain CommandFlag#PICKS picks} some. */
     static int wanted(Command command, Request request) {
-        if (command.has(CommandFlag.WALKS)) {
-            return Integer.MAX_VALUE;
-        }
-        boolean pops = command.name().equals("spop");
-        if (!pops && !command.name().equals("srandmember") && !command.name().equals("hrandfield")) {
-            // One that names no elements may ask whether there are any.
-            return command.elements() == null ? 1 : 0;
-        }
+        boolean pops = command.has(CommandFlag.WRITE);
         boolean several = request.count() > 2;
         if (several && !Numbers.isLong(request.array(), request.offset(2), request.size(2))) {
             return 0;
         }
         long wanted = several ? Math.abs(Numbers.parseLong(request.array(), request.offset(2), request.size(2))) : 1;
-        return candidates(Math.clamp(wanted, 0, pops ? SetCommands.MAX_TAKEN + 1 : Integer.MAX_VALUE));
+        return candidates(Math.clamp(wanted, 0, pops ? MAX_TAKEN + 1 : Integer.MAX_VALUE));
     }
 }

@@ -10,7 +10,7 @@ import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.TRACES;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
-import io.ringtail.cluster.execution.CommandContext;
+import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.gossip.MemberState;
 import io.ringtail.cluster.gossip.NodeLoad;
@@ -93,7 +93,7 @@ final class RingCommands {
     // ---- consistency
 
     private void consistency(Call call) {
-        CommandContext context = call.session().context();
+        ClientState context = call.session().state();
         if (call.count() == 1) {
             tellConsistency(call.reply(), context);
             return;
@@ -135,7 +135,7 @@ final class RingCommands {
         }
     }
 
-    private void tellConsistency(ReplyWriter reply, CommandContext context) {
+    private void tellConsistency(ReplyWriter reply, ClientState context) {
         ClusterView cluster = services.data().cluster();
         reply.mapHeader(3);
         reply.bulk("read");

@@ -4,7 +4,7 @@ import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.DataView;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -86,7 +86,7 @@ final class SerializationCommands {
                 throw CommandException.SYNTAX;
             }
         }
-        DataSession data = call.data();
+        DataView data = call.data();
         Key key = call.key(1);
         boolean found = data.exists(key);
         if (found && !replace) {
@@ -106,7 +106,6 @@ final class SerializationCommands {
             if (elements == null) {
                 data.write(key, payload.array(), payload.offset(), payload.size(), expireAtMillis);
             } else {
-                data.changesSet(key);
                 CopiedCollection.write(data, key, elements, expireAtMillis);
             }
         } else if (found) {

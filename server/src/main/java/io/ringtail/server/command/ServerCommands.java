@@ -9,7 +9,7 @@ import static io.ringtail.server.command.CommandFlag.NO_MULTI;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.session.ReplyMode;
 import java.io.IOException;
@@ -151,7 +151,7 @@ final class ServerCommands {
         long timeoutMillis = timeout(call, 2);
         // Nothing waits within a transaction.
         long patienceMillis = call.session().transaction() == null ? timeoutMillis : -1;
-        call.reply().integer(call.data().awaitReplicas(replicas, patienceMillis, call.session().connection()::runAgain));
+        call.reply().integer(call.execution().awaitReplicas(replicas, patienceMillis, call.session().connection()::runAgain));
     }
 
     private static long timeout(Call call, int index) {
@@ -177,7 +177,7 @@ final class ServerCommands {
             throw new CommandException("ERR value is out of range, must be positive");
         }
         long timeoutMillis = timeout(call, 3);
-        DataSession.SyncedCopies synced = call.data()
+        Execution.SyncedCopies synced = call.execution()
                 .awaitSynced(
                         local == 1,
                         replicas,

@@ -4,8 +4,9 @@ import static io.ringtail.engine.record.CollectionType.SET;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.GATHERS;
+import static io.ringtail.server.command.CommandFlag.PICKS;
 import static io.ringtail.server.command.CommandFlag.READONLY;
+import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.execution.OpenCollection;
@@ -24,8 +25,7 @@ import java.util.List;
  */
 final class SetCommands {
     private static final CommandException NOT_POSITIVE = new CommandException("ERR value is out of range, must be positive");
-    /** Members that one command takes out, all in one moment. */
-    static final int MAX_TAKEN = 1 << 16;
+    private static final int MAX_TAKEN = RandomElements.MAX_TAKEN;
 
     private static final byte[] NO_VALUE = {};
 
@@ -33,12 +33,12 @@ final class SetCommands {
 
     static void register(CommandTable table) {
         table.add("sadd", -3, SetCommands::sadd)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION)
+                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION, READS_FIRST)
                 .keys(1, 1, 1)
                 .elements(SET, 2, 1)
                 .docs("set", "1.0.0", "O(N), N members named", "Puts members into a set; creates the key if it holds none.", "key member [member ...]");
         table.add("srem", -3, SetCommands::srem)
-                .flags(WRITE, FAST, CHANGES_COLLECTION)
+                .flags(WRITE, FAST, CHANGES_COLLECTION, READS_FIRST)
                 .keys(1, 1, 1)
                 .elements(SET, 2, 1)
                 .docs("set", "1.0.0", "O(N), N members named", "Takes members out of a set.", "key member [member ...]");
@@ -58,7 +58,7 @@ final class SetCommands {
                 .elements(SET, 3, 1)
                 .docs("set", "1.0.0", "O(1)", "Takes a member out of a set and puts it into another.", "source destination member");
         table.add("spop", -2, SetCommands::spop)
-                .flags(WRITE, FAST, CHANGES_COLLECTION, GATHERS)
+                .flags(WRITE, FAST, CHANGES_COLLECTION, PICKS, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs("set", "1.0.0", "O(N), N members taken", "Takes random members out of a set.", "key [count]");
     }

@@ -4,13 +4,14 @@ import static io.ringtail.engine.record.CollectionType.SET;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
-import static io.ringtail.server.command.CommandFlag.GATHERS;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
+import static io.ringtail.server.command.CommandFlag.PICKS;
 import static io.ringtail.server.command.CommandFlag.READONLY;
+import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.DataView;
 import io.ringtail.cluster.execution.OpenCollection;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
@@ -59,7 +60,7 @@ final class SetWalkCommands {
                 .keys(1, 1, 1)
                 .docs("set", "1.0.0", "O(N), N members", "Lists the members of a set.", "key");
         table.add("srandmember", -2, SetWalkCommands::srandmember)
-                .flags(READONLY)
+                .flags(READONLY, PICKS)
                 .keys(1, 1, 1)
                 .docs("set", "1.0.0", "O(N), N members answered", "Answers random members of a set.", "key [count]");
         table.add("sscan", -3, call -> ElementScan.run(call, SET, INSTEAD))
@@ -88,15 +89,15 @@ final class SetWalkCommands {
                 })
                 .docs("set", "7.0.0", "O(N), N members", "Counts what is in all of several sets.", "numkeys key [key ...] [LIMIT limit]");
         table.add("sinterstore", -3, call -> store(call, SetJoin.intersection(gathered(call))))
-                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, GATHERS, WALKS)
+                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, READS_FIRST)
                 .keys(1, -1, 1)
                 .docs("set", "1.0.0", "O(N), N members", "Stores what is in all of several sets.", "destination key [key ...]");
         table.add("sunionstore", -3, call -> store(call, SetJoin.union(gathered(call))))
-                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, GATHERS, WALKS)
+                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, READS_FIRST)
                 .keys(1, -1, 1)
                 .docs("set", "1.0.0", "O(N), N members", "Stores what is in any of several sets.", "destination key [key ...]");
         table.add("sdiffstore", -3, call -> store(call, SetJoin.difference(gathered(call))))
-                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, GATHERS, WALKS)
+                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, READS_FIRST)
                 .keys(1, -1, 1)
                 .docs("set", "1.0.0", "O(N), N members", "Stores what is in the first of several sets and in no other.", "destination key [key ...]");
     }
@@ -187,7 +188,7 @@ final class SetWalkCommands {
                 batch.add(join.array(), join.offset(), join.size());
             }
         }
-        DataSession data = call.data();
+        DataView data = call.data();
         Key key = call.key(1);
         Record before = call.record();
         boolean found = data.read(key, before);
@@ -200,10 +201,8 @@ final class SetWalkCommands {
                 members.put(array, offset, size, NO_VALUE, 0, 0, 0, false);
             });
             data.changeElements(key, null, members, true);
-        } else if (found && before.showsCollection()) {
-            data.delete(key, null);
         } else if (found) {
-            data.delete(key);
+            data.deleteFound(key, before);
         }
         call.reply().integer(count);
     }

@@ -48,14 +48,14 @@ public final class ShownReads {
                 || (requests.size() < MAX_BYTES
                         && session.database() == database
                         && session.protocolVersion() == protocolVersion
-                        && session.context().readLevel() == readLevel);
+                        && session.state().readLevel() == readLevel);
     }
 
     public void add(Session session, Request request, int replyIndex) {
         if (count == 0) {
             database = session.database();
             protocolVersion = session.protocolVersion();
-            readLevel = session.context().readLevel();
+            readLevel = session.state().readLevel();
         } else if (count == offsets.length) {
             offsets = Arrays.copyOf(offsets, 2 * count);
             replyIndexes = Arrays.copyOf(replyIndexes, 2 * count);

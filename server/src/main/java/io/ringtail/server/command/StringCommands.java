@@ -1,14 +1,16 @@
 package io.ringtail.server.command;
 
-import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.CHANGES_PART;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.EXCLUSIVE;
 import static io.ringtail.server.command.CommandFlag.FAST;
+import static io.ringtail.server.command.CommandFlag.KEYWISE;
+import static io.ringtail.server.command.CommandFlag.OVERWRITES;
 import static io.ringtail.server.command.CommandFlag.READONLY;
+import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.DataView;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -48,7 +50,7 @@ final class StringCommands {
                 .keys(1, 1, 1)
                 .docs("string", "1.0.0", "O(1)", "Reads the value of a key.", "key");
         table.add("set", -3, StringCommands::set)
-                .flags(WRITE, DENYOOM)
+                .flags(WRITE, DENYOOM, OVERWRITES, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs(
                         "string",
@@ -58,15 +60,15 @@ final class StringCommands {
                         "key value [NX|XX] [GET] [EX seconds|PX milliseconds|EXAT unix-time-seconds"
                                 + "|PXAT unix-time-milliseconds|KEEPTTL]");
         table.add("setnx", 3, StringCommands::setnx)
-                .flags(WRITE, DENYOOM, FAST)
+                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs("string", "1.0.0", "O(1)", "Stores a value if the key holds none.", "key value");
         table.add("setex", 4, call -> setWithTime(call, true, "setex"))
-                .flags(WRITE, DENYOOM)
+                .flags(WRITE, DENYOOM, OVERWRITES, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs("string", "2.0.0", "O(1)", "Stores a value that ends after some seconds.", "key seconds value");
         table.add("psetex", 4, call -> setWithTime(call, false, "psetex"))
-                .flags(WRITE, DENYOOM)
+                .flags(WRITE, DENYOOM, OVERWRITES, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs(
                         "string",
@@ -75,7 +77,7 @@ final class StringCommands {
                         "Stores a value that ends after some milliseconds.",
                         "key milliseconds value");
         table.add("getset", 3, StringCommands::getset)
-                .flags(WRITE, DENYOOM, FAST)
+                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs("string", "1.0.0", "O(1)", "Stores a value and answers the one it replaced.", "key value");
         table.add("getdel", 2, StringCommands::getdel)
@@ -96,7 +98,7 @@ final class StringCommands {
                 .keys(1, -1, 1)
                 .docs("string", "1.0.0", "O(N), N keys", "Reads the values of several keys at one moment.", "key [key ...]");
         table.add("mset", -3, StringCommands::mset)
-                .flags(WRITE, KEYWISE, DENYOOM)
+                .flags(WRITE, KEYWISE, DENYOOM, READS_FIRST)
                 .keys(1, -1, 2)
                 .docs("string", "1.0.1", "O(N), N keys", "Stores several values at one moment.", "key value [key value ...]");
         table.add("msetnx", -3, StringCommands::msetnx)
@@ -109,7 +111,7 @@ final class StringCommands {
                         "Stores several values at one moment, if none of the keys holds one.",
                         "key value [key value ...]");
         table.add("append", 3, StringCommands::append)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_PART)
+                .flags(WRITE, DENYOOM, FAST, CHANGES_PART, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs(
                         "string",
@@ -130,7 +132,7 @@ final class StringCommands {
                 .keys(1, 1, 1)
                 .docs("string", "1.0.0", "O(N), N bytes answered", "The old name of GETRANGE.", "key start end");
         table.add("setrange", 4, StringCommands::setrange)
-                .flags(WRITE, DENYOOM, CHANGES_PART)
+                .flags(WRITE, DENYOOM, CHANGES_PART, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs(
                         "string",
@@ -161,7 +163,7 @@ final class StringCommands {
     private static void setWithOptions(Call call) {
         long options = options(call, 3, NX | XX | GET | KEEPTTL | ANY_EXPIRY);
         long expireAtMillis = (options & ANY_EXPIRY) != 0 ? expireAtMillis(call, options, "set") : 0;
-        DataSession data = call.data();
+        DataView data = call.data();
         ReplyWriter reply = call.reply();
         Key key = call.key(1);
         boolean get = (options & GET) != 0;
@@ -232,7 +234,7 @@ final class StringCommands {
 
     private static void getex(Call call) {
         long options = options(call, 2, PERSIST | ANY_EXPIRY);
-        DataSession data = call.data();
+        DataView data = call.data();
         Key key = call.key(1);
         Record record = call.record();
         if (!call.readString(key, record)) {

@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -91,10 +90,8 @@ final class TransactionParts implements Parts {
         Set<Integer> changed = new HashSet<>();
         for (int i = 0; i < queue.size(); i++) {
             Request request = queue.get(i);
-            Command command = Objects.requireNonNull(table.resolve(request));
-            if (command.name().equals("select") && request.count() == 2) {
-                database = TransactionCommands.selected(request, database, databaseCount);
-            }
+            Command command = table.require(request);
+            database = TransactionRun.databaseAfter(command, request, database, databaseCount);
             Set<Integer> slots = slots(command, request, database);
             if (isAlone(command, request, slots)) {
                 close(open, changed);
@@ -113,7 +110,7 @@ final class TransactionParts implements Parts {
     }
 
     private static boolean isAlone(Command command, Request request, Set<Integer> slots) {
-        return slots.isEmpty() ? command.has(CommandFlag.WRITE) : slots.size() > 1 || RandomElements.wanted(command, request) > 1;
+        return slots.isEmpty() ? command.has(CommandFlag.WRITE) : slots.size() > 1 || Preparation.elementsWanted(command, request) > 1;
     }
 
     private static Set<Integer> slots(Command command, Request request, int database) {

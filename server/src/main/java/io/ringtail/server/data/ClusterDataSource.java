@@ -4,7 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.internal.PlatformDependent;
 import io.ringtail.cluster.antientropy.RepairOptions;
 import io.ringtail.cluster.clock.WallClock;
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.gossip.GossipOptions;
 import io.ringtail.cluster.gossip.SelfReport;
 import io.ringtail.cluster.hint.HintOptions;
@@ -407,11 +407,8 @@ public final class ClusterDataSource implements DataSource {
     }
 
     @Override
-    public DataSession session(boolean mayBlock) {
-        if (!mayBlock) {
-            throw new IllegalStateException("event loops have sessions of their own");
-        }
-        return node.waitingSession();
+    public Execution workerExecution() {
+        return node.workerExecution();
     }
 
     @Override

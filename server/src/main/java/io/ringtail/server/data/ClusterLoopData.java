@@ -1,6 +1,6 @@
 package io.ringtail.server.data;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.server.command.LoopData;
@@ -18,8 +18,8 @@ final class ClusterLoopData implements LoopData {
     }
 
     @Override
-    public DataSession session() {
-        return data.session();
+    public Execution execution() {
+        return data.execution();
     }
 
     @Override

@@ -331,6 +331,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             int previewed = 1;
             while (state == State.SERVING && decoder.next(request)) {
                 session.announced(false);
+                session.state().nextCommand();
                 String refusal = request.refusal();
                 if (refusal == null) {
                     run(request);
@@ -386,28 +387,27 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             return;
         }
         int mark = reply.mark();
-        session.context().commandBegins();
         boolean replies = session.replyMode() == ReplyMode.ON;
-        session.context().replyIndex(replies ? answeredInTurn : -1);
-        session.context().showsReads(replies && turnReads.takesNext());
-        session.context().mayRunBeside(replies && decoder.bufferedBytes() > 0);
-        int shownBefore = session.context().shownInTurn();
+        session.state().attempt.replyIndex = replies ? answeredInTurn : -1;
+        session.state().attempt.showsReads = replies && turnReads.takesNext();
+        session.state().attempt.mayRunBeside = replies && decoder.bufferedBytes() > 0;
+        int shownBefore = session.state().unsettled.shownInTurn();
         replyMemory.begins(next);
         Outcome outcome = context.dispatcher.run(session, next, reply);
         if (replyMemory.ended(outcome == Outcome.ANSWERED)) {
             reply.rollback(mark);
-            session.context().unshow(shownBefore);
+            session.state().unsettled.unshow(shownBefore);
             postpone(keep(next));
             return;
         }
         if (outcome == Outcome.BESIDE && context.dispatcher.isFollowedInItsSlot(decoder, session, next)) {
             // Which would have to wait for it.
-            session.context().mayRunBeside(false);
+            session.state().attempt.mayRunBeside = false;
             outcome = context.dispatcher.run(session, next, reply);
         }
         switch (outcome) {
             case ANSWERED -> {
-                if (session.context().shownInTurn() > shownBefore) {
+                if (session.state().unsettled.shownInTurn() > shownBefore) {
                     turnReads.add(next, answeredInTurn);
                 }
                 answered(mark);
@@ -451,8 +451,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         if (beside == null) {
             beside = new SideBySide(context, session);
         }
-        // There it is found out again whether it needs the slot's lock.
-        session.context().wantsLock(false);
         context.dispatcher.announce(session, next);
         HeldReply toCome = HeldReply.toCome(this);
         hold(toCome, null);
@@ -507,7 +505,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         awaiting = null;
         state = State.SERVING;
         context.beginTurn();
-        context.dispatcher.forwarded(session, array, offset, size);
+        context.dispatcher.forwarded(session, array, offset);
         int mark = reply.mark();
         reply.raw(array, offset, size);
         answered(mark);
@@ -693,7 +691,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             int bytes = out.readableBytes();
             session.sent(bytes);
             context.dispatcher.threadMetrics().sent(bytes);
-            WriteGroup group = session.context().takeGroup();
+            WriteGroup group = session.state().unsettled.takeGroup();
             ShownReads reads = turnReads.take();
             if (turn == null && group == null && reads == null && held.isEmpty()) {
                 send(out);
@@ -702,7 +700,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             }
         } else {
             // Nobody is told of these writes.
-            WriteGroup ignored = session.context().takeGroup();
+            WriteGroup ignored = session.state().unsettled.takeGroup();
         }
         if (behind && held.isEmpty()) {
             if (out == null) {
@@ -996,7 +994,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         session.postponed(true);
         stopReading();
         long millis = context.services.pause().endMillis() - System.currentTimeMillis();
-        context.loop.schedule(this::retry, Math.clamp(millis, session.context().retryMillis(), 1000), TimeUnit.MILLISECONDS);
+        context.loop.schedule(this::retry, Math.clamp(millis, session.state().attempt.retryMillis(), 1000), TimeUnit.MILLISECONDS);
     }
 
     /** Tries a postponed request again. */

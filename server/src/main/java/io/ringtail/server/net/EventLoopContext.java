@@ -2,7 +2,7 @@ package io.ringtail.server.net;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.memory.MemoryShare;
 import io.ringtail.cluster.quorum.Acceptances;
@@ -62,7 +62,7 @@ final class EventLoopContext {
     final SharedReceiveBuffer receiveBuffer = new SharedReceiveBuffer();
 
     private final LoopData loopData;
-    private final DataSession data;
+    private final Execution data;
     private final List<TurnMember> ready = new ArrayList<>();
     private final Runnable endIteration = this::endIteration;
     private final Runnable takeAnotherIteration = this::takeAnotherIteration;
@@ -93,7 +93,7 @@ final class EventLoopContext {
         this.clientMemory = clientMemory;
         this.memory = new MemoryShare(clientMemory.budget());
         this.loopData = services.data().openLoop(loop, this::beginTurn, this::forwarded);
-        this.data = loopData.session();
+        this.data = loopData.execution();
         this.busyNanos = services.metrics().newLoop();
         this.dispatcher = new Dispatcher(services, data);
     }

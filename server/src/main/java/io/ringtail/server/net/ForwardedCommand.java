@@ -4,6 +4,7 @@ import io.ringtail.cluster.quorum.Acceptances;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Dispatcher;
 import io.ringtail.server.command.ForwardedRequest;
 import io.ringtail.server.command.Outcome;
 import io.ringtail.server.session.Session;
@@ -31,9 +32,10 @@ final class ForwardedCommand implements SideRun.Task {
         this.forwarded = forwarded;
         this.run = new SideRun(context, "node", forwarded.database(), forwarded.protocolVersion(), this);
         Session session = run.session();
-        session.context().countFor(acceptances);
-        session.context().readLevel(forwarded.readLevel());
-        session.context().writeLevel(forwarded.writeLevel());
+        session.forwarded();
+        session.state().countFor(acceptances);
+        session.state().readLevel(forwarded.readLevel());
+        session.state().writeLevel(forwarded.writeLevel());
         if (forwarded.transaction()) {
             for (WatchedKey watched : forwarded.watched()) {
                 session.watch(watched);
@@ -62,7 +64,8 @@ final class ForwardedCommand implements SideRun.Task {
 
     @Override
     public Outcome run(Session session, ReplyWriter reply) {
-        return context.dispatcher.runForwarded(session, forwarded, reply);
+        Request request = forwarded.transaction() ? Dispatcher.EXEC : forwarded.requests().getFirst();
+        return context.dispatcher.run(session, request, reply);
     }
 
     @Override

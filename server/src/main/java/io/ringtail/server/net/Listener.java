@@ -193,7 +193,7 @@ public final class Listener {
         keepAlive(channel);
         Session session = serve(channel, services.configuration().text(Settings.REQUIREPASS).isEmpty());
         if (reserved.isForClusterClients(channel.localAddress())) {
-            session.context().answeredTokens(services.maps()::ownTokens);
+            session.state().answeredTokens(services.maps()::ownTokens);
         }
     }
 

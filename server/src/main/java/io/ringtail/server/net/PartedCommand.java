@@ -2,11 +2,11 @@ package io.ringtail.server.net;
 
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Dispatcher;
 import io.ringtail.server.command.Outcome;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.WatchedKey;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Made for each such command. Confined to the event loop of its client.
  */
 final class PartedCommand {
-    private static final Request EXEC = Request.of("EXEC".getBytes(StandardCharsets.US_ASCII));
-
     private final EventLoopContext context;
     private final Session client;
     private final Parts parts;
@@ -52,7 +50,7 @@ final class PartedCommand {
     }
 
     private void begin(Parts.Part part, int index) {
-        Request request = part.transaction() ? EXEC : part.requests().getFirst();
+        Request request = part.transaction() ? Dispatcher.EXEC : part.requests().getFirst();
         SideRun run = new SideRun(context, client.peer(), part.database(), client.protocolVersion(), new SideRun.Task() {
             @Override
             public Outcome run(Session session, ReplyWriter out) {
@@ -76,7 +74,7 @@ final class PartedCommand {
         Session session = run.session();
         session.name(client.name());
         session.announced(true);
-        session.context().actFor(client.context());
+        session.state().actFor(client.state());
         if (part.transaction()) {
             for (WatchedKey watched : part.watched()) {
                 session.watch(watched);

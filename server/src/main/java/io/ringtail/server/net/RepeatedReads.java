@@ -50,7 +50,7 @@ final class RepeatedReads implements SideRun.Task {
 
     /** Begins to run again what is doubtful in {@code held}, which is told. */
     static void begin(EventLoopContext context, Session client, HeldReply held, ShownReads shown) {
-        client.context().repeats(shown.group());
+        client.state().unsettled.repeats(shown.group());
         new RepeatedReads(context, client, held, shown).beginNext();
     }
 
@@ -58,7 +58,8 @@ final class RepeatedReads implements SideRun.Task {
         begun = end;
         end = Math.min(doubtful.requests().size(), begun + togetherMax);
         SideRun run = new SideRun(context, client.peer(), shown.database(), shown.protocolVersion(), this);
-        run.session().context().readLevel(shown.readLevel());
+        run.session().state().readLevel(shown.readLevel());
+        run.session().state().staysOnLoop(true);
         // Not from within a turn's end, which goes over those that have something to send.
         context.loop.execute(run::begin);
     }
@@ -114,7 +115,7 @@ final class RepeatedReads implements SideRun.Task {
             beginNext();
         } else {
             // What was shown of these keys meanwhile may be older than what they are now known to be.
-            client.context().repeats(shown.group());
+            client.state().unsettled.repeats(shown.group());
             held.repeated(doubtful.replyIndexes(), Objects.requireNonNull(replies));
         }
     }

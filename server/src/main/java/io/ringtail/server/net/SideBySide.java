@@ -76,7 +76,7 @@ final class SideBySide {
         Session session = run.session();
         session.name(client.name());
         session.announced(true);
-        session.context().actFor(client.context());
+        session.state().actFor(client.state());
         run.begin();
     }
 }

@@ -83,7 +83,7 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
     void begin() {
         context.beginTurn();
         context.dispatcher.startClock();
-        session.context().replyIndex(0);
+        session.state().attempt.replyIndex = 0;
         Outcome outcome;
         try {
             outcome = task.run(session, reply);
@@ -99,7 +99,7 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
             case POSTPONED, BEHIND -> context.loop.schedule(
                     this::begin, context.services.pause().isActive() ? PAUSED_RETRY_MILLIS : RETRY_MILLIS, TimeUnit.MILLISECONDS);
             case NEEDS_WORKER -> submit();
-            case BESIDE, IN_PARTS -> throw new IllegalStateException("a command that is run beside a connection is " + outcome);
+            case BESIDE -> throw new IllegalStateException("a command that is run beside a connection is " + outcome);
         }
     }
 
@@ -175,7 +175,7 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
         if (out == null) {
             throw new IllegalStateException("a command has no reply");
         }
-        WriteGroup group = session.context().takeGroup();
+        WriteGroup group = session.state().unsettled.takeGroup();
         HeldReply now = new HeldReply(this, out, task.replyCount(), group, null);
         held = now;
         if (turn != null) {

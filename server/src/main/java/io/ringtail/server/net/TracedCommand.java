@@ -35,8 +35,8 @@ final class TracedCommand implements SideRun.Task {
         SideRun run = new SideRun(context, client.peer(), client.database(), client.protocolVersion(), command);
         Session session = run.session();
         session.name(client.name());
-        session.context().actFor(client.context());
-        session.context().trace(command.trace);
+        session.state().actFor(client.state());
+        session.state().trace(command.trace);
         context.loop.execute(run::begin);
     }
 
@@ -52,7 +52,7 @@ final class TracedCommand implements SideRun.Task {
                 reply.error("ERR clients are paused; the command was not run");
                 yield Outcome.ANSWERED;
             }
-            case ANSWERED, AWAITED, BEHIND, BESIDE, IN_PARTS -> outcome;
+            case ANSWERED, AWAITED, BEHIND, BESIDE -> outcome;
         };
     }
 

@@ -42,7 +42,7 @@ final class TurnReads {
 
     /** The turn has ended: takes the reads that its replies wait for; null when there are none. */
     @Nullable ShownReads take() {
-        ReadGroup group = session.context().takeReads();
+        ReadGroup group = session.state().unsettled.takeReads();
         ShownReads reads = shown;
         shown = null;
         if (group == null || reads == null) {

@@ -1,6 +1,6 @@
 package io.ringtail.server.net;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads that run the commands that may wait for a disk, one command of a session at a time; each thread has a data
- * session of its own that may block.
+ * Threads that run the commands that may wait for a disk, one command of a session at a time; each thread has an
+ * {@link Execution} of its own.
  *
  * <p>Safe for concurrent use. The queue holds at most {@value #QUEUE_CAPACITY} commands; {@link #submit} refuses more.
  */
@@ -30,7 +30,7 @@ final class WorkerPool {
     private static final int QUEUE_CAPACITY = 16 * 1024;
 
     /** A thread's dispatcher and data. */
-    private record Desk(Dispatcher dispatcher, DataSession data) {}
+    private record Desk(Dispatcher dispatcher, Execution data) {}
 
     /** Told, on the worker, what became of a command. */
     interface Completion {
@@ -63,7 +63,7 @@ final class WorkerPool {
     }
 
     private Desk newDesk() {
-        DataSession data = services.data().session(true);
+        Execution data = services.data().workerExecution();
         Desk made = new Desk(new Dispatcher(services, data), data);
         desks.add(made);
         return made;
@@ -106,7 +106,7 @@ final class WorkerPool {
         return threads.getQueue().size();
     }
 
-    /** Ends the threads after what they have begun, and closes their data sessions. */
+    /** Ends the threads after what they have begun, and closes their executions. */
     void close(long timeoutMillis) throws InterruptedException {
         threads.shutdown();
         if (!threads.awaitTermination(timeoutMillis, TimeUnit.MILLISECONDS)) {

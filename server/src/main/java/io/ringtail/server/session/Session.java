@@ -1,6 +1,6 @@
 package io.ringtail.server.session;
 
-import io.ringtail.cluster.execution.CommandContext;
+import io.ringtail.cluster.execution.ClientState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,8 @@ public final class Session {
     private String lastCommand = "NULL";
     private @Nullable Transaction transaction;
     private List<WatchedKey> watched = List.of();
-    private final CommandContext context = new CommandContext();
+    private final ClientState state = new ClientState();
+    private boolean isForwarded;
 
     public Session(long id, Connection connection, String peer, String local, boolean loopback, long nowMillis) {
         this.id = id;
@@ -57,8 +58,17 @@ public final class Session {
     }
 
     /** What the cluster knows of this client. */
-    public CommandContext context() {
-        return context;
+    public ClientState state() {
+        return state;
+    }
+
+    /** Whether another node has sent the command, because it is to be carried out here. */
+    public boolean isForwarded() {
+        return isForwarded;
+    }
+
+    public void forwarded() {
+        isForwarded = true;
     }
 
     public Connection connection() {

@@ -4,6 +4,7 @@ import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.server.Server;
 import io.ringtail.server.command.ClusterView;
+import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.DataCommands;
 import io.ringtail.server.command.NodeIds;
 import io.ringtail.server.config.Configuration;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * A cluster of several nodes in this process, on free ports of the loopback interface and real sockets between them.
@@ -31,6 +33,7 @@ public final class LocalCluster implements AutoCloseable {
     private final List<ClusterDataSource> data = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
+    private Consumer<CommandTable> commands = DataCommands::register;
 
     LocalCluster(Path directory) {
         this.directory = directory;
@@ -38,7 +41,14 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts {@code count} nodes that share the partitions. */
     public static LocalCluster start(Path directory, int count, String... settings) throws IOException {
+        return start(directory, count, _ -> {}, settings);
+    }
+
+    /** The same of nodes that know more commands. */
+    public static LocalCluster start(Path directory, int count, Consumer<CommandTable> more, String... settings)
+            throws IOException {
         LocalCluster cluster = new LocalCluster(directory);
+        cluster.commands = cluster.commands.andThen(more);
         try {
             for (int i = 0; i < count; i++) {
                 cluster.add(settings);
@@ -68,7 +78,7 @@ public final class LocalCluster implements AutoCloseable {
             configuration.start(settings[i], settings[i + 1]);
         }
         ClusterDataSource source = ClusterDataSource.open(configuration);
-        Server server = new Server(configuration, source, DataCommands::register);
+        Server server = new Server(configuration, source, commands);
         data.add(source);
         servers.add(server);
         ports.add(server.open());

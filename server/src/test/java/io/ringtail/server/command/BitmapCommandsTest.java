@@ -2,6 +2,7 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class BitmapCommandsTest {
@@ -9,6 +10,7 @@ class BitmapCommandsTest {
     private static final String OUT_OF_RANGE = "-ERR bit offset is not an integer or out of range";
     private static final String NO_BIT = "-ERR bit is not an integer or out of range";
 
+    @AutoClose
     private final CommandTester tester = new CommandTester();
 
     @Test
@@ -32,9 +34,9 @@ class BitmapCommandsTest {
     @Test
     void aBitThatIsAsAskedIsNotWrittenAgain() {
         tester.expect("SETBIT k 7 1", ":0");
-        int writes = tester.data.writes();
+        long writes = tester.data.store.maxHlc();
         tester.expect("SETBIT k 7 1", ":1");
-        assertThat(tester.data.writes()).isEqualTo(writes);
+        assertThat(tester.data.store.maxHlc()).isEqualTo(writes);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.engine.Store;
@@ -26,7 +26,7 @@ class ClockSetBackTest {
     private long nowMillis = 1_700_000_000_000L;
     private boolean keepsSiblings;
     private Store store;
-    private DataSession session;
+    private Execution execution;
     private CommandTester tester;
 
     @BeforeEach
@@ -34,25 +34,19 @@ class ClockSetBackTest {
         store = Store.open(
                 StoreOptions.of(Path.of("/store")).withFileSystem(files).withSizes(1 << 20, 1 << 20, 1 << 20, 1 << 20), StoreListener.NONE);
         NodeClock clock = new NodeClock(() -> nowMillis, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
-        session = new LocalCoordinator(store, () -> nowMillis, clock, key -> keepsSiblings, Set.of(), 128).session(true);
-        tester = new CommandTester(session);
+        execution = Execution.alone(new LocalCoordinator(store, () -> nowMillis, clock, key -> keepsSiblings, Set.of(), 128), true);
+        tester = new CommandTester(execution);
     }
 
     @AfterEach
     void close() throws IOException {
-        session.close();
+        execution.close();
         store.close();
     }
 
     private void expect(String... linesAndReplies) {
         for (int i = 0; i < linesAndReplies.length; i += 2) {
-            session.enterExclusive();
-            try {
-                tester.expect(linesAndReplies[i], linesAndReplies[i + 1]);
-            } finally {
-                session.exitExclusive();
-                session.endTurn();
-            }
+            tester.expect(linesAndReplies[i], linesAndReplies[i + 1]);
         }
     }
 

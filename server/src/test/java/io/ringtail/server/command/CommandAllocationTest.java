@@ -3,14 +3,18 @@ package io.ringtail.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.ringtail.cluster.execution.DataSession;
-import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.LocalCoordinator;
+import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreListener;
+import io.ringtail.engine.StoreOptions;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,111 +31,50 @@ class CommandAllocationTest {
                 "SETEX k 10 value", "GETSET k value", "GETEX k EX 100", "MGET k l m", "MSET k 1 l 2", "APPEND k value",
                 "STRLEN k", "GETRANGE k 0 -1", "SETRANGE k 5 value", "INCR k", "DECRBY k 5", "SETBIT k 5 1", "GETBIT k 5",
                 "BITCOUNT k 0 -1 BIT", "BITFIELD k INCRBY u8 #1 1", "DEL k", "EXISTS k", "TYPE k", "EXPIRE k 100 NX",
-                "PTTL k", "PERSIST k", "COPY k l"
+                "PTTL k", "PERSIST k", "COPY k l REPLACE"
             })
-    void noGarbage(String line) {
+    void noGarbage(String line, @TempDir Path directory) throws IOException {
         Request request = Request.of(CommandTester.words(line).stream()
                 .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
                 .toArray(byte[][]::new));
-        CommandHandler handler = handler(CommandTester.words(line).getFirst());
-        Call call = new Call(new OneValue());
-        ReplyWriter reply = new ReplyWriter();
-        int mark = reply.mark();
-        run(handler, call, request, reply, mark);
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long before = threads.getCurrentThreadAllocatedBytes();
-        run(handler, call, request, reply, mark);
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(SLACK_BYTES);
+        Command command = command(CommandTester.words(line).getFirst());
+        try (Store store = Store.open(StoreOptions.of(directory).withoutThreads(), StoreListener.NONE);
+                Execution execution = Execution.alone(new LocalCoordinator(store, () -> 1_000_000), false)) {
+            Call call = new Call(execution).begin(command, request, new ReplyWriter(), 0);
+            long ignored = allocatedBytes(command, call);
+            assertThat(allocatedBytes(command, call)).isLessThan(SLACK_BYTES);
+        }
     }
 
-    private static CommandHandler handler(String name) {
+    private static Command command(String name) {
         CommandTable table = new CommandTable();
         DataCommands.register(table);
-        for (Command command : table.all()) {
-            if (command.name().equalsIgnoreCase(name)) {
-                return command.handler();
-            }
-        }
-        throw new AssertionError(name);
+        return table.freeze().find(name);
     }
 
-    private static void run(CommandHandler handler, Call call, Request request, ReplyWriter reply, int mark) {
+    /** Each run finds 12345 at the key, with and without an expiry by turns. */
+    private static long allocatedBytes(Command command, Call call) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        Execution execution = call.execution();
+        byte[] value = "12345".getBytes(StandardCharsets.US_ASCII);
+        long bytes = 0;
         for (int i = 0; i < RUNS; i++) {
-            try {
-                handler.run(call.begin(request, reply, 0));
-            } catch (CommandException e) {
-                throw new AssertionError(e);
+            execution.enter();
+            call.data().write(call.key(1), value, 0, value.length, i % 2 * 2_000_000L);
+            execution.commit();
+            execution.exit();
+            long before = threads.getCurrentThreadAllocatedBytes();
+            execution.enter();
+            execution.admit(command.has(CommandFlag.READS_FIRST));
+            command.handler().run(call);
+            execution.commit();
+            execution.exit();
+            bytes += threads.getCurrentThreadAllocatedBytes() - before;
+            call.reply().rollback(0);
+            if (i % 100 == 0) {
+                execution.endTurn();
             }
-            reply.rollback(mark);
         }
-    }
-
-    /** Data in which each key holds 12345, with and without an expiry by turns, whatever is written. */
-    private static final class OneValue implements DataSession {
-        private final byte[] value = "-12345-".getBytes(StandardCharsets.US_ASCII);
-        private int reads;
-
-        @Override
-        public long nowMillis() {
-            return 1_000_000;
-        }
-
-        @Override
-        public boolean read(Key key, Record into) {
-            into.clear().setValue(1, 1, reads++ % 2 == 0 ? 0 : 2_000_000, value, 1, 5);
-            return true;
-        }
-
-        @Override
-        public boolean exists(Key key) {
-            return reads++ % 2 == 0;
-        }
-
-        @Override
-        public void write(Key key, byte[] bytes, int offset, int size, long expireAtMillis) {}
-
-        @Override
-        public void delete(Key key) {}
-
-        @Override
-        public void expire(Key key, long expireAtMillis) {}
-
-        @Override
-        public void clearDatabase(int database) {}
-
-        @Override
-        public RecordCursor scan(int database, long fromToken, long throughToken) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public long countKeys(int database) {
-            return 0;
-        }
-
-        @Override
-        public void allowWaiting(boolean allowed) {}
-
-        @Override
-        public boolean mayBlock() {
-            return true;
-        }
-
-        @Override
-        public void enterExclusive() {}
-
-        @Override
-        public void exitExclusive() {}
-
-        @Override
-        public void awaitExclusive() {}
-
-        @Override
-        public long endTurn() {
-            return 0;
-        }
-
-        @Override
-        public void close() {}
+        return bytes;
     }
 }

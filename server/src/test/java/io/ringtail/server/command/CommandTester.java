@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.Restart;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.session.Connection;
@@ -22,9 +23,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Runs commands against a {@link HeapDataSession}, and shows their replies as {@link RespText} does. */
-final class CommandTester {
-    final HeapDataSession data = new HeapDataSession();
+/** Runs handlers over a real store, with all changes staged, and shows their replies as {@link RespText} does. */
+final class CommandTester implements AutoCloseable {
+    /** Null when the test has a store of its own. */
+    final @Nullable MemoryStore data;
     final Call call;
     final Map<String, Command> commands;
     int protocolVersion = 2;
@@ -34,9 +36,10 @@ final class CommandTester {
         this(null);
     }
 
-    /** @param session what commands are run against in place of the model; null for that */
-    CommandTester(@Nullable DataSession session) {
-        call = new Call(session == null ? data : session);
+    /** @param execution over the test's own store; null for an empty one, which {@link #close} closes */
+    CommandTester(@Nullable Execution execution) {
+        data = execution == null ? new MemoryStore(1_700_000_000_000L) : null;
+        call = new Call(execution == null ? Execution.alone(data.node, true) : execution);
         Connection unconnected = (Connection) Proxy.newProxyInstance(
                 Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
                     throw new UnsupportedOperationException("nobody is connected");
@@ -58,12 +61,11 @@ final class CommandTester {
         ReplyWriter reply = new ReplyWriter();
         reply.protocolVersion(protocolVersion);
         int mark = reply.mark();
-        data.beginCommand();
-        int writes = data.writes();
         try {
-            command(words).handler().run(call.begin(request, reply, database));
+            while (!attempt(command(words), request, reply)) {
+                reply.rollback(mark);
+            }
         } catch (CommandException e) {
-            assertThat(data.writes()).as("writes of a command that failed").isEqualTo(writes);
             reply.rollback(mark);
             reply.error(String.valueOf(e.getMessage()));
         }
@@ -75,6 +77,33 @@ final class CommandTester {
             return text;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean attempt(Command command, Request request, ReplyWriter reply) {
+        Execution execution = call.execution();
+        execution.workAhead();
+        execution.enter();
+        try {
+            command.handler().run(call.begin(command, request, reply, database));
+            execution.commit();
+            return true;
+        } catch (Restart e) {
+            if (e.reason() != Restart.Reason.LONG_WORK) {
+                throw e;
+            }
+            return false;
+        } finally {
+            execution.exit();
+            execution.endTurn();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (data != null) {
+            call.execution().close();
+            data.close();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ringtail.server.command;
 
 import java.math.BigInteger;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class CounterCommandsTest {
@@ -8,6 +9,7 @@ class CounterCommandsTest {
     private static final String OVERFLOW = "-ERR increment or decrement would overflow";
     private static final String NOT_A_FLOAT = "-ERR value is not a valid float";
 
+    @AutoClose
     private final CommandTester tester = new CommandTester();
 
     @Test

@@ -6,10 +6,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** What holds of every data command in the table. */
 class DataCommandsTest {
+    @AutoClose
     private final CommandTester tester = new CommandTester();
     private final Collection<Command> commands = tester.commands.values();
 

@@ -1,9 +1,11 @@
 package io.ringtail.server.command;
 
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ExpiryCommandsTest {
+    @AutoClose
     private final CommandTester tester = new CommandTester();
 
     @BeforeEach

@@ -2,7 +2,7 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.engine.Store;
@@ -15,7 +15,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,30 +38,24 @@ class HashDifferentialTest {
     Path directory;
 
     private Store store;
-    private DataSession session;
+    private Execution execution;
     private CommandTester tester;
 
     private void open(int heldMax) throws IOException {
         store = Store.open(StoreOptions.of(directory.resolve("data")).withSizes(8 << 20, 1 << 20, 1 << 20, 1 << 20), StoreListener.NONE);
         NodeClock clock = new NodeClock(() -> nowMillis, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
-        session = new LocalCoordinator(store, () -> nowMillis, clock, key -> false, Set.of(), heldMax).session(true);
-        tester = new CommandTester(session);
+        execution = Execution.alone(new LocalCoordinator(store, () -> nowMillis, clock, key -> false, Set.of(), heldMax), true);
+        tester = new CommandTester(execution);
     }
 
     @AfterEach
     void stop() throws IOException {
-        session.close();
+        execution.close();
         store.close();
     }
 
     private String ask(List<String> words) {
-        session.enterExclusive();
-        try {
-            return tester.run(words);
-        } finally {
-            session.exitExclusive();
-            session.endTurn();
-        }
+        return tester.run(words);
     }
 
     private String ask(String line) {

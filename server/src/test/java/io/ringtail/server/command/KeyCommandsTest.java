@@ -1,5 +1,6 @@
 package io.ringtail.server.command;
 
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class KeyCommandsTest {
@@ -8,6 +9,7 @@ class KeyCommandsTest {
     private static final String NO_SUCH_DATABASE = "-ERR DB index is out of range";
     private static final String SAME = "-ERR source and destination objects are the same";
 
+    @AutoClose
     private final CommandTester tester = new CommandTester();
 
     @Test

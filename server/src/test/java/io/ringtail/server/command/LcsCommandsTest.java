@@ -2,10 +2,12 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LcsCommandsTest {
+    @AutoClose
     private final CommandTester tester = new CommandTester();
 
     @BeforeEach

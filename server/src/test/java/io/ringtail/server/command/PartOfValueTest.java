@@ -2,18 +2,19 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Commit;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
+import io.ringtail.cluster.execution.Source;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +27,7 @@ class PartOfValueTest {
     private static final int PART_BYTES_MAX = 64 << 10;
 
     private Store store;
-    private DataSession session;
+    private Execution execution;
     private CommandTester tester;
     private long mostBytes;
 
@@ -37,44 +38,31 @@ class PartOfValueTest {
                         .withFileSystem(new SimulatedFileSystem())
                         .withSizes(32 << 20, 1 << 20, 1 << 20, 32 << 20),
                 StoreListener.NONE);
-        session = new LocalCoordinator(store, System::currentTimeMillis).session(true);
-        tester = new CommandTester((DataSession) Proxy.newProxyInstance(
-                DataSession.class.getClassLoader(),
-                new Class<?>[] {DataSession.class},
-                (proxy, method, arguments) -> watched(method, arguments)));
+        execution = Execution.alone(new LocalCoordinator(store, System::currentTimeMillis), true);
+        execution.intercept(MemoryStore.around(Source.class, this::count), MemoryStore.around(Commit.class, this::count));
+        tester = new CommandTester(execution);
         assertThat(ask("SET large " + "x".repeat(VALUE_BYTES))).isEqualTo("OK");
     }
 
     @AfterEach
     void close() throws IOException {
-        session.close();
+        execution.close();
         store.close();
     }
 
-    private Object watched(Method method, Object[] arguments) throws Throwable {
-        try {
-            Object answer = method.invoke(session, arguments);
-            long bytes = switch (method.getName()) {
-                case "read", "readRecord" -> ((Record) arguments[1]).valueSize();
-                case "write" -> (int) arguments[3];
-                case "patch" -> (int) arguments[5];
-                default -> 0;
-            };
-            mostBytes = Math.max(mostBytes, bytes);
-            return answer;
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
-        }
+    private Object count(String method, Object[] arguments, Callable<Object> original) throws Exception {
+        Object answer = original.call();
+        long bytes = switch (method) {
+            case "read", "write" -> ((Record) arguments[1]).valueSize();
+            case "patch" -> ((ValuePatch) arguments[1]).size();
+            default -> 0;
+        };
+        mostBytes = Math.max(mostBytes, bytes);
+        return answer;
     }
 
     private String ask(String line) {
-        session.enterExclusive();
-        try {
-            return tester.run(line);
-        } finally {
-            session.exitExclusive();
-            session.endTurn();
-        }
+        return tester.run(line);
     }
 
     @ParameterizedTest

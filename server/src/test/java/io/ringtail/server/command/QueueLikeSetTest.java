@@ -2,7 +2,7 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
@@ -24,8 +24,8 @@ class QueueLikeSetTest {
     private long nowMillis = 1_700_000_000_000L;
     private Store store;
     private LocalCoordinator coordinator;
-    private DataSession worker;
-    private DataSession loop;
+    private Execution worker;
+    private Execution loop;
 
     @BeforeEach
     void open() throws IOException {
@@ -33,8 +33,8 @@ class QueueLikeSetTest {
                 StoreOptions.of(Path.of("/store")).withFileSystem(new SimulatedFileSystem()).withSizes(8 << 20, 1 << 20, 1 << 20, 8 << 20),
                 StoreListener.NONE);
         coordinator = new LocalCoordinator(store, () -> nowMillis);
-        worker = coordinator.session(true);
-        loop = coordinator.session(false);
+        worker = Execution.alone(coordinator, true);
+        loop = Execution.alone(coordinator, false);
     }
 
     @AfterEach
@@ -44,14 +44,8 @@ class QueueLikeSetTest {
         store.close();
     }
 
-    private String ask(DataSession session, String line) {
-        session.enterExclusive();
-        try {
-            return new CommandTester(session).run(line);
-        } finally {
-            session.exitExclusive();
-            session.endTurn();
-        }
+    private String ask(Execution execution, String line) {
+        return new CommandTester(execution).run(line);
     }
 
     private String ask(String line) {
@@ -71,7 +65,7 @@ class QueueLikeSetTest {
         pass("queue");
         ask("SADD queue first second");
         assertThat(ask("SCARD queue")).isEqualTo(":2");
-        // A session that may not block refuses to walk.
+        // An execution that may not block refuses to walk.
         assertThat(ask(loop, "SPOP queue")).isIn("\"first\"", "\"second\"");
         assertThat(ask(loop, "SADD queue third")).isEqualTo(":1");
         assertThat(ask(loop, "SPOP queue 5")).contains("third");

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ class RedisDifferentialTest {
     private static final int COMMANDS = Integer.getInteger("ringtail.differential.commands", 6000);
     private static final Pattern WORDS = Pattern.compile("[^ \\[\\]]+|\\[|\\]");
 
+    @AutoClose
     private final CommandTester tester = new CommandTester();
     private long seed;
     private Random random = new Random();

@@ -7,12 +7,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ScanCommandsTest {
     private static final String SYNTAX = "-ERR syntax error";
     private static final String NOT_AN_INTEGER = "-ERR value is not an integer or out of range";
 
+    @AutoClose
     private final CommandTester tester = new CommandTester();
 
     /** The cursor and the keys of a reply to SCAN; keys hold neither quotes nor spaces. */

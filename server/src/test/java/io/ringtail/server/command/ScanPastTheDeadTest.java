@@ -2,7 +2,7 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
@@ -25,7 +25,7 @@ class ScanPastTheDeadTest {
     private static final int LIVE = 60;
 
     private Store store;
-    private DataSession session;
+    private Execution execution;
     private CommandTester tester;
 
     @BeforeEach
@@ -33,24 +33,18 @@ class ScanPastTheDeadTest {
         store = Store.open(
                 StoreOptions.of(Path.of("/store")).withFileSystem(new SimulatedFileSystem()).withSizes(32 << 20, 1 << 20, 1 << 20, 32 << 20),
                 StoreListener.NONE);
-        session = new LocalCoordinator(store, System::currentTimeMillis).session(true);
-        tester = new CommandTester(session);
+        execution = Execution.alone(new LocalCoordinator(store, System::currentTimeMillis), true);
+        tester = new CommandTester(execution);
     }
 
     @AfterEach
     void close() throws IOException {
-        session.close();
+        execution.close();
         store.close();
     }
 
     private String ask(String line) {
-        session.enterExclusive();
-        try {
-            return tester.run(line);
-        } finally {
-            session.exitExclusive();
-            session.endTurn();
-        }
+        return tester.run(line);
     }
 
     /** Runs a scan to its end; how many calls it took. */

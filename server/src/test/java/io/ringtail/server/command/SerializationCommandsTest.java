@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class SerializationCommandsTest {
@@ -20,6 +21,7 @@ class SerializationCommandsTest {
     private static final String WRONG_CHECKSUM = "-ERR DUMP payload version or checksum are wrong";
     private static final String BAD_FORMAT = "-ERR Bad data format";
 
+    @AutoClose
     private final CommandTester tester = new CommandTester();
 
     private static String latin1(byte[] bytes) {

@@ -2,7 +2,7 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
@@ -38,7 +38,7 @@ class SetDifferentialTest {
     Path directory;
 
     private Store store;
-    private DataSession session;
+    private Execution execution;
     private CommandTester tester;
     private RealRedis redis;
 
@@ -46,8 +46,8 @@ class SetDifferentialTest {
     void start() throws IOException, InterruptedException {
         redis = RealRedis.start(directory);
         store = Store.open(StoreOptions.of(directory.resolve("data")).withSizes(8 << 20, 1 << 20, 1 << 20, 1 << 20), StoreListener.NONE);
-        session = new LocalCoordinator(store, System::currentTimeMillis).session(true);
-        tester = new CommandTester(session);
+        execution = Execution.alone(new LocalCoordinator(store, System::currentTimeMillis), true);
+        tester = new CommandTester(execution);
     }
 
     @AfterEach
@@ -55,20 +55,14 @@ class SetDifferentialTest {
         if (redis != null) {
             redis.close();
         }
-        if (session != null) {
-            session.close();
+        if (execution != null) {
+            execution.close();
             store.close();
         }
     }
 
     private String ask(List<String> words) {
-        session.enterExclusive();
-        try {
-            return tester.run(words);
-        } finally {
-            session.exitExclusive();
-            session.endTurn();
-        }
+        return tester.run(words);
     }
 
     @Test

@@ -2,12 +2,14 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class StringCommandsTest {
     private static final String SYNTAX = "-ERR syntax error";
     private static final String NOT_AN_INTEGER = "-ERR value is not an integer or out of range";
 
+    @AutoClose
     private final CommandTester tester = new CommandTester();
 
     @Test
@@ -212,7 +214,8 @@ class StringCommandsTest {
                 "APPEND k x", error,
                 "SETRANGE k 9223372036854775807 x", error,
                 "SETRANGE k 21 \"\"", ":20");
-        CommandTester usual = new CommandTester();
+        CommandTester usual = new CommandTester(tester.call.execution());
+        usual.database = 1;
         usual.expect("SETRANGE k 536870912 x", error, "SETRANGE k 536870911 xx", error);
     }
 
@@ -232,8 +235,8 @@ class StringCommandsTest {
 
     @Test
     void setOfThreeArgumentsReadsNothing() {
-        HeapDataSession data = tester.data;
-        int before = data.reads();
+        MemoryStore data = tester.data;
+        long before = data.reads();
         tester.run("SET k v");
         assertThat(data.reads()).isEqualTo(before);
     }

@@ -132,17 +132,21 @@ class TransactionTest {
     }
 
     @Test
-    void readThatTurnsColdAfterAWriteWaitsWithoutLettingAnybodyInBetweenOrRunningTheWriteTwice() throws IOException {
+    void aTransactionThatStartsAgainHasNoEffectTwice() throws IOException {
         try (RawClient client = client()) {
             client.ask("SET", "n", "0");
-            client.ask("SET", "cold", "5");
-            server.data.coldAfterReads("cold", 1);
-            client.send("MULTI\r\nINCR n\r\nINCR cold\r\nGET n\r\nEXEC\r\nGET n\r\n");
-            for (int i = 0; i < 4; i++) {
+            client.ask("CLIENT", "SETNAME", "before");
+            client.ask("CONFIG", "RESETSTAT");
+            server.data.coldPrefix = "cold";
+            client.send("MULTI\r\nINCR n\r\nCLIENT GETNAME\r\nCLIENT SETNAME after\r\nSELECT 1\r\nINCR cold:n\r\nEXEC\r\n");
+            for (int i = 0; i < 6; i++) {
                 client.reply();
             }
-            assertThat(client.reply()).isEqualTo("[:1, :6, $1]");
-            assertThat(client.reply()).isEqualTo("$1");
+            assertThat(client.reply()).isEqualTo("[:1, $before, +OK, +OK, :1]");
+            assertThat(client.ask("INFO", "commandstats")).contains("cmdstat_incr:calls=2,");
+            assertThat(client.ask("GET", "cold:n")).isEqualTo("$1");
+            client.ask("SELECT", "0");
+            assertThat(client.ask("GET", "n")).isEqualTo("$1");
         } finally {
             server.data.coldPrefix = "";
         }

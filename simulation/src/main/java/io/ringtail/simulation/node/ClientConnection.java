@@ -5,10 +5,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.ringtail.simulation.Answer;
-import io.ringtail.simulation.Entrance;
-import io.ringtail.simulation.check.Version;
-import io.ringtail.simulation.world.SimulatedLoop;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.protocol.ProtocolException;
 import io.ringtail.protocol.client.Reply;
@@ -16,6 +12,10 @@ import io.ringtail.protocol.client.ReplyDecoder;
 import io.ringtail.protocol.client.ReplyLimits;
 import io.ringtail.protocol.client.RequestEncoder;
 import io.ringtail.server.session.Session;
+import io.ringtail.simulation.Answer;
+import io.ringtail.simulation.Entrance;
+import io.ringtail.simulation.check.Version;
+import io.ringtail.simulation.world.SimulatedLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -172,7 +172,7 @@ final class ClientConnection implements Entrance {
     /** The version of what was written last; null when it was written elsewhere, or with another version in the end. */
     private @Nullable Version written(long revisedBefore) {
         Session of = session;
-        long hlc = of == null ? 0 : of.context().writtenHlc();
+        long hlc = of == null ? 0 : of.state().writtenHlc();
         return overlaps || hlc == 0 || node.writesRevised() != revisedBefore ? null : new Version(hlc, node.actor());
     }
 

@@ -1,12 +1,7 @@
 package io.ringtail.simulation.node;
 
 import io.netty.channel.Channel;
-import io.ringtail.simulation.NodeFactory;
-import io.ringtail.simulation.check.Gauge;
-import io.ringtail.simulation.world.SimulatedLoop;
-import io.ringtail.simulation.world.SimulatedMachine;
-import io.ringtail.simulation.world.SimulatedTransport;
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.node.ForwardHandler;
@@ -20,6 +15,11 @@ import io.ringtail.server.command.LoopData;
 import io.ringtail.server.command.Services;
 import io.ringtail.server.net.DirectClients;
 import io.ringtail.server.session.Session;
+import io.ringtail.simulation.NodeFactory;
+import io.ringtail.simulation.check.Gauge;
+import io.ringtail.simulation.world.SimulatedLoop;
+import io.ringtail.simulation.world.SimulatedMachine;
+import io.ringtail.simulation.world.SimulatedTransport;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,8 +96,8 @@ final class NodeClients {
         opened = data;
         return new LoopData() {
             @Override
-            public DataSession session() {
-                return data.session();
+            public Execution execution() {
+                return data.execution();
             }
 
             @Override
@@ -163,7 +163,7 @@ final class NodeClients {
     Session serve(Channel channel) {
         Session session = clients.serve(channel);
         // A worker would wait for other nodes, and everybody with it.
-        session.context().staysOnLoop(true);
+        session.state().staysOnLoop(true);
         return session;
     }
 

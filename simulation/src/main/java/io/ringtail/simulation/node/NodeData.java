@@ -1,7 +1,7 @@
 package io.ringtail.simulation.node;
 
 import io.netty.channel.EventLoop;
-import io.ringtail.cluster.execution.DataSession;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.ForwardHandler;
@@ -51,8 +51,8 @@ final class NodeData implements DataSource, ClusterView {
 
     /** Workers would wait for other nodes: only commands of a node that is alone come to one. */
     @Override
-    public DataSession session(boolean mayBlock) {
-        return node.local().session(mayBlock);
+    public Execution workerExecution() {
+        return Execution.alone(node.local(), true);
     }
 
     /** The loops are told by the {@link RunningNode}. */

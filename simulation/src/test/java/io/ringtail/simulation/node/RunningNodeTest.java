@@ -2,6 +2,9 @@ package io.ringtail.simulation.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.simulation.Answer;
 import io.ringtail.simulation.Entrance;
 import io.ringtail.simulation.Fault.Kind;
@@ -12,13 +15,9 @@ import io.ringtail.simulation.SimulatedNode;
 import io.ringtail.simulation.Simulation;
 import io.ringtail.simulation.SimulationOptions;
 import io.ringtail.simulation.SimulationResult;
-import io.ringtail.simulation.check.Operation;
 import io.ringtail.simulation.check.Version;
 import io.ringtail.simulation.check.Violation;
 import io.ringtail.simulation.world.SimulatedWorld;
-import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.cluster.topology.Keyspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,8 @@ import org.junit.jupiter.api.Test;
 class RunningNodeTest {
     private static final SimulationOptions FAULTLESS = SimulationOptions.DEFAULT.withFaults(Set.of());
 
-    private static final int GOOD_SEEDS = 2_000;
+    /** {@code ./ringtail simulate} runs more. */
+    private static final int GOOD_SEEDS = 300;
     private static final int FLAWED_SEEDS_MAX = 600;
 
     private static SimulationResult run(long seed, SimulationOptions options) {

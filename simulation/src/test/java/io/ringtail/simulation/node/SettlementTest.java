@@ -2,11 +2,11 @@ package io.ringtail.simulation.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.simulation.Mending;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.simulation.Mending;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 class SettlementTest {
     private static final int KEYS = 300;
     private static final long SEEDS = 3;
+    /** More members than a header holds in the simulation: each has a record of its own. */
+    private static final int LARGE_SET = 5;
 
     private @Nullable FormedCluster formed;
 
@@ -106,7 +108,7 @@ class SettlementTest {
     void ofSetsThatAllReplicasHaveDeletedNothingIsLeft() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             FormedCluster cluster = form(seed, 3, Mending.HINTS_AND_REPAIR, Set.of());
-            cluster.fillAll(3, ConsistencyLevel.QUORUM);
+            cluster.fillAll(LARGE_SET, ConsistencyLevel.QUORUM);
             // Members are in tables when their header comes to void them.
             cluster.runFor(10);
             cluster.deleteAllSets(0, ConsistencyLevel.QUORUM);
@@ -114,14 +116,14 @@ class SettlementTest {
             for (var node : cluster.nodes) {
                 assertThat(node.contents()).as("seed %d", seed).isEmpty();
             }
-            cluster.fillAll(2, ConsistencyLevel.QUORUM);
-            assertThat(alive(cluster)).as("members and headers").isEqualTo(3L * KEYS * 3);
+            cluster.fillAll(LARGE_SET, ConsistencyLevel.QUORUM);
+            assertThat(alive(cluster)).as("members and headers").isEqualTo(3L * KEYS * (1 + LARGE_SET));
         }
     }
 
     private long setsComeBackWithAnAbsentNode(long seed, Set<Flaw> flaws) {
         FormedCluster cluster = form(seed, 3, Mending.REPAIR, flaws);
-        cluster.fillAll(3, ConsistencyLevel.ALL);
+        cluster.fillAll(LARGE_SET, ConsistencyLevel.ALL);
         cluster.crash(2);
         // Until nobody has a node carry commands out that is not there.
         cluster.runFor(5);

@@ -1,0 +1,59 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.engine.record.ValuePart;
+
+/**
+ * What is remembered of a client's current command from one attempt to the next. Reused for each command; confined to
+ * the thread that runs it.
+ *
+ * <p>Invariant: what an attempt has found out about its command is forgotten only by {@link #nextCommand}. So no
+ * command can go round in a circle.
+ */
+public final class Attempt {
+    /** A millisecond apart. */
+    private static final int RETRIES_MAX = 2000;
+    private static final int MEMORY_RETRIES_MAX = 40;
+    private static final int MEMORY_RETRY_MILLIS = 50;
+
+    /** Which reply of the turn is the command's: a failed write is told there. Negative when it has none. */
+    public int replyIndex;
+    /** Whether it may be answered from this node's data while other replicas have yet to confirm them. */
+    public boolean showsReads;
+    /** Whether it may run beside its connection, so that the commands behind it need not wait. */
+    public boolean mayRunBeside;
+    /** Whether it may write. Then it does not see what was read ahead without its slot's lock. */
+    public boolean writes;
+    /** Whether only a replica may run it, under its slot's lock. */
+    public boolean needsReplica;
+    /** How much of large values has to be fetched: all, none, or none if this node has them in memory. */
+    public ValuePart wanted = ValuePart.ALL;
+
+    boolean isPlaced;
+    int retries;
+    private int memoryRetries;
+
+    public void nextCommand() {
+        needsReplica = false;
+        retries = 0;
+        memoryRetries = 0;
+    }
+
+    /** Whether it is settled that the command runs here, and its records have been asked for. */
+    public boolean isPlaced() {
+        return isPlaced;
+    }
+
+    /** Counts a restart for {@link Restart.Reason#LATER}; false when there have been too many. */
+    public boolean retries() {
+        return ++retries <= RETRIES_MAX;
+    }
+
+    /** The same for a read that has found no memory: for about two seconds. */
+    public boolean retriesForMemory() {
+        return ++memoryRetries <= MEMORY_RETRIES_MAX;
+    }
+
+    public long retryMillis() {
+        return memoryRetries > 0 ? MEMORY_RETRY_MILLIS : 1;
+    }
+}

@@ -1,0 +1,60 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the changes of a command go: into this node's store ({@link StoreCommit}), or to all replicas
+ * ({@link ReplicaCommit}).
+ *
+ * <p>The checks are made while a change is staged, and may throw an error or a {@link Restart}. The writes follow in
+ * the same exclusive section, and never restart the command. Confined to its thread.
+ */
+public interface Commit {
+    /** Throws unless the key can be written now. Null stands for all keys of a database. */
+    void check(@Nullable Key key);
+
+    /** Throws unless this node may now make the next state of a collection or of a key with siblings. */
+    default void checkState(Key key) {
+        check(key);
+    }
+
+    /**
+     * What this node holds of a key, where that may be more than the source shows; null elsewhere. A new state claims
+     * to know all earlier writes of this node, so none of them may be missing from it. Valid until the next call.
+     */
+    default @Nullable Record heldBeside(Key key) {
+        return null;
+    }
+
+    /** Whether all nodes can read a header that holds elements. Throws when they cannot read the type at all. */
+    default boolean mayHoldElements(CollectionType type) {
+        return ProtocolVersion.NEWEST >= ProtocolVersion.ELEMENTS;
+    }
+
+    /**
+     * Sees to it that {@link #patch} will not take long.
+     *
+     * @param read the value as the command sees it, possibly without its bytes; empty when there is none
+     * @param end of the changed bytes, exclusive
+     * @return false when the whole value has to be written instead
+     */
+    boolean preparePatch(Key key, Record read, int start, int end);
+
+    /** Whether so many changes of so many bytes may stay staged. If not, they are committed early. */
+    boolean hasRoom(int count, long bytes);
+
+    /** @param isWhole whether the record was made of all that is held of the key */
+    void write(Key key, Record record, boolean isWhole);
+
+    void patch(Key key, ValuePatch patch);
+
+    void clear(int database, long hlc);
+
+    /** See {@link Execution#endTurn}. */
+    long endTurn();
+}

@@ -1,0 +1,357 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.engine.record.Context;
+import io.ringtail.engine.record.ElementChanges;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.ValuePatch;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data as a command sees and changes them, on one node or many. A handler reads, changes and reads again in any
+ * order. Its changes get their versions here and are staged, so that a handler which fails or is
+ * {@linkplain Restart restarted} leaves nothing behind.
+ *
+ * <p>Made by an {@link Execution}. Confined to its thread.
+ */
+public final class DataView {
+    /** The largest value, in bytes, that is copied or filled with zeros to be changed while others wait. */
+    public static final int COPIED_AT_ONCE_MAX = ReplicaData.COPIED_AT_ONCE_MAX;
+    /** The array of a larger value must not change between {@link #write} and the end of the transaction. */
+    public static final int REUSABLE_BYTES_MAX = Changes.COPIED_BYTES_MAX;
+
+    private static final byte[] NOTHING = {};
+
+    /** Reads that found something, and that did not. Read by any thread, as of about now. */
+    long hits;
+    long misses;
+
+    private final LocalCoordinator node;
+    private final Section section;
+    private final Overlay overlay;
+    private final StoreCommit store;
+    private final SiblingWriter siblings;
+    private final ElementView elements;
+    private final long actor;
+    private final Record outgoing = new Record();
+    private final Record probe = new Record();
+    private final ValuePatch patch = new ValuePatch();
+
+    DataView(LocalCoordinator node, Section section, Overlay overlay, StoreCommit store) {
+        this.node = node;
+        this.section = section;
+        this.overlay = overlay;
+        this.store = store;
+        this.siblings = node.siblingWriter();
+        this.elements = new ElementView(node, section, overlay);
+        this.actor = node.store().actor();
+    }
+
+    /** The wall clock, in milliseconds since 1970. It stands still during a turn. */
+    public long nowMillis() {
+        return section.nowMillis();
+    }
+
+    // ---- reading
+
+    /** Reads what a key holds. False when a reader sees nothing there: {@code into} is what hides it, or empty. */
+    public boolean read(Key key, Record into) {
+        return read(key, into, ValuePart.ALL);
+    }
+
+    /** The same of a part of the value: {@code into} has at least that. */
+    public boolean read(Key key, Record into, ValuePart part) {
+        boolean isLive = readRecord(key, into, part);
+        return isLive && into.showsCollection() && !into.isSurelyFilled()
+                ? !gather(key, into, ThreadLocalRandom.current().nextLong(), 1, false).isEmpty()
+                : isLive;
+    }
+
+    public boolean exists(Key key) {
+        return read(key, probe, ValuePart.NONE);
+    }
+
+    /** Reads a header or an element. Unlike {@link #read} it may find a collection that has lost its last element. */
+    public boolean readRecord(Key key, Record into) {
+        return readRecord(key, into, ValuePart.ALL);
+    }
+
+    private boolean readRecord(Key key, Record into, ValuePart part) {
+        overlay.read(key, into, part);
+        boolean isLive = into.isLive(into.hasEnds() ? nowMillis() : 0);
+        if (isLive) {
+            hits++;
+        } else {
+            misses++;
+        }
+        return isLive;
+    }
+
+    /** {@link #read} for a command that goes on to {@link #copy} the value: {@code into} may be without it. */
+    public boolean readToCopy(Key key, Record into) {
+        return read(key, into, overlay.isAlone ? ValuePart.NONE : ValuePart.ALL);
+    }
+
+    // ---- strings
+
+    /** Stores a value that ends at {@code expireAtMillis} (0: never), in place of what was there. */
+    public void write(Key key, byte[] value, int offset, int size, long expireAtMillis) {
+        if (keepsSiblings(key)) {
+            write(key, value, offset, size, expireAtMillis, null);
+            return;
+        }
+        overlay.write(key, outgoing.setValue(version(key), actor, expireAtMillis, value, offset, size), false);
+        // The value is a slice of the request, which may be large.
+        outgoing.clear();
+    }
+
+    /**
+     * Overwrites a part of a large value, filling up with zero bytes as far as needed. Its expiry stays.
+     *
+     * @param read what {@link #read} has just found of the value, with some of its bytes; empty when there is none
+     */
+    public void patch(Key key, Record read, int start, byte[] bytes, int offset, int size) {
+        if (read.isCausal() || keepsSiblings(key) || !overlay.commit.preparePatch(key, read, start, start + size)) {
+            Record whole = read.isPart() ? readWhole(key, read) : read;
+            byte[] value = patched(whole, start, bytes, offset, size);
+            write(key, value, 0, value.length, whole.expireAtMillis());
+            return;
+        }
+        Record base = read;
+        if (!read.hasValue()) {
+            base = outgoing.setValue(version(key), actor, 0, NOTHING, 0, 0);
+            overlay.write(key, base, false);
+        }
+        patch.base(base.hlc(), base.actor()).version(version(key), actor, base.expireAtMillis());
+        overlay.patch(key, patch.bytes(start, bytes, offset, size), patch.sizeAfter(base.wholeValueSize()));
+    }
+
+    static byte[] patched(Record whole, int start, byte[] bytes, int offset, int size) {
+        byte[] value = new byte[Math.max(whole.valueSize(), start + size)];
+        System.arraycopy(whole.valueArray(), whole.valueOffset(), value, 0, whole.valueSize());
+        System.arraycopy(bytes, offset, value, start, size);
+        return value;
+    }
+
+    /**
+     * Stores a value under another key, with its expiry.
+     *
+     * @param read what {@link #readToCopy} has just found at {@code from}
+     */
+    public void copy(Key from, Record read, Key to) {
+        boolean isLarge = read.wholeValueSize() > COPIED_AT_ONCE_MAX && !read.isCausal() && !keepsSiblings(to);
+        if (isLarge && overlay.isAlone && !overlay.changes.touch(from) && store.prepareCopy(from, read, to)) {
+            outgoing.setValue(version(to), actor, read.expireAtMillis(), NOTHING, 0, 0);
+            overlay.commitEarly();
+            overlay.pin();
+            if (store.writeCopy(to, outgoing)) {
+                return;
+            }
+        }
+        Record whole = readWhole(from, read);
+        write(to, whole.valueArray(), whole.valueOffset(), whole.valueSize(), whole.expireAtMillis());
+    }
+
+    /** A large value gets a record of its own, whose array nobody reuses. */
+    private Record readWhole(Key key, Record read) {
+        Record whole = read.wholeValueSize() > REUSABLE_BYTES_MAX ? new Record() : probe;
+        overlay.read(key, whole, ValuePart.ALL);
+        // Of several siblings this chooses the one that is shown now.
+        boolean ignored = whole.isLive(nowMillis());
+        return whole;
+    }
+
+    // ---- keys
+
+    /** Deletes, without looking whether there is anything. */
+    public void delete(Key key) {
+        if (keepsSiblings(key)) {
+            delete(key, null);
+        } else {
+            overlay.write(key, outgoing.setTombstone(version(key), actor), false);
+        }
+    }
+
+    /** Deletes what {@link #read} has found. Elements that another node adds at the same time stay. */
+    public void deleteFound(Key key, Record read) {
+        if (read.showsCollection()) {
+            delete(key, null);
+        } else {
+            delete(key);
+        }
+    }
+
+    /** Changes when a key ends and nothing else; 0 is never. Only for keys that exist. */
+    public void expire(Key key, long expireAtMillis) {
+        overlay.read(key, probe, ValuePart.NONE);
+        if (keepsSiblings(key) || (probe.isLive(nowMillis()) && probe.showsCollection())) {
+            readState(key);
+            long before = siblings.state().maxHlc();
+            writeState(key, siblings.expire(nowMillis(), expireAtMillis));
+            node.knownMembers().keep(key, before, siblings.state().maxHlc());
+        } else {
+            overlay.write(key, outgoing.setExpiry(version(key), actor, expireAtMillis), false);
+        }
+    }
+
+    /** Deletes everything in a database, at a cost that does not depend on how much that is. */
+    public void clearDatabase(int database) {
+        overlay.clear(database, version(null));
+    }
+
+    private long version(@Nullable Key key) {
+        overlay.commit.check(key);
+        return node.clock().tick(nowMillis());
+    }
+
+    // ---- siblings
+
+    /** Whether writes to the key that have not seen each other are kept side by side. */
+    public boolean keepsSiblings(Key key) {
+        return node.keepsSiblings(key);
+    }
+
+    /**
+     * Stores a value in place of the siblings that {@code seen} has seen; others stay beside it.
+     *
+     * @param seen null for all that the command can read of the key
+     */
+    public void write(Key key, byte[] value, int offset, int size, long expireAtMillis, @Nullable Context seen) {
+        readState(key);
+        writeState(key, siblings.write(nowMillis(), seen, value, offset, size, expireAtMillis));
+    }
+
+    /** Deletes the siblings or elements that {@code seen} has seen; likewise. */
+    public void delete(Key key, @Nullable Context seen) {
+        readState(key);
+        writeState(key, siblings.delete(nowMillis(), seen));
+    }
+
+    /**
+     * Adds to the integer at a key that keeps siblings, so that what others add at the same time counts too. The caller
+     * has checked that the sum fits.
+     *
+     * @param read what {@link #read} has just found of the key; used up
+     */
+    public void increment(Key key, long delta, Record read) {
+        if (overlay.isAlone) {
+            overlay.commit.checkState(key);
+        } else {
+            readState(key);
+        }
+        writeState(key, siblings.increment(overlay.isAlone ? read : siblings.state(), nowMillis(), delta));
+    }
+
+    private void readState(Key key) {
+        overlay.commit.checkState(key);
+        overlay.read(key, siblings.state(), ValuePart.ALL);
+        siblings.begin(overlay.commit.heldBeside(key));
+    }
+
+    private void writeState(Key key, Record made) {
+        overlay.write(key, made, siblings.isWhole());
+        if (!siblings.isWhole() && overlay.isAlone) {
+            // The store keeps what was pruned from the context, and the next state has to be made of that.
+            overlay.commitEarly();
+        }
+    }
+
+    // ---- collections; handlers use them through OpenCollection
+
+    /** Says which elements the command will read, so that they are fetched together. */
+    public void expect(Key[] keys, int count) {
+        boolean areHere = true;
+        for (int i = 0; i < count && !overlay.isAlone; i++) {
+            areHere &= overlay.expect(keys[i]);
+        }
+        if (!areHere) {
+            throw Restart.Reason.FETCH.restart();
+        }
+    }
+
+    /**
+     * Walks the elements of a collection in the order of their hashes. A record of the walk may be empty: the element
+     * is then read by its name.
+     *
+     * @param header what {@link #readRecord} has found at {@code key}; neither may change before the cursor is closed
+     * @param fromHash unsigned
+     */
+    public PausingCursor members(Key key, Record header, long fromHash) {
+        return elements.walk(key, header, fromHash);
+    }
+
+    public long countMembers(Key key, Record header) {
+        return elements.count(key, header);
+    }
+
+    /**
+     * The names of some elements, or of all: from a hash on, and behind the last element on from the first.
+     *
+     * @param wanted how many, if there are so many
+     * @param toChange whether the command goes on to change them
+     */
+    public List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
+        return elements.gather(key, header, fromHash, wanted, toChange);
+    }
+
+    /** Whether {@link #gather} finds every acknowledged element. Not at levels whose reads may miss writes. */
+    public boolean gathersAll(Key key) {
+        return overlay.source.gathersAll(key);
+    }
+
+    /**
+     * Changes elements of a collection as one event.
+     *
+     * @param read what {@link #readRecord} has found at the key, used up; null when it is to be read again
+     * @param begins whether there was no such collection: whatever else was there is void, and elements are only added
+     */
+    public void changeElements(Key key, @Nullable Record read, ElementChanges changes, boolean begins) {
+        elements.change(key, read, changes, begins);
+    }
+
+    // ---- all keys; only on a worker
+
+    /**
+     * Walks the live keys of a database whose tokens lie in {@code [fromToken, throughToken]}, unsigned, in ring order.
+     * Keys that are there throughout are met exactly once.
+     */
+    public PausingCursor scan(int database, long fromToken, long throughToken) {
+        overlay.commitEarly();
+        return overlay.source.scan(database, fromToken, throughToken);
+    }
+
+    /** Which keys are asked for. Filters that are equal take the same keys. */
+    @FunctionalInterface
+    public interface KeyFilter {
+        boolean takes(byte[] array, int offset, int size);
+    }
+
+    /** Hands over each live key of a database that a filter takes, in ring order. The next key overwrites it. */
+    public void eachKey(int database, KeyFilter filter, Consumer<Key> taker) {
+        overlay.commitEarly();
+        overlay.source.eachKey(database, filter, taker);
+    }
+
+    public long countKeys(int database) {
+        overlay.commitEarly();
+        return overlay.source.countKeys(database);
+    }
+
+    /** Finds a live key of a database where most keys are deleted or expired; null if there is none. */
+    public @Nullable Key someKey(int database) {
+        overlay.commitEarly();
+        Key held = node.someKey(database);
+        if (overlay.isAlone || (held != null && exists(held))) {
+            return held;
+        }
+        try (RecordCursor cursor = scan(database, 0, -1)) {
+            return cursor.next() ? new Key().setEncoded(cursor.key().bytes(), 0, cursor.key().size()) : null;
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.engine.record.Context;
+import io.ringtail.engine.record.ElementChanges;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The part of a {@link DataView} that walks and changes the elements of collections. Confined to its thread. */
+final class ElementView implements CollectionWriter.Place {
+    private final Section section;
+    private final Overlay overlay;
+    private final KnownMembers known;
+    private final CollectionWriter writer;
+    private final Record probe = new Record();
+    /** The header that is being changed, when it need not be read again. */
+    private @Nullable Record knownHeader;
+
+    ElementView(LocalCoordinator node, Section section, Overlay overlay) {
+        this.section = section;
+        this.overlay = overlay;
+        this.known = node.knownMembers();
+        this.writer = node.collectionWriter();
+    }
+
+    // ---- walking
+
+    PausingCursor walk(Key key, Record header, long fromHash) {
+        if (!header.hasElementsOutside()) {
+            return NameWalk.ofHeld(key, header, fromHash, section.nowMillis());
+        }
+        return sourceShows(key)
+                ? overlay.source.members(key, header, fromHash)
+                : NameWalk.of(key, header, gatherChanged(key, header, 0, Integer.MAX_VALUE), fromHash);
+    }
+
+    long count(Key key, Record header) {
+        return sourceShows(key) ? overlay.source.countMembers(key, header) : walk(key, header, 0).countRest();
+    }
+
+    List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
+        if (!header.hasElementsOutside()) {
+            return NameWalk.ofHeld(key, header, 0, section.nowMillis()).some(fromHash, wanted);
+        }
+        return sourceShows(key)
+                ? overlay.source.gather(key, header, fromHash, wanted, toChange)
+                : gatherChanged(key, header, fromHash, wanted);
+    }
+
+    /** Whether the source shows a collection as the command has left it. A node alone sees to that. */
+    private boolean sourceShows(Key key) {
+        // Every change of an element changes its header.
+        if (overlay.isAlone && overlay.changes.touch(key)) {
+            overlay.commitEarly();
+        }
+        return !overlay.changes.touch(key);
+    }
+
+    /** Takes the elements that the source has and those that were staged, as far as the staged header shows them. */
+    private List<byte[]> gatherChanged(Key key, Record header, long fromHash, int wanted) {
+        long nowMillis = section.nowMillis();
+        int type = header.causal().type();
+        Record before = new Record();
+        overlay.source.read(key, before, ValuePart.ALL);
+        // Each change may have removed one. Rounded up, so that a long transaction asks the replicas only a few times.
+        long enough = 2 * Long.highestOneBit((long) wanted + overlay.changes.count());
+        List<byte[]> stored = before.isLive(nowMillis) && before.hasElementsOutside() && before.causal().type() == type
+                ? overlay.source.gather(key, before, fromHash, Math.clamp(enough, 1, Integer.MAX_VALUE), true)
+                : List.of();
+        TreeSet<byte[]> found = new TreeSet<>(KnownMembers::compare);
+        found.addAll(List.of(NameWalk.ofHeld(key, header, 0, nowMillis).names()));
+        Key element = new Key();
+        Iterator<byte[]> names = Stream.concat(stored.stream(), overlay.changes.elementsOf(key, type)).iterator();
+        while (found.size() < wanted && names.hasNext()) {
+            byte[] name = names.next();
+            overlay.read(MemberKeys.set(element, key, type, name, 0, name.length), probe, ValuePart.ALL);
+            if (header.hasMember(probe, nowMillis)) {
+                found.add(name);
+            }
+        }
+        return KnownMembers.from(found.toArray(byte[][]::new), fromHash, wanted);
+    }
+
+    // ---- changing
+
+    void change(Key key, @Nullable Record read, ElementChanges changes, boolean begins) {
+        boolean mayHold = overlay.commit.mayHoldElements(changes.type());
+        overlay.commit.checkState(key);
+        if (!overlay.isAlone) {
+            expectLeaving(key, changes, begins);
+        }
+        knownHeader = overlay.isAlone && overlay.isUnchanged() ? read : null;
+        writer.change(section.nowMillis(), key, changes, begins, mayHold, this);
+        if (overlay.isAlone) {
+            // Should the change be dropped, no header has the new version, and what is known counts for nothing.
+            known.changed(key, writer.headerBeforeHlc(), writer.headerHlc(), changes, begins);
+        }
+    }
+
+    /** Has the records of all elements that leave the header fetched together. */
+    private void expectLeaving(Key key, ElementChanges changes, boolean begins) {
+        boolean[] areHere = {true};
+        overlay.read(key, probe, ValuePart.ALL);
+        writer.forEachLeaving(key, probe, changes, begins, element -> areHere[0] &= overlay.expect(element));
+        if (!areHere[0]) {
+            throw Restart.Reason.FETCH.restart();
+        }
+    }
+
+    @Override
+    public Record readHeader(Key key, Context seen, Record spare) {
+        if (knownHeader == null) {
+            return CollectionWriter.Place.super.readHeader(key, seen, spare);
+        }
+        seen.of(knownHeader);
+        return knownHeader;
+    }
+
+    @Override
+    public void read(Key key, Context seen, Record state) {
+        overlay.read(key, state, ValuePart.ALL);
+        seen.of(state);
+        Record held = overlay.commit.heldBeside(key);
+        if (held != null) {
+            state.merge(held).detach();
+        }
+    }
+
+    @Override
+    public void write(Key key, Record record) {
+        overlay.write(key, record, false);
+    }
+
+    @Override
+    public void writeHeader(Key key, Record whole) {
+        overlay.write(key, whole, true);
+    }
+
+    @Override
+    public boolean put(Key key, Record element) {
+        if (overlay.commitsAtOnce()) {
+            write(key, element);
+            return true;
+        }
+        overlay.read(key, probe, ValuePart.ALL);
+        if (!probe.covers(element)) {
+            write(key, probe.merge(element));
+        }
+        // Replicas get the records of a commit one by one, so only what a quorum has shown is surely there.
+        return overlay.isAlone || !overlay.changes.touch(key);
+    }
+}

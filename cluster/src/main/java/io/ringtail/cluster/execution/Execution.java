@@ -1,0 +1,336 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one thread runs commands with: the {@link DataView} of handlers, the exclusive section, and the turn. For each
+ * command it chooses the {@link Source} and the {@link Commit} behind the view, by whether the node is alone.
+ *
+ * <p>Each event loop and each worker has one, and closes it. Confined to that thread. For a command that writes:
+ *
+ * <pre>begin · enter · admit · the handler · commit · exit</pre>
+ */
+public final class Execution implements AutoCloseable {
+    /** The most keys that {@link #prefetch} takes. */
+    public static final int PREFETCH_MAX = 16;
+
+    final LocalCoordinator node;
+    final Section section;
+    final StoreSession store;
+    final StoreSource storeSource;
+    final StoreCommit storeCommit;
+    ClientState client = new ClientState();
+
+    private final Overlay overlay;
+    private final DataView view;
+    /** Clients that have changed something in this turn. */
+    private final List<KnownSynced> changed = new ArrayList<>();
+    private final @Nullable Peers peers;
+    private Source aloneSource;
+    private Commit aloneCommit;
+    private Source clusterSource;
+    private Commit clusterCommit;
+    private @Nullable Fetcher fetcher;
+    private @Nullable Forwarder forwarder;
+    private @Nullable ReplicaWaits waits;
+    /** As the command began. */
+    private @Nullable Ring ring;
+    private boolean isDistributed;
+
+    private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock, LongConsumer pause) {
+        this.node = node;
+        this.peers = peers;
+        section = new Section(node, mayBlock);
+        store = node.store().session();
+        storeSource = new StoreSource(node, store, section);
+        storeCommit = new StoreCommit(node.store(), store, storeSource, section, pause);
+        aloneSource = storeSource;
+        aloneCommit = storeCommit;
+        clusterSource = storeSource;
+        clusterCommit = storeCommit;
+        overlay = new Overlay(section, storeSource, storeCommit);
+        view = new DataView(node, section, overlay, storeCommit);
+        node.opened(view);
+    }
+
+    /** Over a store that no other node has a part in. */
+    public static Execution alone(LocalCoordinator node, boolean mayBlock) {
+        return new Execution(node, null, mayBlock, LockSupport::parkNanos);
+    }
+
+    /** For the event loop of {@code peers}. */
+    public static Execution onLoop(LocalCoordinator node, Peers peers) {
+        Execution made = new Execution(node, peers, false, peers.loop()::pause);
+        made.fetcher = new Fetcher(made, peers);
+        made.forwarder = new Forwarder(peers);
+        made.waits = new ReplicaWaits(peers);
+        made.clusterSource = new FetchedSource(made, peers.quorums());
+        made.clusterCommit = new ReplicaCommit(made, peers);
+        return made;
+    }
+
+    /**
+     * For a worker. In a cluster it only reads.
+     *
+     * @param timeoutMillis a little more than a read may take
+     */
+    public static Execution onWorker(LocalCoordinator node, Peers peers, long timeoutMillis) {
+        Execution made = new Execution(node, peers, true, LockSupport::parkNanos);
+        made.clusterSource = new QuorumSource(made, peers, timeoutMillis);
+        return made;
+    }
+
+    /** Puts something between commands and the store of a node alone: tests inject faults there. */
+    public void intercept(UnaryOperator<Source> source, UnaryOperator<Commit> commit) {
+        aloneSource = source.apply(aloneSource);
+        aloneCommit = commit.apply(aloneCommit);
+        overlay.use(aloneSource, aloneCommit, true);
+    }
+
+    public DataView view() {
+        return view;
+    }
+
+    /** Only on an event loop of a cluster. */
+    public Fetcher fetcher() {
+        return Objects.requireNonNull(fetcher);
+    }
+
+    /** Only on an event loop of a cluster. */
+    public Forwarder forwarder() {
+        return Objects.requireNonNull(forwarder);
+    }
+
+    Ring ring() {
+        return Objects.requireNonNull(ring);
+    }
+
+    /** Whether this thread may wait for a disk or for other nodes. */
+    public boolean mayBlock() {
+        return section.mayBlock;
+    }
+
+    // ---- a command
+
+    /**
+     * Says whose command comes next.
+     *
+     * @return whether the data are on several nodes
+     * @throws QuorumException when this node is no member of its cluster
+     */
+    public boolean begin(ClientState of) {
+        client = of;
+        of.synced.begins();
+        if (peers == null) {
+            return false;
+        }
+        String refusal = peers.refusal().get();
+        if (refusal != null) {
+            throw new QuorumException(refusal);
+        }
+        Ring now = peers.ringView().ring();
+        if (now != ring) {
+            boolean isAlone = now.isAlone();
+            ring = now;
+            isDistributed = !isAlone;
+            overlay.use(isAlone ? aloneSource : clusterSource, isAlone ? aloneCommit : clusterCommit, isAlone);
+        }
+        return isDistributed;
+    }
+
+    /** Whether some keyspace of the cluster keeps siblings. */
+    public boolean anyKeepsSiblings() {
+        return ring().anyKeepsSiblings();
+    }
+
+    /**
+     * Enters the exclusive section, in which no other thread writes or reads.
+     *
+     * @return whether {@link #exit} has to be called. Not if the thread is in the section already, and not on a worker
+     *     of a cluster, which waits for the event loops
+     */
+    public boolean enter() {
+        if (section.isHeld() || (isDistributed && section.mayBlock)) {
+            return false;
+        }
+        section.enter();
+        return true;
+    }
+
+    /**
+     * Lets the command write until {@link #exit}. A node that gives its partitions away says so before it looks, in the
+     * exclusive section, whether it holds anything: so it finds what an admitted command writes.
+     *
+     * @param readsFirst whether the command neither fails nor needs anything new after its first change. A node alone
+     *     then commits each change at once, without a copy
+     */
+    public void admit(boolean readsFirst) {
+        if (!section.isHeld()) {
+            throw new IllegalStateException("a command is to write outside of the exclusive section");
+        }
+        if (peers != null && (peers.ringView().isFrozen() || peers.ringView().ring() != ring)) {
+            throw Restart.Reason.LATER.restart();
+        }
+        overlay.commitsAtOnce(readsFirst);
+    }
+
+    /** One command of a transaction has ended well: {@link #rollBack} goes back no further. */
+    public void keep() {
+        overlay.changes.keep();
+    }
+
+    /** One command of a transaction has failed: its staged changes are dropped. */
+    public void rollBack() {
+        overlay.changes.rollBack();
+    }
+
+    /** Commits the staged changes as one. They are visible at once, and durable with the {@linkplain #endTurn turn}. */
+    public void commit() {
+        overlay.commit();
+    }
+
+    /** Leaves the exclusive section, and drops what is not committed. Returns whether anything was committed. */
+    public boolean exit() {
+        boolean hasCommitted = overlay.end();
+        if (hasCommitted && client.synced.changedHere()) {
+            changed.add(client.synced);
+        }
+        boolean appends = storeCommit.hasMuchPending();
+        if (section.exit() && section.mayBlock) {
+            storeSource.members.forgetAhead();
+            storeSource.keys.forget();
+            store.forgetCopied();
+        }
+        if (appends) {
+            storeCommit.appendEarly();
+        }
+        return hasCommitted;
+    }
+
+    /** For a command that reads without the exclusive section: waits until it cannot see half of another command. */
+    public void awaitExclusive() {
+        if (!isDistributed) {
+            section.await();
+        }
+    }
+
+    /** Lets go of what is fetched and locked for a client that is gone. */
+    public void abandon(ClientState gone) {
+        gone.endWait();
+        if (fetcher != null) {
+            fetcher.release(gone);
+        }
+    }
+
+    // ---- ahead of a command
+
+    /** Brings what the next commands will read closer to the processor. */
+    public void prefetch(Key[] keys, int count) {
+        if (!client.hasFetched()) {
+            store.prefetch(keys, count, true);
+        }
+    }
+
+    /** Whether what a command needs is to be prepared before it enters the section: on a worker of a node alone. */
+    public boolean worksAhead() {
+        return section.mayBlock && !isDistributed;
+    }
+
+    /** Does the long work for which the last attempt has ended, if any. */
+    public void workAhead() {
+        section.workAhead();
+    }
+
+    /** Finds elements of a large collection now, if that takes long. */
+    public void gatherAhead(Key key, Record header, int wanted) {
+        storeSource.members.gatherAhead(key, header, wanted);
+    }
+
+    /** Copies a large value to where it can grow to {@code size} bytes in place. */
+    public void copyAhead(Key key, Record read, int size) {
+        if (!read.isCausal() && !node.keepsSiblings(key)) {
+            boolean ignored = storeCommit.preparePatch(key, read, 0, size);
+        }
+    }
+
+    /** Finds keys now, so that {@link DataView#eachKey} reads only the slots that have changed since. */
+    public void keysAhead(int database, DataView.KeyFilter filter) {
+        storeSource.keys.find(database, filter);
+    }
+
+    // ---- after commands
+
+    /**
+     * How many nodes beyond the first have accepted all that the client has written; all others if it has written
+     * nothing. Restarts the command when it is too early to answer.
+     *
+     * @param wanted answers when there are so many
+     * @param timeoutMillis answers then at the latest; 0 is never, negative is at once
+     * @param resume called when the command is to start again
+     */
+    public int awaitReplicas(long wanted, long timeoutMillis, Runnable resume) {
+        return waits == null ? 0 : waits.awaitReplicas(client, wanted, timeoutMillis, resume);
+    }
+
+    /**
+     * Has all that the client has written synced by all nodes that have it. Otherwise as {@link #awaitReplicas}.
+     *
+     * @param here whether to answer only when this node's log is synced
+     * @param timeoutMillis negative: nobody is asked, and the answer is what is known of earlier commands
+     */
+    public SyncedCopies awaitSynced(boolean here, long wanted, long timeoutMillis, Runnable resume) {
+        if (waits != null && timeoutMillis >= 0) {
+            return waits.awaitSynced(client, here, wanted, timeoutMillis, resume);
+        }
+        return client.synced.known(node.store().durablePosition(), waits == null ? 0 : waits.others(Integer.MAX_VALUE));
+    }
+
+    /**
+     * @param here whether this node's log has been synced
+     * @param others how many nodes beyond the first have synced all of it
+     */
+    public record SyncedCopies(boolean here, int others) {}
+
+    /** Whether so much waits for other nodes that this loop's clients should not be read from for a while. */
+    public boolean isCongested() {
+        return peers != null && peers.quorums().isCongested();
+    }
+
+    /**
+     * Ends the turn: hands what it has committed to the log, as one frame.
+     *
+     * @return the log position that must be durable before the turn's replies are sent; 0 when they may go at once
+     * @throws WriteRefusedException when the log could not take it: none of the replies may be sent as they stand
+     */
+    public long endTurn() {
+        section.endTurn();
+        try {
+            return (isDistributed ? clusterCommit : aloneCommit).endTurn();
+        } finally {
+            for (int i = 0; i < changed.size(); i++) {
+                changed.get(i).logged(storeCommit.loggedPosition());
+            }
+            changed.clear();
+            if (fetcher != null) {
+                fetcher.endTurn();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        store.close();
+        node.closed(view);
+    }
+}

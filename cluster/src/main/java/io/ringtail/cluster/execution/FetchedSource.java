@@ -1,0 +1,152 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.quorum.Quorums;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+
+/**
+ * An event loop's source in a cluster. It never waits: it reads what has been {@link Fetched}, or this node's own
+ * record while other replicas confirm it. Otherwise it notes what is missing and restarts the command. Confined to the
+ * loop.
+ */
+final class FetchedSource implements Source {
+    /** Elements that a read gathers here. For more it goes to a worker, which reads page after page. */
+    private static final int GATHERED_UNLOCKED_MAX = 1024;
+
+    private final Execution execution;
+    private final Quorums quorums;
+
+    FetchedSource(Execution execution, Quorums quorums) {
+        this.execution = execution;
+        this.quorums = quorums;
+    }
+
+    @Override
+    public void read(Key key, Record into, ValuePart part) {
+        ClientState client = execution.client;
+        Attempt attempt = client.attempt;
+        Fetched.Entry entry = attempt.isPlaced || !attempt.writes ? client.fetched.find(key) : null;
+        if (entry != null) {
+            read(entry, into, part);
+        } else if (attempt.isPlaced) {
+            if (!readGathered(client.fetched, key, into)) {
+                client.fetched.add(key);
+                throw missing(part);
+            }
+        } else if (!attempt.showsReads
+                || client.unsettled.mayLackWrite(key)
+                || !quorums.readHere(key, client.readLevel(), into, part, client.unsettled.reads(), attempt.replyIndex)) {
+            throw missing(part);
+        }
+    }
+
+    private Restart missing(ValuePart part) {
+        execution.client.attempt.wanted = part == ValuePart.ALL || part == ValuePart.NONE ? part : ValuePart.WARM;
+        return Restart.Reason.FETCH.restart();
+    }
+
+    private void read(Fetched.Entry entry, Record into, ValuePart part) {
+        if (entry.state == Fetched.State.FAILED) {
+            throw new QuorumException(entry.failure);
+        }
+        if (entry.state == Fetched.State.AWAITED) {
+            throw missing(part);
+        }
+        if (!entry.record.isPart() || part == ValuePart.NONE) {
+            into.clear().merge(entry.record);
+        } else if (!quorums.readHeld(entry.key, into, part) || !haveSameVersions(into, entry.record)) {
+            // Only the versions were fetched, and this node does not have that value in memory.
+            throw execution.client.attempt.isPlaced ? Restart.Reason.LATER.restart() : missing(part);
+        }
+    }
+
+    private static boolean haveSameVersions(Record a, Record b) {
+        return !a.isCausal()
+                && a.hasValue()
+                && a.isTombstone() == b.isTombstone()
+                && a.hlc() == b.hlc()
+                && a.actor() == b.actor()
+                && a.expiryHlc() == b.expiryHlc()
+                && a.expiryActor() == b.expiryActor();
+    }
+
+    private static boolean readGathered(Fetched fetched, Key key, Record into) {
+        for (MemberGathering gathering : fetched.gatherings) {
+            if (gathering.read(key, into)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public boolean expect(Key key) {
+        ClientState client = execution.client;
+        return !client.attempt.isPlaced || client.fetched.add(key).state != Fetched.State.AWAITED;
+    }
+
+    @Override
+    public List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
+        List<byte[]> outside = gatherOutside(key, header, fromHash, wanted, toChange);
+        byte[][] held = NameWalk.ofHeld(key, header, 0, execution.section.nowMillis()).names();
+        if (held.length == 0) {
+            return outside;
+        }
+        // The collection has just become large, or two nodes have changed it at the same time.
+        TreeSet<byte[]> all = new TreeSet<>(KnownMembers::compare);
+        all.addAll(outside);
+        all.addAll(List.of(held));
+        return KnownMembers.from(all.toArray(byte[][]::new), fromHash, wanted);
+    }
+
+    private List<byte[]> gatherOutside(Key key, Record header, long fromHash, int wanted, boolean toChange) {
+        ClientState client = execution.client;
+        if (wanted > GATHERED_UNLOCKED_MAX && !client.attempt.writes && !client.staysOnLoop) {
+            throw Restart.Reason.WORKER.restart();
+        }
+        if (client.attempt.isPlaced) {
+            for (MemberGathering gathering : client.fetched.gatherings) {
+                if (gathering.isDone() && gathering.isOf(key, wanted, toChange)) {
+                    return gathering.members();
+                }
+            }
+            client.fetched.gatherings.add(new MemberGathering(key, header, fromHash, wanted, toChange));
+        }
+        throw missing(ValuePart.ALL);
+    }
+
+    @Override
+    public PausingCursor members(Key key, Record header, long fromHash) {
+        return NameWalk.of(key, header, gather(key, header, 0, Integer.MAX_VALUE, false), fromHash);
+    }
+
+    @Override
+    public long countMembers(Key key, Record header) {
+        return gather(key, header, 0, Integer.MAX_VALUE, false).size();
+    }
+
+    @Override
+    public boolean gathersAll(Key key) {
+        Ring ring = execution.ring();
+        Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
+        int replicas = ring.replicas(keyspace, key.token()).count();
+        ConsistencyLevel read = Objects.requireNonNullElse(execution.client.readLevel(), keyspace.readLevel());
+        ConsistencyLevel write = Objects.requireNonNullElse(execution.client.writeLevel(), keyspace.writeLevel());
+        return read.scope() == ConsistencyLevel.Scope.ALL
+                && write.scope() == ConsistencyLevel.Scope.ALL
+                && read.required(replicas) + write.required(replicas) > replicas;
+    }
+
+    @Override
+    public PausingCursor scan(int database, long fromToken, long throughToken) {
+        throw Restart.Reason.WORKER.restart();
+    }
+}

@@ -1,0 +1,316 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.quorum.Quorums;
+import io.ringtail.cluster.quorum.ReadGroup;
+import io.ringtail.cluster.quorum.ReadListener;
+import io.ringtail.cluster.quorum.RequestTrace;
+import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.transport.Loop;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings a command on an event loop what it needs while it waits: its slot's lock, records read at a quorum, elements
+ * of large collections, a copy of a large value. Confined to the loop.
+ */
+public final class Fetcher {
+    private static final int MEMORY_LOOK_MILLIS = 20;
+    /** How often a command looks for the memory that its records need, before it is refused: for about two seconds. */
+    private static final int MEMORY_LOOKS = 100;
+    /** Smaller values are fetched even if the command looks at a part of them only. */
+    private static final int LEFT_BYTES_MIN = 4096;
+
+    private final Execution execution;
+    private final long selfId;
+    private final Quorums quorums;
+    private final SlotLocks locks;
+    private final Loop loop;
+    private final FetchedMemory memory;
+    private final Record probe = new Record();
+    private final Key[] prefetched = new Key[Execution.PREFETCH_MAX];
+
+    Fetcher(Execution execution, Peers peers) {
+        this.execution = execution;
+        this.selfId = peers.selfId();
+        this.quorums = peers.quorums();
+        this.locks = peers.locks();
+        this.loop = peers.loop();
+        this.memory = new FetchedMemory(quorums.memory());
+    }
+
+    /** Whether the collection at a key may have elements with records of their own, by what this node holds. */
+    public boolean seemsLarge(Key key) {
+        return !quorums.readHeld(key, probe, ValuePart.NONE) || probe.hasElementsOutside();
+    }
+
+    /**
+     * Places a client's command here, and reads its keys at a quorum.
+     *
+     * @param slot to be locked first, until {@link #release}; negative is none
+     * @param resume called when what the command waits for has come, or has failed; also after {@link #fetchMissing}
+     * @return whether there is nothing to wait for: {@code resume} is not called then
+     * @throws QuorumException when there is no memory for so many keys, or too many commands wait for the lock
+     */
+    public boolean fetch(ClientState client, Key[] keys, int count, int slot, Runnable resume) {
+        Fetched of = client.fetched;
+        of.clear();
+        memory.addKeys(of, count);
+        client.attempt.isPlaced = true;
+        of.resume = resume;
+        for (int i = 0; i < count; i++) {
+            of.add(keys[i]);
+        }
+        return (slot < 0 || lock(client, slot)) && ask(client);
+    }
+
+    /** Returns whether the client has the lock now. If not, its keys are asked for when it gets the lock. */
+    private boolean lock(ClientState client, int slot) {
+        Fetched of = client.fetched;
+        int number = of.number;
+        SlotLocks.Grant grant = locks.acquire(slot, loop, () -> {
+            if (of.number != number) {
+                // The client is gone.
+                locks.release(slot);
+                return;
+            }
+            of.lockedSlot = slot;
+            if (ask(client)) {
+                of.resume.run();
+            }
+        });
+        switch (grant) {
+            case NOW -> of.lockedSlot = slot;
+            case LATER -> client.note(selfId, "wait for slot", "another command has it");
+            case REFUSED -> throw new QuorumException("ERR too many commands wait for the slot of this key");
+        }
+        return of.isLocked();
+    }
+
+    /** While the client {@linkplain ClientState#isFetching is fetching}, reads keys for its next commands too. */
+    public void fetchAhead(ClientState client, Key[] keys, int count, int commands) {
+        client.fetched.ahead = commands;
+        for (int i = 0; i < count; i++) {
+            client.fetched.add(keys[i]);
+        }
+        boolean ignored = ask(client);
+    }
+
+    /** Brings what the last attempt at a placed command has missed; whether there is nothing to wait for. */
+    public boolean fetchMissing(ClientState client) {
+        Fetched of = client.fetched;
+        MemberGathering gathering = of.pendingGathering();
+        int number = of.number;
+        if (gathering != null) {
+            long nowMillis = execution.section.nowMillis();
+            gathering.begin(quorums, client.readLevel(), nowMillis, () -> of.number != number, of.resume);
+            return false;
+        }
+        if (of.copy != null) {
+            copy(of, of.copy);
+            return false;
+        }
+        if (of.asked == of.count) {
+            throw new IllegalStateException("a command waits for nothing");
+        }
+        memory.addKeys(of, of.count - of.asked);
+        return ask(client);
+    }
+
+    /** The command keeps its slot's lock, so other changes of the value wait for it. */
+    private void copy(Fetched of, Fetched.Copy copy) {
+        of.copy = null;
+        of.timesCopied++;
+        Runnable goOn = unlessGone(of, of.resume);
+        boolean isTaken = loop.offload(() -> {
+            quorums.copyWaiting(copy.key(), copy.size());
+            loop.execute(goOn);
+        });
+        if (!isTaken) {
+            of.timesCopied = Section.REPEATED_MAX;
+            loop.execute(goOn);
+        }
+    }
+
+    private Runnable unlessGone(Fetched of, Runnable step) {
+        int number = of.number;
+        return () -> {
+            if (of.number == number) {
+                quorums.beginTurn();
+                step.run();
+            }
+        };
+    }
+
+    /** Throws the error of the first key that could not be read. */
+    public void checkAllRead(ClientState client) {
+        for (int i = 0; i < client.fetched.count; i++) {
+            if (client.fetched.entries[i].state == Fetched.State.FAILED) {
+                throw new QuorumException(client.fetched.entries[i].failure);
+            }
+        }
+    }
+
+    /** Asks for the entries that are new; whether nothing is left to wait for. */
+    private boolean ask(ClientState client) {
+        Fetched of = client.fetched;
+        int first = of.asked;
+        of.asked = of.count;
+        // A command that had to start again gets whole values, and so do the keys that follow the first ones.
+        ValuePart wanted = first == 0 && client.attempt.retries == 0 ? client.attempt.wanted : ValuePart.ALL;
+        boolean versionsOnly = wanted == ValuePart.NONE && !of.isLocked();
+        boolean mayLeave = versionsOnly || (of.isLocked() && wanted != ValuePart.ALL && of.count == 1);
+        long nowNanos = loop.nanoTime();
+        // One more than there are, so that none of the answers that come at once is taken for the last.
+        of.outstanding++;
+        for (int i = first; i < of.count; i++) {
+            if ((i - first) % prefetched.length == 0 && of.count - first > 1) {
+                prefetch(of, i);
+            }
+            Fetched.Entry entry = of.entries[i];
+            if (entry.state == Fetched.State.AWAITED) {
+                of.outstanding++;
+                if (!mayLeave || !confirmHeld(client, entry, wanted, versionsOnly)) {
+                    read(client, entry, versionsOnly, nowNanos);
+                }
+            }
+        }
+        return --of.outstanding == 0;
+    }
+
+    private void prefetch(Fetched of, int first) {
+        int count = Math.min(prefetched.length, of.count - first);
+        for (int i = 0; i < count; i++) {
+            prefetched[i] = of.entries[first + i].key;
+        }
+        execution.store.prefetch(prefetched, count, true);
+    }
+
+    private void read(ClientState client, Fetched.Entry entry, boolean versionsOnly, long nowNanos) {
+        int number = client.fetched.number;
+        ReadListener listener = (record, failure) -> {
+            if (client.fetched.number == number) {
+                answered(client, entry, record, failure);
+            }
+        };
+        RequestTrace trace = client.trace();
+        ReadListener told = trace == null ? listener : trace.watch(listener);
+        try {
+            if (versionsOnly) {
+                quorums.readVersions(entry.key, client.readLevel(), nowNanos, told);
+            } else {
+                quorums.read(entry.key, client.readLevel(), nowNanos, told);
+            }
+        } catch (QuorumException e) {
+            answered(client, entry, probe, e.getMessage());
+        }
+    }
+
+    /**
+     * Has other replicas confirm the version of a large value that this node holds. The value stays where it is.
+     *
+     * @return false, and nothing done, when the record is to be read as any other
+     */
+    private boolean confirmHeld(ClientState client, Fetched.Entry entry, ValuePart wanted, boolean versionsOnly) {
+        Key key = entry.key;
+        if (execution.node.keepsSiblings(key) || client.unsettled.mayLackWrite(key) || !holdsLarge(key, wanted)) {
+            return false;
+        }
+        ReadGroup group = new ReadGroup();
+        if (!quorums.readHere(key, client.readLevel(), entry.record, ValuePart.NONE, group, 0)) {
+            return false;
+        }
+        entry.record.detach();
+        client.note(selfId, "have version confirmed", "the value is large, and stays where it is");
+        Runnable told = unlessGone(client.fetched, () -> {
+            if (group.isDoubtful()) {
+                read(client, entry, versionsOnly, loop.nanoTime());
+            } else {
+                end(client.fetched, entry, Fetched.State.READ);
+            }
+        });
+        if (group.isDone()) {
+            told.run();
+        } else {
+            group.whenDone(told);
+        }
+        return true;
+    }
+
+    private boolean holdsLarge(Key key, ValuePart wanted) {
+        try {
+            return quorums.readHeld(key, probe, wanted) && probe.isPart() && probe.wholeValueSize() > LEFT_BYTES_MIN;
+        } catch (UncheckedIOException e) {
+            // The quorum read meets the damage too, and asks another replica.
+            return false;
+        }
+    }
+
+    private void answered(ClientState client, Fetched.Entry entry, Record record, @Nullable String readFailure) {
+        Fetched of = client.fetched;
+        String failure = readFailure;
+        if (failure != null || record.isEmpty()) {
+            entry.record.clear();
+        } else if (record.size() <= ReadListener.KEPT_BYTES) {
+            entry.record.copyOf(record);
+        } else if (awaitsMemory(client, entry, record.size())) {
+            return;
+        } else {
+            failure = memory.add(of, record.size());
+            entry.record = failure == null ? record : new Record();
+        }
+        entry.failure = failure == null ? "" : failure;
+        end(of, entry, failure == null ? Fetched.State.READ : Fetched.State.FAILED);
+    }
+
+    private static void end(Fetched of, Fetched.Entry entry, Fetched.State state) {
+        entry.state = state;
+        if (--of.outstanding == 0) {
+            of.resume.run();
+        }
+    }
+
+    /** Whether a large record has to wait for memory that others hold. It is read again when there is some. */
+    private boolean awaitsMemory(ClientState client, Fetched.Entry entry, int size) {
+        Fetched of = client.fetched;
+        if (of.memoryLooks >= MEMORY_LOOKS || !memory.isToBeAwaited(of, size)) {
+            return false;
+        }
+        of.memoryLooks++;
+        loop.schedule(unlessGone(of, () -> {
+            if (!awaitsMemory(client, entry, size)) {
+                read(client, entry, false, loop.nanoTime());
+            }
+        }), MEMORY_LOOK_MILLIS);
+        return true;
+    }
+
+    /** A read has ended. Its records stay for the commands that they were read ahead for. */
+    public void leave(ClientState client) {
+        client.attempt.isPlaced = false;
+        client.fetched.gatherings.clear();
+    }
+
+    /** Lets go of the client's records and of its lock. */
+    public void release(ClientState client) {
+        Fetched of = client.fetched;
+        int slot = of.lockedSlot;
+        WriteGroup writes = client.unsettled.group;
+        if (slot >= 0 && (of.isHeldHere || writes == null || writes.isDone())) {
+            // The next command of the slot finds in this node's store what this one has written.
+            locks.release(slot);
+        } else if (slot >= 0 && writes != null) {
+            writes.whenDone(() -> locks.release(slot));
+        }
+        of.lockedSlot = -1;
+        of.clear();
+        client.attempt.isPlaced = false;
+    }
+
+    void endTurn() {
+        memory.release();
+    }
+}

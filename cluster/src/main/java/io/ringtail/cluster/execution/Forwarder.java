@@ -1,0 +1,85 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.ring.ReplicaSet;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.record.Key;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
+
+/** Finds the node that runs a command which reads and then writes, and sends it there. Confined to its loop. */
+public final class Forwarder {
+    private static final byte[] UNKNOWN_OUTCOME = "-TIMEOUT ".getBytes(StandardCharsets.US_ASCII);
+
+    private final Peers peers;
+
+    Forwarder(Peers peers) {
+        this.peers = peers;
+    }
+
+    /**
+     * The primary of a key for a client's command; 0 when it is this node.
+     *
+     * @throws QuorumException when none of the key's replicas can be reached
+     */
+    public long primary(ClientState client, Key key) {
+        Ring ring = peers.ringView().ring();
+        Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
+        ReplicaSet replicas = ring.replicas(keyspace, key.token());
+        int[] preference = replicas.preference();
+        // A node that stands in does not hold what it writes, and could not tell which of its own writes it has seen.
+        boolean mayStandIn = keyspace.sloppy() && !keyspace.keepsSiblings() && !client.attempt.needsReplica;
+        int listed = mayStandIn ? preference.length : replicas.count();
+        ConsistencyLevel level = Objects.requireNonNullElse(client.writeLevel(), keyspace.writeLevel());
+        // What need not wait for another data center is not carried out there.
+        boolean stays = level.scope() == ConsistencyLevel.Scope.LOCAL && ring.datacenters().areSeveral();
+        int here = stays ? ring.datacenterOf(peers.selfId()) : 0;
+        for (int i = 0; i < listed; i++) {
+            if (stays && ring.datacenters().of(preference[i]) != here) {
+                continue;
+            }
+            long memberId = ring.topology().members().get(preference[i]).id();
+            if (memberId == peers.selfId()) {
+                return 0;
+            }
+            if (peers.reachability().isReachable(memberId)) {
+                return memberId;
+            }
+        }
+        throw new QuorumException(stays
+                ? "NOREPLICAS none of the key's replicas in data center '" + ring.datacenters().name(here)
+                        + "' can be reached, if it has any"
+                : "NOREPLICAS none of the key's " + listed + " replicas can be reached");
+    }
+
+    /**
+     * Sends a command to the primary of a key.
+     *
+     * @param listener given the reply, or an error if there is none; not from within this call
+     * @throws QuorumException when it was not sent
+     */
+    public void forward(ClientState client, Key key, long memberId, ByteBuffer command, ForwardListener listener) {
+        client.note(memberId, "forward", "it carries out what reads and then writes this key");
+        int copies = peers.quorums().quorumOfWrite(key, client.writeLevel());
+        if (client.copies.clientName == 0) {
+            client.copies.clientName = peers.forwarding().newClientName();
+        }
+        ForwardListener counting = (reply, at, size) -> {
+            // A command that failed has written nothing, unless it says that it does not know.
+            int compared = Math.min(size, UNKNOWN_OUTCOME.length);
+            if (!Arrays.equals(reply, at, at + compared, UNKNOWN_OUTCOME, 0, UNKNOWN_OUTCOME.length)) {
+                client.copies.carriedBy(memberId, copies);
+            }
+            client.synced.changedElsewhere();
+            listener.replied(reply, at, size);
+        };
+        long name = client.copies.clientName;
+        if (!peers.forwarding().forward(memberId, name, command.array(), command.position(), command.remaining(), counting)) {
+            throw new QuorumException("NOREPLICAS the node that carries out commands on this key cannot be reached");
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.engine.record.ValuePatch;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The bytes that staged patches have changed in one large value, as ranges that do not overlap. A read costs what it
+ * asks for, however many patches there were. Confined to its thread.
+ */
+final class PatchedBytes {
+    /** By where in the value they start. */
+    private final TreeMap<Integer, ByteBuffer> ranges = new TreeMap<>();
+
+    /** The bytes are not copied. */
+    void put(ValuePatch patch) {
+        int end = patch.start() + patch.size();
+        if (patch.size() > 0) {
+            splitAt(patch.start());
+            splitAt(end);
+            ranges.subMap(patch.start(), end).clear();
+            ranges.put(patch.start(), ByteBuffer.wrap(patch.array()).slice(patch.offset(), patch.size()));
+        }
+    }
+
+    private void splitAt(int offset) {
+        Map.Entry<Integer, ByteBuffer> before = ranges.lowerEntry(offset);
+        if (before != null && before.getKey() + before.getValue().limit() > offset) {
+            ByteBuffer bytes = before.getValue();
+            int kept = offset - before.getKey();
+            ranges.put(before.getKey(), bytes.slice(0, kept));
+            ranges.put(offset, bytes.slice(kept, bytes.limit() - kept));
+        }
+    }
+
+    /** Lays the changed bytes of {@code [start, end)} over {@code target}, where byte {@code start} is at offset. */
+    void copyTo(int start, int end, byte[] target, int offset) {
+        splitAt(start);
+        splitAt(end);
+        ranges.subMap(start, end).forEach((at, bytes) -> bytes.get(0, target, offset + at - start, bytes.limit()));
+    }
+
+    void clear() {
+        ranges.clear();
+    }
+}

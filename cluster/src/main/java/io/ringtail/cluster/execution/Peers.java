@@ -1,0 +1,27 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.quorum.Quorums;
+import io.ringtail.cluster.quorum.Reachability;
+import io.ringtail.cluster.ring.RingView;
+import io.ringtail.cluster.transport.Loop;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One event loop's way to the other nodes, as far as commands need it. Immutable; {@code quorums} and
+ * {@code forwarding} are confined to {@code loop}.
+ *
+ * @param refusal why this node serves no data, as an error reply; null when it does
+ * @param needs why records of a version of the node protocol cannot be written yet; null when they can
+ */
+public record Peers(
+        long selfId,
+        Loop loop,
+        Quorums quorums,
+        RingView ringView,
+        Reachability reachability,
+        SlotLocks locks,
+        Forwarding forwarding,
+        Supplier<@Nullable String> refusal,
+        IntFunction<@Nullable String> needs) {}

@@ -1,0 +1,85 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A worker's source in a cluster: asks an event loop for each quorum read and each page of a walk, and waits for the
+ * answer. Confined to the worker.
+ *
+ * <p>Invariant: the worker does not hold the exclusive section, which the event loops need to make the answer.
+ */
+final class QuorumSource implements Source {
+    private final Execution execution;
+    private final Peers peers;
+    private final long timeoutMillis;
+
+    QuorumSource(Execution execution, Peers peers, long timeoutMillis) {
+        this.execution = execution;
+        this.peers = peers;
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    @Override
+    public void read(Key key, Record into, ValuePart part) {
+        execution.node.checkMayWait();
+        Key copied = new Key().setEncoded(key.bytes(), 0, key.size());
+        ConsistencyLevel level = execution.client.readLevel();
+        CompletableFuture<Record> answer = new CompletableFuture<>();
+        peers.loop().execute(() -> {
+            try {
+                peers.quorums().read(copied, level, (record, failure) -> {
+                    if (failure == null) {
+                        answer.complete(record.isEmpty() ? new Record() : new Record().copyOf(record));
+                    } else {
+                        answer.completeExceptionally(new QuorumException(failure));
+                    }
+                });
+            } catch (QuorumException e) {
+                answer.completeExceptionally(e);
+            }
+        });
+        into.clear().merge(ClusterWalk.await(answer, timeoutMillis));
+    }
+
+    @Override
+    public MemberCursor members(Key key, Record header, long fromHash) {
+        byte[] behind = MemberKeys.before(key, header.causal().type(), fromHash);
+        ClusterWalk records = scan(key.database(), key.token(), key.token()).ofMembers(behind);
+        return new MemberCursor(records, key, header, fromHash, execution.section.nowMillis());
+    }
+
+    @Override
+    public List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
+        MemberCursor.Members gathered = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
+        try (MemberCursor cursor = members(key, header, fromHash)) {
+            cursor.gather(gathered, 0);
+        }
+        if (fromHash != 0 && !gathered.isEnough()) {
+            try (MemberCursor cursor = members(key, header, 0)) {
+                cursor.gather(gathered, fromHash);
+            }
+        }
+        return gathered.list;
+    }
+
+    @Override
+    public ClusterWalk scan(int database, long fromToken, long throughToken) {
+        execution.node.checkMayWait();
+        return new ClusterWalk(peers.quorums(), peers.loop(), database, fromToken, throughToken,
+                execution.client.readLevel(), execution.section.nowMillis(), timeoutMillis);
+    }
+
+    @Override
+    public long countKeys(int database) {
+        ClusterWalk walk = scan(database, 0, -1);
+        walk.expectMany();
+        return walk.countRest();
+    }
+}

@@ -1,0 +1,195 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.quorum.Quorums;
+import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.cluster.ring.ReplicaSet;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.ValuePatch;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commits to all replicas, record by record. The writes begin in one exclusive section, so this node's own store takes
+ * them as one; the reply waits until each has its quorum. Confined to its loop.
+ */
+final class ReplicaCommit implements Commit {
+    /** Staged changes between two looks at the memory that their writes will take. */
+    private static final int MANY_WRITES = 1024;
+    private static final int UNCOUNTED_BYTES_MAX = 1 << 20;
+
+    private final Execution execution;
+    private final Peers peers;
+    private final Quorums quorums;
+    private final Record held = new Record();
+    private final Record outgoing = new Record();
+
+    ReplicaCommit(Execution execution, Peers peers) {
+        this.execution = execution;
+        this.peers = peers;
+        this.quorums = peers.quorums();
+    }
+
+    @Override
+    public void check(@Nullable Key key) {
+        String refusal = execution.node.clock().refusal(execution.section.nowMillis());
+        if (refusal != null) {
+            throw new QuorumException(refusal);
+        }
+        if (key != null) {
+            quorums.checkWritable(key, execution.client.writeLevel());
+        }
+    }
+
+    @Override
+    public void checkState(Key key) {
+        Fetched fetched = execution.client.fetched;
+        if (fetched.lockedSlot != key.slot()) {
+            throw (fetched.isLocked() ? Restart.Reason.PARTS : Restart.Reason.LOCK).restart();
+        }
+        check(key);
+        execution.storeCommit.checkStore();
+        if (!isReplica(key)) {
+            throw new QuorumException("NOREPLICAS this node carries the command out and is no replica of one of its"
+                    + " keys, whose siblings are kept or which is a set; nothing was written to that");
+        }
+    }
+
+    private boolean isReplica(Key key) {
+        Ring ring = execution.ring();
+        Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
+        ReplicaSet replicas = ring.replicas(keyspace, key.token());
+        int self = ring.topology().indexOf(peers.selfId());
+        for (int i = 0; i < replicas.count(); i++) {
+            if (replicas.preference()[i] == self) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public Record heldBeside(Key key) {
+        // The fetch brings the record into memory, if it asks this node. The loop waits only when that keeps failing.
+        boolean mayWait = execution.client.attempt.retries >= Section.REPEATED_MAX;
+        if (!execution.storeSource.tryRead(key, held, ValuePart.ALL, mayWait)) {
+            throw Restart.Reason.LATER.restart();
+        }
+        return held;
+    }
+
+    @Override
+    public boolean mayHoldElements(CollectionType type) {
+        String cannotHold = peers.needs().apply(ProtocolVersion.ELEMENTS);
+        String refusal = type == CollectionType.SET ? peers.needs().apply(ProtocolVersion.SIBLINGS) : cannotHold;
+        if (refusal != null) {
+            throw new QuorumException("ERR a " + type.title() + " cannot be written: " + refusal);
+        }
+        return cannotHold == null;
+    }
+
+    @Override
+    public boolean preparePatch(Key key, Record read, int start, int end) {
+        Fetched fetched = execution.client.fetched;
+        Fetched.Entry entry = fetched.isLocked() ? fetched.find(key) : null;
+        if (entry == null || !read.hasValue() || start > read.wholeValueSize()) {
+            return false;
+        }
+        if (fetched.timesCopied < Section.REPEATED_MAX && quorums.copiesFirst(key, read, end)) {
+            fetched.copy = new Fetched.Copy(new Key().setEncoded(key.bytes(), 0, key.size()), end);
+            throw Restart.Reason.FETCH.restart();
+        }
+        return true;
+    }
+
+    /** What has gone to replicas cannot be taken back, so nothing is committed early: too much is refused. */
+    @Override
+    public boolean hasRoom(int count, long bytes) {
+        if (count % MANY_WRITES == 0) {
+            quorums.checkRoomForWrites(count);
+        }
+        if (count > 1 && bytes > UNCOUNTED_BYTES_MAX && !quorums.memory().hasRoomFor(bytes)) {
+            throw new QuorumException(quorums.memory().refusal(bytes));
+        }
+        return true;
+    }
+
+    @Override
+    public void write(Key key, Record record, boolean isWhole) {
+        ClientState client = execution.client;
+        Fetched.Entry entry = client.fetched.find(key);
+        int replyIndex = client.attempt.replyIndex;
+        client.writtenHlc = record.maxHlc();
+        execution.storeCommit.noteWrite();
+        boolean isHeld = isComputed(entry, record.maxHlc()) || (entry == null && record.isCausal())
+                ? quorums.writeComputed(key, record, client.writeLevel(), client.writes(), replyIndex)
+                : quorums.write(key, record, client.writeLevel(), client.writes(), replyIndex);
+        client.fetched.isHeldHere &= isHeld;
+        client.unsettled.wrote(key, client.fetched.isLocked(), isHeld);
+        if (entry != null && !record.isCausal()) {
+            show(entry, record);
+        }
+    }
+
+    /** Whether the command has read the key under its slot's lock, and has found an earlier version. */
+    private boolean isComputed(Fetched.@Nullable Entry entry, long hlc) {
+        return entry != null
+                && entry.hasRecord()
+                && execution.client.fetched.isLocked()
+                && Long.compareUnsigned(entry.record.maxHlc(), hlc) < 0;
+    }
+
+    /** Keeps a fetched record current, for a later patch, and for the reads that it was fetched ahead for. */
+    private static void show(Fetched.Entry entry, Record written) {
+        if (entry.hasRecord()) {
+            entry.record = new Record().merge(entry.record).merge(written).detach();
+        }
+    }
+
+    @Override
+    public void patch(Key key, ValuePatch patch) {
+        ClientState client = execution.client;
+        Fetched.Entry entry = Objects.requireNonNull(client.fetched.find(key));
+        execution.storeCommit.noteWrite();
+        if (isComputed(entry, patch.hlc())
+                && quorums.patch(key, patch, client.writeLevel(), client.writes(), client.attempt.replyIndex)) {
+            client.unsettled.wrote(key, true, true);
+            entry.record = readHeld(key, ValuePart.NONE).detach();
+            return;
+        }
+        // A value that was not fetched is in this node's store: the command has just read it there.
+        Record whole = entry.record.isPart() ? readHeld(key, ValuePart.ALL) : entry.record;
+        byte[] value = DataView.patched(whole, patch.start(), patch.array(), patch.offset(), patch.size());
+        write(key, outgoing.setValue(patch.hlc(), patch.actor(), patch.expireAtMillis(), value, 0, value.length), false);
+        outgoing.clear();
+    }
+
+    private Record readHeld(Key key, ValuePart part) {
+        Record record = new Record();
+        boolean ignored = execution.storeSource.tryRead(key, record, part, true);
+        return record;
+    }
+
+    @Override
+    public void clear(int database, long hlc) {
+        ClientState client = execution.client;
+        execution.storeCommit.noteWrite();
+        quorums.clear(database, hlc, client.writes(), client.attempt.replyIndex);
+        for (int i = 0; i < client.fetched.count; i++) {
+            if (client.fetched.entries[i].key.database() == database) {
+                show(client.fetched.entries[i], outgoing.setTombstone(hlc, ReplicaData.FLOOR_ACTOR));
+            }
+        }
+    }
+
+    @Override
+    public long endTurn() {
+        return execution.storeCommit.endTurn();
+    }
+}

@@ -1,0 +1,133 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.record.Key;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One thread's hold on the exclusive section, and what the command that it runs may wait for. Confined to that thread.
+ *
+ * <p>A command that would hold the section for long lets go of it. Its worker does the long part outside, and the
+ * command starts again. Another client may change the key in between, and the work was in vain. After
+ * {@value #REPEATED_MAX} such repetitions the command does the work within the section, and so does a pinned one.
+ */
+final class Section {
+    /** How often one command lets go in vain. */
+    static final int REPEATED_MAX = 8;
+
+    /** Whether the thread is a worker. */
+    final boolean mayBlock;
+
+    private final LocalCoordinator node;
+    private final ReentrantLock lock;
+    private final Set<ByteBuffer> keysWorkedFor = new HashSet<>();
+    private boolean isHeld;
+    private boolean isPinned;
+    private long nowMillis;
+    private int timesRepeated;
+    private @Nullable Runnable work;
+
+    Section(LocalCoordinator node, boolean mayBlock) {
+        this.node = node;
+        this.lock = node.exclusive();
+        this.mayBlock = mayBlock;
+    }
+
+    long nowMillis() {
+        if (nowMillis == 0) {
+            nowMillis = node.wallClock().millis();
+        }
+        return nowMillis;
+    }
+
+    void endTurn() {
+        nowMillis = 0;
+    }
+
+    void enter() {
+        lock.lock();
+        isHeld = true;
+        node.exclusiveHeld(true);
+        if (mayBlock) {
+            // What was read ahead may have taken long.
+            nowMillis = 0;
+        }
+    }
+
+    /** Returns whether the command has ended, and has not just let go for long work. */
+    boolean exit() {
+        isHeld = false;
+        isPinned = false;
+        node.exclusiveHeld(false);
+        lock.unlock();
+        if (work == null && !keysWorkedFor.isEmpty()) {
+            timesRepeated = 0;
+            keysWorkedFor.clear();
+        }
+        return work == null;
+    }
+
+    boolean isHeld() {
+        return isHeld;
+    }
+
+    /** Waits while another thread is in the section; one volatile read when none is. */
+    void await() {
+        if (node.isExclusiveHeld()) {
+            lock.lock();
+            lock.unlock();
+        }
+    }
+
+    /** Some changes of the command are in the store: it cannot start again, and waits for whatever it needs. */
+    void pin() {
+        isPinned = true;
+    }
+
+    boolean mayWait() {
+        return mayBlock || isPinned;
+    }
+
+    /** Sends the command to a worker, unless it may wait here. */
+    void checkMayWait() {
+        if (!mayWait()) {
+            throw Restart.Reason.WORKER.restart();
+        }
+    }
+
+    /** Has long work done outside of the section. Returns within the section only if the caller has to do it there. */
+    void doOutside(Key key, Consumer<Key> longWork) {
+        checkMayWait();
+        if (isPinned || timesRepeated >= REPEATED_MAX) {
+            return;
+        }
+        Key kept = new Key().setEncoded(key.bytes(), 0, key.size());
+        work = () -> longWork.accept(kept);
+        if (!keysWorkedFor.add(ByteBuffer.wrap(kept.bytes(), 0, kept.size()))) {
+            timesRepeated++;
+        }
+        if (isHeld) {
+            throw Restart.Reason.LONG_WORK.restart();
+        }
+        workAhead();
+    }
+
+    void workAhead() {
+        Runnable outside = work;
+        work = null;
+        try {
+            if (outside != null) {
+                outside.run();
+            }
+        } catch (QuorumException | UncheckedIOException | OutOfMemoryError e) {
+            // The command meets it, too, and is answered so.
+            timesRepeated = REPEATED_MAX;
+        }
+    }
+}

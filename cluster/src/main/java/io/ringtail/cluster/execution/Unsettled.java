@@ -1,0 +1,199 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.quorum.ReadGroup;
+import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.engine.record.Key;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes of one client that replicas have yet to accept, and its reads that they have yet to confirm. A later
+ * command of the client must not overtake them. Confined to the client's loop.
+ */
+public final class Unsettled {
+    /** Reads that a command looks through for one of its key. */
+    private static final int MAX_LOOKED_THROUGH = 1024;
+
+    /** The writes of this turn. */
+    @Nullable WriteGroup group;
+    /** Those of earlier turns, oldest first; as many as the connection may hold replies. */
+    private final ArrayDeque<WriteGroup> unsettled = new ArrayDeque<>(0);
+    /** Keys that are being written without having been read: these writes may yet get a later version. */
+    private final FewTokens blind = new FewTokens();
+    /** Keys of writes under way that this node does not show. */
+    private final FewTokens unheld = new FewTokens();
+    /** The reads of this turn that were answered from this node's data. */
+    private @Nullable ReadGroup reads;
+    /** Those of earlier turns, oldest first. */
+    private final ArrayDeque<ReadGroup> shown = new ArrayDeque<>(0);
+
+    public boolean isEmpty() {
+        return !hasWrites() && !hasReads();
+    }
+
+    /**
+     * Notes a write that begins.
+     *
+     * @param isHeld whether this node shows it: it is a replica of the key, and holds nothing later, above which the
+     * write is to be put
+     */
+    void wrote(Key key, boolean isLocked, boolean isHeld) {
+        forgetSettledKeys();
+        if (!isLocked) {
+            blind.add(key.token());
+        }
+        if (!isHeld) {
+            unheld.add(key.token());
+        }
+    }
+
+    /** Takes the group of writes that the turn's replies have to wait for; null when there are none under way. */
+    public @Nullable WriteGroup takeGroup() {
+        WriteGroup taken = group;
+        group = null;
+        dropSettled();
+        if (taken != null && !taken.isDone()) {
+            unsettled.add(taken);
+        }
+        return taken == null || (taken.isDone() && taken.failures().isEmpty()) ? null : taken;
+    }
+
+    /**
+     * Whether writes of this client are under way that have not ended: what another node is to carry out must not get
+     * ahead of them, or replicas would see its writes first and these would be made to win over them.
+     */
+    public boolean hasWrites() {
+        dropSettled();
+        WriteGroup current = group;
+        return !unsettled.isEmpty() || (current != null && !current.isDone());
+    }
+
+    /**
+     * Whether a write to the key is under way which may have to be made later than what is there: whoever reads the key
+     * now may miss it.
+     */
+    public boolean hasWrite(Key key) {
+        forgetSettledKeys();
+        return !blind.isEmpty() && blind.mayHave(key.token());
+    }
+
+    /** Whether what this node holds of a key may lack what the client has written to it. */
+    boolean mayLackWrite(Key key) {
+        if (unheld.isEmpty()) {
+            return false;
+        }
+        forgetSettledKeys();
+        return unheld.mayHave(key.token());
+    }
+
+    private void forgetSettledKeys() {
+        if (!(blind.isEmpty() && unheld.isEmpty()) && !hasWrites()) {
+            blind.clear();
+            unheld.clear();
+        }
+    }
+
+    private void dropSettled() {
+        WriteGroup oldest;
+        while ((oldest = unsettled.peek()) != null && oldest.isDone()) {
+            unsettled.remove();
+        }
+    }
+
+    ReadGroup reads() {
+        ReadGroup known = reads;
+        if (known == null) {
+            known = new ReadGroup();
+            reads = known;
+        }
+        return known;
+    }
+
+    /** How many reads of this turn have been answered with what this node holds. */
+    public int shownInTurn() {
+        ReadGroup known = reads;
+        return known == null ? 0 : known.count();
+    }
+
+    /** Takes the group of reads that the turn's replies have to wait for; null when there are none under way. */
+    public @Nullable ReadGroup takeReads() {
+        ReadGroup taken = reads;
+        if (taken == null) {
+            return null;
+        }
+        reads = null;
+        dropSettledReads();
+        if (taken.isCancelled()) {
+            return null;
+        }
+        shown.add(taken);
+        return taken;
+    }
+
+    /** Whether replies to reads of this client may yet have to be made anew. */
+    public boolean hasReads() {
+        dropSettledReads();
+        ReadGroup current = reads;
+        return !shown.isEmpty() || (current != null && !current.isCancelled());
+    }
+
+    private void dropSettledReads() {
+        ReadGroup oldest;
+        while ((oldest = shown.peek()) != null && oldest.isSettled()) {
+            shown.remove();
+        }
+    }
+
+    /**
+     * The command was taken back after it had read some of its keys: reads of this turn from number {@code first} on
+     * are not told of.
+     */
+    public void unshow(int first) {
+        ReadGroup current = reads;
+        if (current != null) {
+            current.cancel(first);
+        }
+    }
+
+    /**
+     * Has what the client reads of the keys that {@code group} is about to read again read again too, wherever it has
+     * not been told of it yet.
+     */
+    public void repeats(ReadGroup group) {
+        boolean isLater = false;
+        for (ReadGroup each : shown) {
+            isLater |= each == group;
+            if (isLater) {
+                each.doubtAlso(group);
+            }
+        }
+        ReadGroup current = reads;
+        if (current != null) {
+            current.doubtAlso(group);
+        }
+    }
+
+    /**
+     * Whether such a read is of this key, or of one with its token; it may be, when there are too many to look through.
+     */
+    public boolean hasRead(Key key) {
+        ReadGroup current = reads;
+        int looked = 0;
+        if (current != null) {
+            looked = current.count();
+            if (looked > MAX_LOOKED_THROUGH || current.has(key.token())) {
+                return true;
+            }
+        }
+        for (ReadGroup group : shown) {
+            if (group.isSettled()) {
+                continue;
+            }
+            looked += group.count();
+            if (looked > MAX_LOOKED_THROUGH || group.has(key.token())) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
