@@ -1,12 +1,12 @@
 package io.ringtail.server;
 
-import io.ringtail.server.command.ClusterMaps;
-import io.ringtail.server.command.ClusterView;
 import io.ringtail.server.command.CommandTable;
-import io.ringtail.server.command.ControlCommands;
-import io.ringtail.server.command.DataSource;
-import io.ringtail.server.command.NodeIds;
-import io.ringtail.server.command.Services;
+import io.ringtail.server.command.admin.ControlCommands;
+import io.ringtail.server.command.service.ClusterMaps;
+import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.DataSource;
+import io.ringtail.server.command.service.NodeIds;
+import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.metrics.LatencyEvents;

@@ -87,12 +87,17 @@ class ArchitectureTest {
             Map.entry("server.config", List.of()),
             Map.entry("server.metrics", List.of()),
             Map.entry("server.session", List.of("protocol", "engine.record", "cluster.execution", "cluster.message")),
+            Map.entry("server.command", List.of("protocol", "engine.record", "cluster.execution", "server.session")),
+            Map.entry("server.command.dump", List.of("engine.record", "server.command")),
             Map.entry(
-                    "server.command",
-                    List.of("protocol", "engine.record", "cluster.antientropy", "cluster.clock", "cluster.execution", "cluster.gossip", "cluster.hint",
-                            "cluster.membership", "cluster.memory", "cluster.message", "cluster.node", "cluster.quorum", "cluster.ring", "cluster.settle",
-                            "cluster.topology", "cluster.transfer", "cluster.transport", "server.config", "server.metrics",
-                            "server.peer", "server.session")),
+                    "server.command.data",
+                    List.of("protocol", "engine.record", "cluster.clock", "cluster.execution", "cluster.ring",
+                            "server.command", "server.command.dump", "server.session")),
+            Map.entry(
+                    "server.command.path",
+                    List.of("protocol", "protocol.client", "engine.record", "cluster.execution", "cluster.memory",
+                            "cluster.message", "cluster.quorum", "cluster.topology", "server.command",
+                            "server.command.service", "server.config", "server.metrics", "server.session")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
                     "server.peer",
@@ -100,7 +105,7 @@ class ArchitectureTest {
             Map.entry(
                     "server.net",
                     List.of("protocol", "protocol.client", "cluster.execution", "cluster.memory", "cluster.quorum", "cluster.transport",
-                            "server.config", "server.loop", "server.metrics", "server.session", "server.command")));
+                            "server.config", "server.loop", "server.metrics", "server.session", "server.command.service", "server.conversation")));
 
     /** What {@code docs/architecture.md} draws: a module knows those its arrows lead to. */
     private static final Map<String, Set<String>> MODULES = Map.of(
@@ -169,6 +174,14 @@ class ArchitectureTest {
         noClasses()
                 .that().resideInAnyPackage(ROOT + ".engine..", ROOT + ".cluster..")
                 .should().dependOnClassesThat().resideInAnyPackage("io.netty..", "java.net..")
+                .check(CODE);
+    }
+
+    @Test
+    void conversationsAndCommandsKnowNoSockets() {
+        noClasses()
+                .that().resideInAnyPackage(ROOT + ".server.conversation..", ROOT + ".server.command..")
+                .should().dependOnClassesThat().haveNameMatching("io\\.netty\\.channel\\..*Channel.*")
                 .check(CODE);
     }
 

@@ -1,6 +1,6 @@
 package io.ringtail.server.cli;
 
-import io.ringtail.server.command.DataSource;
+import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.config.Configuration;
 import java.io.IOException;
 

@@ -92,7 +92,7 @@ public final class Call {
     }
 
     /** The monotonic clock as it was when this was last asked for or set; a command's end is the next one's start. */
-    long clockNanos() {
+    public long clockNanos() {
         return clockNanos;
     }
 
@@ -149,7 +149,7 @@ public final class Call {
      * closer, and keeps them for {@link #key(int)}. Elements that they name first are brought closer, too, if the last
      * collection was one whose elements have records of their own.
      */
-    void expect(RequestPreview preview, int inDatabase, CommandTable commands) {
+    public void expect(RequestPreview preview, int inDatabase, CommandTable commands) {
         int count = 0;
         int memberCount = 0;
         for (int i = 0; i < preview.count(); i++) {
@@ -193,7 +193,7 @@ public final class Call {
     }
 
     /** Forgets what was expected: the bytes it was read from may change. */
-    void expectNothing() {
+    public void expectNothing() {
         expectedCount = 0;
         expectedArray = null;
     }
@@ -288,7 +288,7 @@ public final class Call {
         change(of, read, start, oneByte, 0, 1);
     }
 
-    FieldWindow fieldWindow() {
+    public FieldWindow fieldWindow() {
         return fieldWindow;
     }
 
@@ -345,7 +345,7 @@ public final class Call {
     }
 
     /** Checks that an element of a collection can have a name of that size. */
-    static void checkElement(Key of, int size) {
+    public static void checkElement(Key of, int size) {
         if (of.userKeySize() + size > MemberKeys.MAX_SIZE) {
             throw new CommandException("ERR element is too long: key and element together have " + (of.userKeySize() + size)
                     + " bytes, the limit is " + MemberKeys.MAX_SIZE);
@@ -398,7 +398,7 @@ public final class Call {
     }
 
     /** Bytes that a command may allocate to find its answer. */
-    int scratchSizeMax() {
+    public int scratchSizeMax() {
         return Math.min(maxValueSize, keptValueSize);
     }
 
@@ -409,7 +409,7 @@ public final class Call {
      */
     public void checkValueSize(long size) {
         if (size > maxValueSize) {
-            throw StringCommands.TOO_LONG;
+            throw new CommandException("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
         }
         if (size > keptValueSize) {
             throw new CommandException("ERR a value of " + size + " bytes cannot be kept: this server has memory for values of up to "

@@ -92,7 +92,7 @@ public final class Command {
     }
 
     /** Which arguments name elements; null when none does. */
-    @Nullable NamedElements elements() {
+    public @Nullable NamedElements elements() {
         return elements;
     }
 
@@ -146,7 +146,7 @@ public final class Command {
     }
 
     /** Subcommands by name; null when it is no container. */
-    @Nullable CommandIndex subcommandIndex() {
+    public @Nullable CommandIndex subcommandIndex() {
         return subcommandIndex;
     }
 
@@ -160,7 +160,7 @@ public final class Command {
     }
 
     /** Whether a request of so many arguments, the name included, is one. */
-    boolean takes(int count) {
+    public boolean takes(int count) {
         return arity >= 0 ? count == arity : count >= -arity;
     }
 
@@ -177,7 +177,7 @@ public final class Command {
     }
 
     /** Whether it reads or writes the keys that it names and does nothing else, so that any session can run it. */
-    boolean usesNamedKeysOnly() {
+    public boolean usesNamedKeysOnly() {
         return (has(CommandFlag.READONLY) || has(CommandFlag.WRITE)) && !has(CommandFlag.WORKER) && !has(CommandFlag.NO_MULTI);
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable.
  */
-final class CommandIndex {
+public final class CommandIndex {
     private final byte[][] names;
     private final @Nullable Command[] commands;
     private final int mask;
@@ -31,7 +31,7 @@ final class CommandIndex {
         }
     }
 
-    @Nullable Command find(byte[] array, int offset, int size) {
+    public @Nullable Command find(byte[] array, int offset, int size) {
         int at = hash(array, offset, size) & mask;
         while (true) {
             Command command = commands[at];

@@ -34,7 +34,7 @@ public final class CommandTable {
      * The command of that name, or else {@code container} added: for containers whose subcommands several families
      * bring.
      */
-    Command container(String name) {
+    public Command container(String name) {
         Command known = commands.get(name);
         return known != null ? known : add(name, -2, HelpText.containerAlone(name));
     }

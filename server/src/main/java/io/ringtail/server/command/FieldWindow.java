@@ -11,7 +11,7 @@ import java.util.Arrays;
  * <p>Reused for every command of a {@link Call}: first each field is {@linkplain #add added}, then the window is
  * {@linkplain #begin begun}, used, and {@linkplain #save saved}. Confined to the call's thread.
  */
-final class FieldWindow {
+public final class FieldWindow {
     /** As far as fields may be apart to be read and written together. */
     private static final int NEAR_BYTES = 64 << 10;
 
@@ -38,14 +38,14 @@ final class FieldWindow {
     }
 
     /** Forgets the fields of the command before. */
-    void clear() {
+    public void clear() {
         firstByte = Integer.MAX_VALUE;
         endByte = 0;
         leastSize = 0;
     }
 
     /** Takes note of a field that the command will read, or write too. */
-    void add(long firstBit, int width, boolean isWritten) {
+    public void add(long firstBit, int width, boolean isWritten) {
         int end = endOf(firstBit, width);
         firstByte = Math.min(firstByte, (int) (firstBit >>> 3));
         endByte = Math.max(endByte, end);
@@ -55,7 +55,7 @@ final class FieldWindow {
     }
 
     /** Whether any field is written. */
-    boolean isWritten() {
+    public boolean isWritten() {
         return leastSize > 0;
     }
 
@@ -64,7 +64,7 @@ final class FieldWindow {
     }
 
     /** Reads the string, as far as fields are in it. */
-    void begin(Key of) {
+    public void begin(Key of) {
         key = of;
         changedTo = 0;
         // What only reads has all fields at one moment: others may write in between.
@@ -77,7 +77,7 @@ final class FieldWindow {
     }
 
     /** Sees to it that a field can be read and written. */
-    void moveTo(long firstBit, int width) {
+    public void moveTo(long firstBit, int width) {
         int from = (int) (firstBit >>> 3);
         int to = endOf(firstBit, width);
         if (!isOne && (from < start || to > start + size)) {
@@ -118,7 +118,7 @@ final class FieldWindow {
     }
 
     /** The field's bits, the lowest of them last. */
-    long read(long firstBit, int width) {
+    public long read(long firstBit, int width) {
         long value = 0;
         int rest = width;
         long bit = firstBit - 8L * start;
@@ -134,7 +134,7 @@ final class FieldWindow {
         return value;
     }
 
-    void write(long firstBit, int width, long value) {
+    public void write(long firstBit, int width, long value) {
         int rest = width;
         long bit = firstBit - 8L * start;
         while (rest > 0) {
@@ -151,7 +151,7 @@ final class FieldWindow {
     }
 
     /** Writes what has changed. */
-    void save() {
+    public void save() {
         if (changedFrom < changedTo) {
             call.change(key, found ? call.record() : null, changedFrom, bytes, changedFrom - start, changedTo - changedFrom);
         }

@@ -10,11 +10,11 @@ import java.util.Arrays;
  * <p>Everything but a star takes exactly one byte, so on a mismatch only the last star need give way: no recursion, and
  * never more than (bytes of pattern × bytes of text) steps, however many stars there are.
  */
-final class GlobPattern implements DataView.KeyFilter {
+public final class GlobPattern implements DataView.KeyFilter {
     private final byte[] pattern;
     private final boolean all;
 
-    GlobPattern(byte[] pattern) {
+    public GlobPattern(byte[] pattern) {
         this.pattern = pattern;
         this.all = pattern.length == 1 && pattern[0] == '*';
     }
@@ -39,7 +39,7 @@ final class GlobPattern implements DataView.KeyFilter {
         return Arrays.hashCode(pattern);
     }
 
-    boolean matches(byte[] text, int offset, int size) {
+    public boolean matches(byte[] text, int offset, int size) {
         if (all) {
             return true;
         }

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Locale;
 
 /** What {@code X HELP} answers for a container {@code X}, made from the table. Pure. */
-final class HelpText {
+public final class HelpText {
     private HelpText() {}
 
     /**
      * Adds the subcommand {@code help} to a container that has none; to be called when its other subcommands are there.
      */
-    static void addTo(Command container) {
+    public static void addTo(Command container) {
         if (!container.subcommands().containsKey("help")) {
             container
                     .subcommand("help", 2, call -> answer(container, call))

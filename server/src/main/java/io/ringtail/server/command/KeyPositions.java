@@ -4,11 +4,11 @@ import io.ringtail.protocol.Request;
 import java.util.function.IntConsumer;
 
 /** Which arguments of a request are keys, by the command table. Pure. */
-final class KeyPositions {
+public final class KeyPositions {
     private KeyPositions() {}
 
     /** Calls {@code keys} with the index of each argument that is a key. */
-    static void forEach(Command command, Request request, IntConsumer keys) {
+    public static void forEach(Command command, Request request, IntConsumer keys) {
         Command.KeyFinder finder = command.keyFinder();
         if (finder != null) {
             finder.find(request, keys);
@@ -25,7 +25,7 @@ final class KeyPositions {
     }
 
     /** Whether the command can have keys at all. */
-    static boolean hasKeys(Command command) {
+    public static boolean hasKeys(Command command) {
         return command.keyFinder() != null || command.firstKey() > 0;
     }
 }

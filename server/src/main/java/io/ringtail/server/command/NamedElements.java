@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param first the first such argument; 0 when they stand behind the word {@code FIELDS} and their number
  * @param step to the next one
  */
-record NamedElements(CollectionType type, int first, int step) {
+public record NamedElements(CollectionType type, int first, int step) {
     /** Bytes of its key's name that the records of all elements have which one command names. */
     private static final long MAX_KEY_BYTES = 64 << 20;
 
@@ -43,7 +43,7 @@ record NamedElements(CollectionType type, int first, int step) {
     }
 
     /** Makes the key of each named element of a collection in a key from {@code empty}, and hands it over. */
-    void forEach(Key of, Request request, Supplier<Key> empty, Consumer<Key> taker) {
+    public void forEach(Key of, Request request, Supplier<Key> empty, Consumer<Key> taker) {
         for (int i = first(request); i < request.count(); i += step) {
             if (of.userKeySize() + request.size(i) <= MemberKeys.MAX_SIZE) {
                 taker.accept(MemberKeys.set(empty.get(), of, type.id(), request.array(), request.offset(i), request.size(i)));
@@ -51,16 +51,16 @@ record NamedElements(CollectionType type, int first, int step) {
         }
     }
 
-    int count(Request request) {
+    public int count(Request request) {
         return Math.max(0, (request.count() - first(request) + step - 1) / step);
     }
 
     /** Each element with a record of its own has the whole of its collection's key there. */
-    void checkBytes(Key key, Request request) {
+    public void checkBytes(Key key, Request request) {
         checkBytes(key, count(request));
     }
 
-    static void checkBytes(Key key, long elements) {
+    public static void checkBytes(Key key, long elements) {
         if (elements * key.userKeySize() > MAX_KEY_BYTES) {
             throw new CommandException("ERR " + elements + " elements of a key of " + key.userKeySize()
                     + " bytes are too many for one command: at most " + MAX_KEY_BYTES + " bytes of keys");

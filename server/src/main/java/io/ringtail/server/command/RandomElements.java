@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Elements of a collection chosen at random, for {@code SPOP}, {@code SRANDMEMBER} and {@code HRANDFIELD}. Pure. */
-final class RandomElements {
+public final class RandomElements {
     /**
      * Elements looked at, from a random place on, for one that is to be random: the nearest alone would be found as much
      * more often as nothing is before it.
      */
     private static final int CANDIDATES = 16;
     /** Elements that one command takes out, all in one moment. */
-    static final int MAX_TAKEN = 1 << 16;
+    public static final int MAX_TAKEN = 1 << 16;
 
     private RandomElements() {}
 
     /** The names of random elements, each once: as many as wanted, or all. */
-    static List<byte[]> choose(OpenCollection collection, long wanted, boolean toChange) {
+    public static List<byte[]> choose(OpenCollection collection, long wanted, boolean toChange) {
         List<byte[]> near = new ArrayList<>(collection.some(candidates(wanted), toChange));
         int count = (int) Math.min(wanted, near.size());
         ThreadLocalRandom random = ThreadLocalRandom.current();
@@ -36,7 +36,7 @@ final class RandomElements {
     }
 
     /** How many elements a command looks at that {@linkplain CommandFlag#PICKS picks} some. */
-    static int wanted(Command command, Request request) {
+    public static int wanted(Command command, Request request) {
         boolean pops = command.has(CommandFlag.WRITE);
         boolean several = request.count() > 2;
         if (several && !Numbers.isLong(request.array(), request.offset(2), request.size(2))) {

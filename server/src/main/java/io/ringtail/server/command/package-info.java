@@ -1,11 +1,9 @@
 /**
- * The Redis commands: one table of all commands, one class per family.
+ * What a command is: its entry in the table, and the {@code Call} that its handler gets. {@code COMMAND}, the checks of
+ * the dispatcher and the placing by key all read the one table. The packages below have the commands and their path.
  *
- * <p>A family registers its commands with {@link io.ringtail.server.command.CommandTable}, metadata and handler
- * together. {@code COMMAND}, the dispatcher's checks and the routing by key all read that table. Uses {@code config},
- * {@code metrics}, {@code session}, the protocol, records, {@code DataView} and, for commands about the cluster, the
- * packages of {@code cluster}. Uses neither sockets nor the storage engine. Start reading at
- * {@link io.ringtail.server.command.Call}, for the cluster at {@link io.ringtail.server.command.ClusterView}.
+ * <p>Uses {@code session}, the protocol, records and {@code cluster.execution}.
+ * Start reading at {@link io.ringtail.server.command.Call}.
  */
 @NullMarked
 package io.ringtail.server.command;

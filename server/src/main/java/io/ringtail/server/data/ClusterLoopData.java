@@ -3,7 +3,7 @@ package io.ringtail.server.data;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.transport.ReplyPath;
-import io.ringtail.server.command.LoopData;
+import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.peer.LoopLinks;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.ringtail.server.data;
 import io.ringtail.cluster.membership.Seed;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Member;
-import io.ringtail.server.command.ClusterView;
+import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.peer.Troubles;

@@ -2,7 +2,7 @@ package io.ringtail.server.data;
 
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.io.CorruptionException;
-import io.ringtail.server.command.DataSource;
+import io.ringtail.server.command.service.DataSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

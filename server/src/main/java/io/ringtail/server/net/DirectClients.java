@@ -2,7 +2,11 @@ package io.ringtail.server.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.ringtail.server.command.Services;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.conversation.ClientMemory;
+import io.ringtail.server.conversation.EventLoopContext;
+import io.ringtail.server.conversation.Limits;
+import io.ringtail.server.conversation.WorkerPool;
 import io.ringtail.server.session.Session;
 import java.util.concurrent.ThreadPoolExecutor;
 
@@ -28,7 +32,7 @@ public final class DirectClients {
     /** Has a channel that is being made serve a client. */
     public Session serve(Channel channel) {
         boolean ignored = context.services.sessions().tryEnter(Integer.MAX_VALUE);
-        ConnectionHandler handler = new ConnectionHandler(context, channel, true);
+        SocketWire handler = new SocketWire(context, channel, true);
         channel.pipeline().addLast(handler);
         return handler.session();
     }

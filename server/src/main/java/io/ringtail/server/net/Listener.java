@@ -16,9 +16,13 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.util.concurrent.EventExecutor;
 import io.ringtail.server.command.Command;
-import io.ringtail.server.command.Services;
+import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.conversation.ClientMemory;
+import io.ringtail.server.conversation.EventLoopContext;
+import io.ringtail.server.conversation.Limits;
+import io.ringtail.server.conversation.WorkerPool;
 import io.ringtail.server.loop.Addresses;
 import io.ringtail.server.loop.Sockets;
 import io.ringtail.server.session.Session;
@@ -203,7 +207,7 @@ public final class Listener {
             throw new IllegalStateException("a connection on an unknown event loop");
         }
         channel.config().setRecvByteBufAllocator(context.receiveBuffer);
-        ConnectionHandler handler = new ConnectionHandler(context, channel, authenticated);
+        SocketWire handler = new SocketWire(context, channel, authenticated);
         channel.pipeline().addLast(handler);
         return handler.session();
     }

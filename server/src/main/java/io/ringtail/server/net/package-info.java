@@ -1,10 +1,9 @@
 /**
- * Sockets: accepts connections, feeds their bytes to the decoder and their requests to the dispatcher, and sends what a
- * turn of an event loop answered once the log has taken what it wrote.
+ * Sockets of clients: listens, accepts, and joins each connection to its conversation.
  *
- * <p>Imports {@code command} and what that imports; with {@code loop} and {@code peer} the only package that knows
- * Netty's channels and event loops. Start reading at {@link io.ringtail.server.net.ConnectionHandler} and
- * {@link io.ringtail.server.net.EventLoopContext}.
+ * <p>Uses {@code conversation} and what that uses. With {@code loop} and {@code peer} the only package that knows
+ * Netty's channels.
+ * Start reading at {@link io.ringtail.server.net.Listener}.
  */
 @NullMarked
 package io.ringtail.server.net;

@@ -9,6 +9,7 @@ import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.Restart;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.command.data.DataCommands;
 import io.ringtail.server.session.Connection;
 import io.ringtail.server.session.Session;
 import java.io.IOException;
@@ -24,20 +25,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs handlers over a real store, with all changes staged, and shows their replies as {@link RespText} does. */
-final class CommandTester implements AutoCloseable {
+public final class CommandTester implements AutoCloseable {
     /** Null when the test has a store of its own. */
-    final @Nullable MemoryStore data;
-    final Call call;
-    final Map<String, Command> commands;
-    int protocolVersion = 2;
-    int database;
+    public final @Nullable MemoryStore data;
+    public final Call call;
+    public final Map<String, Command> commands;
+    public int protocolVersion = 2;
+    public int database;
 
-    CommandTester() {
+    public CommandTester() {
         this(null);
     }
 
     /** @param execution over the test's own store; null for an empty one, which {@link #close} closes */
-    CommandTester(@Nullable Execution execution) {
+    public CommandTester(@Nullable Execution execution) {
         data = execution == null ? new MemoryStore(1_700_000_000_000L) : null;
         call = new Call(execution == null ? Execution.alone(data.node, true) : execution);
         Connection unconnected = (Connection) Proxy.newProxyInstance(
@@ -51,11 +52,11 @@ final class CommandTester implements AutoCloseable {
     }
 
     /** Runs the words of a line; a word may stand in double quotes, where {@code \xNN} is a byte. */
-    String run(String line) {
+    public String run(String line) {
         return run(words(line));
     }
 
-    String run(List<String> words) {
+    public String run(List<String> words) {
         Request request = Request.of(
                 words.stream().map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toArray(byte[][]::new));
         ReplyWriter reply = new ReplyWriter();
@@ -128,7 +129,7 @@ final class CommandTester implements AutoCloseable {
     }
 
     /** Asserts, pair after pair, that a line is answered so. */
-    void expect(String... linesAndReplies) {
+    public void expect(String... linesAndReplies) {
         for (int i = 0; i < linesAndReplies.length; i += 2) {
             assertThat(run(linesAndReplies[i])).as(linesAndReplies[i]).isEqualTo(linesAndReplies[i + 1]);
         }

@@ -8,6 +8,7 @@ import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
+import io.ringtail.server.command.data.SerializationCommandsTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

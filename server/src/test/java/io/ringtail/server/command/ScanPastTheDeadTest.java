@@ -8,6 +8,7 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
 import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.server.command.data.ScanCursor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.server.Server;
 import io.ringtail.server.command.Command;
-import io.ringtail.server.command.DataCommands;
+import io.ringtail.server.command.data.DataCommands;
 import io.ringtail.server.config.Configuration;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -12,18 +12,18 @@ import java.util.StringJoiner;
  * A client that shows what is on the wire: replies as text, {@code +OK}, {@code -ERR …}, {@code :1}, {@code $text},
  * {@code [a, b]}, {@code nil}.
  */
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
 
-    RawClient(int port) throws IOException {
+    public RawClient(int port) throws IOException {
         socket = new Socket("127.0.0.1", port);
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(10_000);
         in = new BufferedInputStream(socket.getInputStream());
     }
 
-    Socket socket() {
+    public Socket socket() {
         return socket;
     }
 
@@ -35,20 +35,20 @@ final class RawClient implements AutoCloseable {
         return out.toString().getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    void send(byte[] bytes) throws IOException {
+    public void send(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
     }
 
-    void send(String bytes) throws IOException {
+    public void send(String bytes) throws IOException {
         send(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    String ask(String... arguments) throws IOException {
+    public String ask(String... arguments) throws IOException {
         send(encode(arguments));
         return reply();
     }
 
-    String reply() throws IOException {
+    public String reply() throws IOException {
         String line = line();
         String rest = line.substring(1);
         return switch (line.charAt(0)) {
@@ -95,7 +95,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** Whether the server closes the connection, within the socket's timeout, having sent nothing more. */
-    boolean isClosedByServer() throws IOException {
+    public boolean isClosedByServer() throws IOException {
         try {
             return in.read() < 0;
         } catch (java.net.SocketException e) {

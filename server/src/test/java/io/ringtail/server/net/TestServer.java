@@ -3,23 +3,23 @@ package io.ringtail.server.net;
 import io.ringtail.server.Server;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
-import io.ringtail.server.command.DataSource;
+import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.config.Configuration;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A server in this process on a free port, over {@link HeapData}, with the least of data commands. */
-final class TestServer implements AutoCloseable {
+public final class TestServer implements AutoCloseable {
     final HeapData data;
     final Configuration configuration = new Configuration();
     final Server server;
-    final int port;
+    public final int port;
 
-    TestServer(String... settings) throws IOException {
+    public TestServer(String... settings) throws IOException {
         this(new HeapData(), settings);
     }
 
-    TestServer(HeapData data, String... settings) throws IOException {
+    public TestServer(HeapData data, String... settings) throws IOException {
         this.data = data;
         configuration.start("port", "0");
         for (int i = 0; i < settings.length; i += 2) {
@@ -30,7 +30,7 @@ final class TestServer implements AutoCloseable {
     }
 
     static void addDataCommands(CommandTable table) {
-        io.ringtail.server.command.DataCommands.register(table);
+        io.ringtail.server.command.data.DataCommands.register(table);
         table.add("explode", 1, call -> {
             call.reply().arrayHeader(3);
             throw new IllegalStateException("on purpose");

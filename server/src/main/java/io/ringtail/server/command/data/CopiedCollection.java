@@ -1,0 +1,74 @@
+package io.ringtail.server.command.data;
+
+import io.ringtail.cluster.execution.DataView;
+import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.ElementChanges;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.NamedElements;
+
+/**
+ * All of a collection, read to be stored under another key. It is in memory as a whole, {@value #MAX_BYTES} bytes at
+ * most. Made for one command; confined to its thread.
+ */
+final class CopiedCollection {
+    private static final int MAX_BYTES = 256 << 20;
+    /** What an element takes beside its bytes. */
+    private static final int OVERHEAD = 64;
+
+    private final ElementChanges elements = new ElementChanges();
+    private final long endMillis;
+    private long bytes;
+
+    private CopiedCollection(CollectionType type, long endMillis) {
+        elements.begin(type);
+        this.endMillis = endMillis;
+    }
+
+    /** Reads the collection whose header {@link Call#record} is. */
+    static CopiedCollection read(Call call, Key from) {
+        Record header = call.record();
+        CollectionType type = header.collectionType();
+        if (type == null) {
+            throw new IllegalStateException("a collection of a later version");
+        }
+        CopiedCollection copy = new CopiedCollection(type, header.expireAtMillis());
+        OpenCollection source = call.collection();
+        boolean ignored = call.open(source, from, type);
+        source.forEach((name, nameOffset, nameSize, value, offset, size) -> {
+            copy.bytes += OVERHEAD + nameSize + size;
+            if (copy.bytes > MAX_BYTES) {
+                throw new CommandException("ERR the " + type.title() + " is too large for this command: its elements take more than "
+                        + MAX_BYTES + " bytes");
+            }
+            byte[] both = new byte[nameSize + size];
+            System.arraycopy(name, nameOffset, both, 0, nameSize);
+            System.arraycopy(value, offset, both, nameSize, size);
+            copy.elements.put(both, 0, nameSize, both, nameSize, size, source.endMillis(), false);
+        });
+        return copy;
+    }
+
+    ElementChanges elements() {
+        return elements;
+    }
+
+    void write(DataView data, Key to) {
+        write(data, to, elements, endMillis);
+    }
+
+    /** Stores a collection in place of whatever a key holds. */
+    static void write(DataView data, Key to, ElementChanges elements, long endMillis) {
+        for (int i = 0; i < elements.count(); i++) {
+            Call.checkElement(to, elements.name(i).length);
+        }
+        NamedElements.checkBytes(to, elements.count());
+        data.changeElements(to, null, elements, true);
+        if (endMillis != 0) {
+            data.expire(to, endMillis);
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.ringtail.server.command.data;
+
+import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.execution.PausingCursor;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.GlobPattern;
+
+/**
+ * One call of {@code SSCAN} or {@code HSCAN}. A small collection is answered whole. Of another the cursor is a
+ * {@link ScanCursor} over the elements' hashes; one call answers all elements of a stretch or none, so an element that is
+ * there throughout is answered, once, and nothing is kept between calls.
+ *
+ * <p>Made for one command; confined to its thread.
+ */
+final class ElementScan {
+    private static final int DEFAULT_COUNT = 10;
+    /** Elements that one call looks at, whatever COUNT asks for. */
+    private static final int MAX_COUNT = 1 << 20;
+    /** A call stops once its elements are so many bytes. */
+    private static final int MAX_BYTES = KeyBatch.MAX_BYTES / 4;
+
+    private final Call call;
+    private final OpenCollection collection;
+    private final KeyBatch batch;
+    private int count = DEFAULT_COUNT;
+    private GlobPattern pattern = new GlobPattern(new byte[] {'*'});
+    private boolean withValues;
+
+    private ElementScan(Call call, CollectionType type, String instead) {
+        this.call = call;
+        this.collection = call.collection();
+        this.batch = new KeyBatch(instead);
+        this.withValues = type.hasValues();
+    }
+
+    static void run(Call call, CollectionType type, String name) {
+        long fromHash = ScanCommands.cursor(call, 2);
+        long next = 0;
+        ElementScan scan = new ElementScan(call, type, name);
+        if (call.open(call.collection(), call.key(1), type)) {
+            scan.readOptions(type);
+            next = scan.gather(fromHash);
+        }
+        ReplyWriter reply = call.reply();
+        reply.arrayHeader(2);
+        reply.bulk(Long.toString(next));
+        scan.batch.writeTo(reply);
+    }
+
+    private void readOptions(CollectionType type) {
+        for (int i = 3; i < call.count(); i++) {
+            if (type.hasValues() && call.is(i, "NOVALUES")) {
+                withValues = false;
+                continue;
+            }
+            if (i + 1 == call.count()) {
+                throw CommandException.SYNTAX;
+            }
+            i++;
+            if (call.is(i - 1, "COUNT")) {
+                long asked = call.integer(i);
+                if (asked < 1) {
+                    throw CommandException.SYNTAX;
+                }
+                count = (int) Math.min(asked, MAX_COUNT);
+            } else if (call.is(i - 1, "MATCH")) {
+                pattern = new GlobPattern(call.bytes(i));
+            } else {
+                throw CommandException.SYNTAX;
+            }
+        }
+    }
+
+    /** Gathers matching elements until so many were looked at; answers the cursor to go on with. */
+    private long gather(long fromHash) {
+        if (!collection.isLarge()) {
+            collection.forEach(this::take);
+            return 0;
+        }
+        try (PausingCursor cursor = collection.walk(fromHash)) {
+            int seen = 0;
+            long last = fromHash;
+            cursor.pauseAfter(ScanCommands.passedMax(count));
+            while (true) {
+                if (cursor.next()) {
+                    long at = MemberKeys.hash(cursor.key());
+                    if ((seen >= count || batch.size() >= MAX_BYTES) && ScanCursor.isInLaterStretch(at, last)) {
+                        return ScanCursor.at(at);
+                    }
+                    last = at;
+                    seen++;
+                    take(cursor, at);
+                } else if (!cursor.isPaused()) {
+                    return 0;
+                } else if (ScanCursor.isInLaterStretch(cursor.pausedAt(), last)) {
+                    return ScanCursor.at(cursor.pausedAt());
+                } else {
+                    cursor.pauseAfter(ScanCommands.passedMax(count));
+                }
+            }
+        }
+    }
+
+    private void take(PausingCursor at, long place) {
+        Key key = at.key();
+        int offset = MemberKeys.memberOffset(key);
+        int size = MemberKeys.memberSize(key);
+        if (!pattern.matches(key.bytes(), offset, size)) {
+            return;
+        }
+        ScanCommands.checkRoom(batch, size, place);
+        Record record = at.record();
+        if (!withValues) {
+            batch.add(key.bytes(), offset, size);
+        } else if (record.hasValue()) {
+            take(key.bytes(), offset, size, record.valueArray(), record.valueOffset(), record.valueSize());
+        } else if (collection.find(key.bytes(), offset, size)) {
+            take(key.bytes(), offset, size, collection.valueArray(), collection.valueOffset(), collection.valueSize());
+        }
+    }
+
+    private void take(byte[] name, int nameOffset, int nameSize, byte[] value, int valueOffset, int valueSize) {
+        if (pattern.matches(name, nameOffset, nameSize)) {
+            batch.add(name, nameOffset, nameSize);
+            if (withValues) {
+                batch.add(value, valueOffset, valueSize);
+            }
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.ringtail.server.command.dump;
+
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.ElementChanges;
+import io.ringtail.engine.record.Record;
+import io.ringtail.server.command.CommandException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Redis' serialization of one value, as {@code DUMP} writes and {@code RESTORE} reads it: type (1) · value · footer. The
+ * bytes of strings are {@link RdbWriter}'s, the packed forms of small collections {@link PackedElements}'.
+ *
+ * <pre>
+ *   0   string     string
+ *   2   set        length · member …
+ *   4   hash       length · field · value …
+ *   11  set        intset, in a string
+ *   13  hash       ziplist of fields and values, in a string
+ *   16  hash       listpack of fields and values, in a string
+ *   20  set        listpack of members, in a string
+ *   22  hash       length · { field · value · end (8) } …                      Valkey; an end of -1 is none
+ *   24  hash       first end (8) · length · { end · field · value } …               an end of 0 is none, else it is one more than what it is later than the first
+ *   25  hash       first end (8) · listpack of fields, values and ends, in a string
+ * </pre>
+ *
+ * Source: Redis' RDB format, which is public. Written as version 10 with the types 0, 2 and 4, which Redis 7.0 and
+ * everything later reads, or 24 where fields end, which Redis 7.4 reads; read up to {@link #MAX_VERSION}. A payload's
+ * checksum is checked before any of it is used, and all of it before anything is stored.
+ *
+ * <p>Made for one command and dropped with it: after {@link #parse} the value is {@code array()[offset(), offset() +
+ * size())}, or {@link #elements}.
+ */
+public final class DumpPayload {
+    static final CommandException WRONG_CHECKSUM = new CommandException("ERR DUMP payload version or checksum are wrong");
+
+    /**
+     * The newest version that is read. Newer ones than are known today are among them: a new form of a value gets a new
+     * type, and those here have kept theirs. Valkey counts from 80 on.
+     */
+    static final int MAX_VERSION = 80;
+
+    private static final int FIRST_VERSION_OF_VALKEY = 80;
+    private static final int FOOTER_SIZE = 10;
+    private static final int STRING = 0;
+    private static final int SET = 2;
+    private static final int HASH = 4;
+    private static final int SET_INTSET = 11;
+    private static final int HASH_ZIPLIST = 13;
+    private static final int HASH_LISTPACK = 16;
+    private static final int SET_LISTPACK = 20;
+    /** In versions of Valkey. */
+    private static final int HASH_OF_VALKEY = 22;
+    private static final int HASH_WITH_ENDS = 24;
+    private static final int HASH_LISTPACK_WITH_ENDS = 25;
+    /** The greatest type byte that is known to stand for a value. */
+    private static final int MAX_TYPE = 25;
+
+    private static final VarHandle LONG_LE = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle SHORT_LE = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private final RdbReader string;
+    private final @Nullable ElementChanges elements;
+
+    private DumpPayload(RdbReader string, @Nullable ElementChanges elements) {
+        this.string = string;
+        this.elements = elements;
+    }
+
+    public byte[] array() {
+        return string.array();
+    }
+
+    public int offset() {
+        return string.offset();
+    }
+
+    public int size() {
+        return string.size();
+    }
+
+    /** The elements, when it is a collection; else null. */
+    public @Nullable ElementChanges elements() {
+        return elements;
+    }
+
+    // ---- writing
+
+    /** The payload of a string. */
+    public static RdbWriter of(Record record) {
+        RdbWriter out = new RdbWriter(record.valueSize() + 32);
+        out.type(STRING);
+        out.string(record.valueArray(), record.valueOffset(), record.valueSize());
+        return out.finish();
+    }
+
+    /** The payload of a collection. */
+    public static RdbWriter of(ElementChanges elements) {
+        long firstEnd = 0;
+        for (int i = 0; i < elements.count(); i++) {
+            long end = elements.endMillis(i);
+            firstEnd = firstEnd == 0 || (end != 0 && end < firstEnd) ? end : firstEnd;
+        }
+        boolean hasValues = elements.type().hasValues();
+        RdbWriter out = new RdbWriter((int) Math.min(Integer.MAX_VALUE >> 1, elements.bytes() + 16L * elements.count()));
+        out.type(!hasValues ? SET : firstEnd == 0 ? HASH : HASH_WITH_ENDS);
+        if (firstEnd != 0) {
+            out.millis(firstEnd);
+        }
+        out.length(elements.count());
+        for (int i = 0; i < elements.count(); i++) {
+            if (firstEnd != 0) {
+                out.length(elements.endMillis(i) == 0 ? 0 : elements.endMillis(i) - firstEnd + 1);
+            }
+            byte[] name = elements.name(i);
+            out.string(name, 0, name.length);
+            if (hasValues) {
+                byte[] value = elements.value(i);
+                out.string(value, 0, value.length);
+            }
+        }
+        return out.finish();
+    }
+
+    // ---- reading
+
+    /**
+     * Checks a payload and finds the value in it.
+     *
+     * @param sizeCheck throws what is to be answered when it is given too large a size
+     * @throws CommandException saying what is wrong with it
+     */
+    public static DumpPayload parse(byte[] source, int offset, int size, LongConsumer sizeCheck) {
+        if (size < FOOTER_SIZE) {
+            throw WRONG_CHECKSUM;
+        }
+        int end = offset + size - FOOTER_SIZE;
+        int version = (short) SHORT_LE.get(source, end) & 0xFFFF;
+        if (version > MAX_VERSION || (long) LONG_LE.get(source, end + 2) != Crc64.of(source, offset, size - 8)) {
+            throw WRONG_CHECKSUM;
+        }
+        int type = offset < end ? source[offset] & 0xFF : MAX_TYPE + 1;
+        if (type > MAX_TYPE) {
+            throw RdbReader.BAD_FORMAT;
+        }
+        RdbReader in = new RdbReader(source, offset + 1, end, sizeCheck);
+        ElementChanges elements = null;
+        switch (type) {
+            case STRING -> in.string();
+            case SET -> elements = plain(in, CollectionType.SET, false);
+            case HASH -> elements = plain(in, CollectionType.HASH, false);
+            case HASH_WITH_ENDS -> elements = plain(in, CollectionType.HASH, true);
+            case HASH_OF_VALKEY -> {
+                if (version < FIRST_VERSION_OF_VALKEY) {
+                    throw unsupported(type);
+                }
+                elements = ofValkey(in);
+            }
+            case SET_INTSET -> elements = PackedElements.ofIntset(in.string());
+            case HASH_ZIPLIST -> elements = PackedElements.ofZiplist(in.string());
+            case HASH_LISTPACK -> elements = PackedElements.ofListpack(in.string(), CollectionType.HASH, false);
+            case SET_LISTPACK -> elements = PackedElements.ofListpack(in.string(), CollectionType.SET, false);
+            case HASH_LISTPACK_WITH_ENDS -> {
+                long ignored = in.millis();
+                elements = PackedElements.ofListpack(in.string(), CollectionType.HASH, true);
+            }
+            default -> throw unsupported(type);
+        }
+        in.requireEnd();
+        if (elements != null && elements.count() == 0) {
+            throw RdbReader.BAD_FORMAT;
+        }
+        return new DumpPayload(in, elements);
+    }
+
+    private static CommandException unsupported(int type) {
+        return new CommandException("ERR RESTORE of values of this type is not supported yet (serialized type " + type + ")");
+    }
+
+    private static ElementChanges ofValkey(RdbReader in) {
+        long count = in.length();
+        ElementChanges elements = new ElementChanges().begin(CollectionType.HASH);
+        for (long i = 0; i < count; i++) {
+            RdbReader name = in.string();
+            byte[] nameArray = name.array();
+            int nameOffset = name.offset();
+            int nameSize = name.size();
+            in.string();
+            byte[] value = in.array();
+            int offset = in.offset();
+            int size = in.size();
+            elements.put(nameArray, nameOffset, nameSize, value, offset, size, Math.max(0, in.millis()), false);
+            if (elements.count() <= i) {
+                throw RdbReader.BAD_FORMAT;
+            }
+        }
+        return elements;
+    }
+
+    private static ElementChanges plain(RdbReader in, CollectionType type, boolean withEnds) {
+        long firstEnd = withEnds ? in.millis() : 0;
+        long count = in.length();
+        ElementChanges elements = new ElementChanges().begin(type);
+        for (long i = 0; i < count; i++) {
+            long end = withEnds ? in.length() : 0;
+            RdbReader name = in.string();
+            byte[] nameArray = name.array();
+            int nameOffset = name.offset();
+            int nameSize = name.size();
+            if (type.hasValues()) {
+                in.string();
+                elements.put(nameArray, nameOffset, nameSize, in.array(), in.offset(), in.size(), end == 0 ? 0 : firstEnd + end - 1, false);
+            } else {
+                elements.put(nameArray, nameOffset, nameSize, nameArray, nameOffset, 0, 0, false);
+            }
+            if (elements.count() <= i) {
+                // The same name twice.
+                throw RdbReader.BAD_FORMAT;
+            }
+        }
+        return elements;
+    }
+}

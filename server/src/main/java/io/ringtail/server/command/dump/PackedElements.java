@@ -1,0 +1,213 @@
+package io.ringtail.server.command.dump;
+
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.ElementChanges;
+import io.ringtail.server.command.Numbers;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
+/**
+ * Reads the packed forms in which Redis dumps small collections: intsets, ziplists and listpacks. The bytes may be
+ * anything: each step is checked against what is left, and nothing is read twice.
+ *
+ * <pre>
+ *   intset    width (4): 2, 4 or 8 · count (4) · number (width) …                    little endian
+ *   ziplist   size (4) · offset of the last entry (4) · count (2) · entry … · FF
+ *             entry = size of the one before (1, or FE · 4) · encoding · bytes
+ *   listpack  size (4) · count (2) · entry … · FF
+ *             entry = encoding · bytes · size of both, from behind, 7 bits a byte
+ * </pre>
+ *
+ * Source: Redis' documentation of these formats. Made for one command and dropped with it.
+ */
+final class PackedElements {
+    private static final VarHandle LONG_LE = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle INT_LE = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle SHORT_LE = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle INT_BE = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final int END = 0xFF;
+
+    private final byte[] array;
+    private final int end;
+    private int at;
+
+    /** The entry that was read last. */
+    private byte[] entry = {};
+
+    private int entryOffset;
+    private int entrySize;
+
+    private PackedElements(RdbReader string) {
+        array = string.array();
+        at = string.offset();
+        end = string.offset() + string.size();
+    }
+
+    private void need(int count) {
+        if (count < 0 || count > end - at) {
+            throw RdbReader.BAD_FORMAT;
+        }
+    }
+
+    private static void check(boolean isSo) {
+        if (!isSo) {
+            throw RdbReader.BAD_FORMAT;
+        }
+    }
+
+    private int u8() {
+        need(1);
+        return array[at++] & 0xFF;
+    }
+
+    /** A signed number, little endian. */
+    private long number(int width) {
+        need(width);
+        long value =
+                switch (width) {
+                    case 1 -> array[at];
+                    case 2 -> (short) SHORT_LE.get(array, at);
+                    case 3 -> (array[at] & 0xFF) | (array[at + 1] & 0xFF) << 8 | array[at + 2] << 16;
+                    case 4 -> (int) INT_LE.get(array, at);
+                    default -> (long) LONG_LE.get(array, at);
+                };
+        at += width;
+        return value;
+    }
+
+    private void isNumber(long value) {
+        entry = new byte[Numbers.MAX_LONG_DIGITS];
+        entryOffset = 0;
+        entrySize = Numbers.formatLong(value, entry);
+    }
+
+    private void isString(int size) {
+        need(size);
+        entry = array;
+        entryOffset = at;
+        entrySize = size;
+        at += size;
+    }
+
+    static ElementChanges ofIntset(RdbReader string) {
+        PackedElements in = new PackedElements(string);
+        int width = (int) in.number(4);
+        long count = in.number(4);
+        check((width == 2 || width == 4 || width == 8) && count >= 0 && count * width == in.end - in.at);
+        ElementChanges elements = new ElementChanges().begin(CollectionType.SET);
+        for (int i = 0; i < count; i++) {
+            in.isNumber(in.number(width));
+            elements.put(in.entry, in.entryOffset, in.entrySize, in.entry, 0, 0, 0, false);
+            check(elements.count() == i + 1);
+        }
+        return elements;
+    }
+
+    static ElementChanges ofZiplist(RdbReader string) {
+        PackedElements in = new PackedElements(string);
+        check(in.number(4) == string.size());
+        long ignoredTail = in.number(4);
+        long ignoredCount = in.number(2);
+        return in.elements(CollectionType.HASH, false, in::ziplistEntry);
+    }
+
+    static ElementChanges ofListpack(RdbReader string, CollectionType type, boolean withEnds) {
+        PackedElements in = new PackedElements(string);
+        check(in.number(4) == string.size());
+        long ignoredCount = in.number(2);
+        return in.elements(type, withEnds, in::listpackEntry);
+    }
+
+    private ElementChanges elements(CollectionType type, boolean withEnds, Runnable next) {
+        ElementChanges elements = new ElementChanges().begin(type);
+        while (true) {
+            need(1);
+            if ((array[at] & 0xFF) == END) {
+                check(at + 1 == end);
+                return elements;
+            }
+            int before = elements.count();
+            next.run();
+            byte[] name = entry;
+            int nameOffset = entryOffset;
+            int nameSize = entrySize;
+            if (!type.hasValues()) {
+                elements.put(name, nameOffset, nameSize, name, 0, 0, 0, false);
+            } else {
+                next.run();
+                byte[] value = entry;
+                int valueOffset = entryOffset;
+                int valueSize = entrySize;
+                long endMillis = 0;
+                if (withEnds) {
+                    next.run();
+                    check(Numbers.isLong(entry, entryOffset, entrySize));
+                    endMillis = Numbers.parseLong(entry, entryOffset, entrySize);
+                }
+                elements.put(name, nameOffset, nameSize, value, valueOffset, valueSize, endMillis, false);
+            }
+            check(elements.count() == before + 1);
+        }
+    }
+
+    private void ziplistEntry() {
+        if (u8() == 0xFE) {
+            long ignored = number(4);
+        }
+        int encoding = u8();
+        switch (encoding >> 6) {
+            case 0 -> isString(encoding & 0x3F);
+            case 1 -> isString((encoding & 0x3F) << 8 | u8());
+            case 2 -> {
+                need(4);
+                int size = (int) INT_BE.get(array, at);
+                at += 4;
+                isString(size);
+            }
+            default -> isNumber(ziplistNumber(encoding));
+        }
+    }
+
+    private long ziplistNumber(int encoding) {
+        return switch (encoding) {
+            case 0xC0 -> number(2);
+            case 0xD0 -> number(4);
+            case 0xE0 -> number(8);
+            case 0xF0 -> number(3);
+            case 0xFE -> number(1);
+            default -> {
+                check(encoding >= 0xF1 && encoding <= 0xFD);
+                yield (encoding & 0x0F) - 1;
+            }
+        };
+    }
+
+    private void listpackEntry() {
+        int begin = at;
+        int first = u8();
+        if (first < 0x80) {
+            isNumber(first);
+        } else if (first < 0xC0) {
+            isString(first & 0x3F);
+        } else if (first < 0xE0) {
+            int value = (first & 0x1F) << 8 | u8();
+            isNumber(value >= 1 << 12 ? value - (1 << 13) : value);
+        } else if (first < 0xF0) {
+            isString((first & 0x0F) << 8 | u8());
+        } else {
+            switch (first) {
+                case 0xF0 -> isString((int) number(4));
+                case 0xF1 -> isNumber(number(2));
+                case 0xF2 -> isNumber(number(3));
+                case 0xF3 -> isNumber(number(4));
+                case 0xF4 -> isNumber(number(8));
+                default -> throw RdbReader.BAD_FORMAT;
+            }
+        }
+        int size = at - begin;
+        int backwards = size < 1 << 7 ? 1 : size < 1 << 14 ? 2 : size < 1 << 21 ? 3 : size < 1 << 28 ? 4 : 5;
+        need(backwards);
+        at += backwards;
+    }
+}

@@ -1,0 +1,281 @@
+package io.ringtail.server.command.path;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.record.HashSlot;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.protocol.RequestDecoder;
+import io.ringtail.protocol.RequestPreview;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.CommandIndex;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.config.Settings;
+import io.ringtail.server.metrics.ThreadMetrics;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Transaction;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entrance of the path that every command takes. It looks a request up and makes the checks that need no knowledge
+ * of the command, in Redis' order; {@link Placement} goes on from there.
+ *
+ * <p>One for each thread that runs commands, an event loop or a worker; confined to it. On a node alone it allocates
+ * nothing for a command that goes well.
+ *
+ * <p>Invariant: when {@link #run} returns {@link Outcome#ANSWERED} exactly one reply was written, else none.
+ */
+public final class Dispatcher {
+    public static final Request EXEC = Request.of("EXEC".getBytes(StandardCharsets.US_ASCII));
+    /** Requests behind one that waits whose records are fetched with its own. */
+    private static final int FETCHED_AHEAD_MAX = 63;
+
+    private final Services services;
+    private final CommandTable table;
+    private final Execution execution;
+    private final Call call;
+    private final Runner runner;
+    private final Placement placement;
+    private final RequestPreview fetchPreview = new RequestPreview(FETCHED_AHEAD_MAX);
+    private final RequestPreview preview = new RequestPreview(Execution.PREFETCH_MAX);
+    private final RequestPreview nextPreview = new RequestPreview(1);
+
+    /** @param execution this thread's, which the caller closes */
+    public Dispatcher(Services services, Execution execution) {
+        this.services = services;
+        this.execution = execution;
+        table = services.table();
+        call = new Call(execution);
+        runner = new Runner(services, call);
+        placement = new Placement(table, call, runner, new Delegation(table, call));
+        call.keeps(services.data().memory().valueBytesMax());
+        services.configuration().whenChanged(Settings.PROTO_MAX_BULK_LEN, settings ->
+                call.limits(settings.integer(Settings.DATABASES), settings.integer(Settings.PROTO_MAX_BULK_LEN)));
+    }
+
+    /** Runs one request of {@code session}, or says why not. */
+    public Outcome run(Session session, Request request, ReplyWriter reply) {
+        Command command = table.find(request.array(), request.offset(0), request.size(0));
+        if (command == null) {
+            return reject(session, reply, null, CommandErrors.unknownCommand(request));
+        }
+        CommandIndex subcommands = command.subcommandIndex();
+        if (subcommands != null && request.count() > 1) {
+            Command subcommand = subcommands.find(request.array(), request.offset(1), request.size(1));
+            if (subcommand == null) {
+                return reject(session, reply, command, CommandErrors.unknownSubcommand(command, request));
+            }
+            command = subcommand;
+        }
+        if (!command.takes(request.count())) {
+            return reject(session, reply, command, CommandErrors.wrongArity(command));
+        }
+        if (!session.isAuthenticated() && !command.has(CommandFlag.NO_AUTH)) {
+            return reject(session, reply, command, "NOAUTH Authentication required.");
+        }
+        boolean isDistributed = false;
+        try {
+            isDistributed = execution.begin(session.state());
+        } catch (QuorumException e) {
+            if (!command.has(CommandFlag.STALE) || command.has(CommandFlag.RUNS_QUEUE) || command.has(CommandFlag.READONLY)) {
+                execution.abandon(session.state());
+                return reject(session, reply, command, String.valueOf(e.getMessage()));
+            }
+        }
+        return admit(command, session, request, reply, isDistributed);
+    }
+
+    private Outcome admit(Command command, Session session, Request request, ReplyWriter reply, boolean isDistributed) {
+        boolean isPlaced = session.state().attempt.isPlaced();
+        if (isPlaced && !isDistributed) {
+            // The other nodes have left while it waited for them.
+            execution.abandon(session.state());
+        }
+        Transaction transaction = session.transaction();
+        boolean runsQueue = transaction != null && command.has(CommandFlag.RUNS_QUEUE);
+        boolean writes = command.has(CommandFlag.WRITE) || (transaction != null && runsQueue && transaction.writes());
+        String refusal = writes && !isDistributed ? services.data().writeRefusal() : null;
+        if (refusal != null) {
+            return reject(session, reply, command, refusal);
+        }
+        // A placed command may have its slot's lock, which others wait for. A pause is for this node's own clients.
+        if (services.pause().holds(writes) && !isPlaced && !session.isForwarded()
+                && !command.has(CommandFlag.NO_AUTH) && !command.fullName().startsWith("client|")) {
+            return Outcome.POSTPONED;
+        }
+        if (transaction != null && command.isQueued()) {
+            if (isDistributed && (command.has(CommandFlag.WORKER) || command.has(CommandFlag.CONNECTION))) {
+                String error = "ERR " + command.fullName() + " is not allowed in a transaction of a cluster";
+                return reject(session, reply, command, error);
+            }
+            return queue(session, transaction, command, request, reply);
+        }
+        if (command.has(CommandFlag.TRACES)) {
+            return trace(session, command, request, reply);
+        }
+        if (command.has(CommandFlag.WORKER) && !execution.mayBlock()) {
+            return Outcome.NEEDS_WORKER;
+        }
+        if (isDistributed && execution.mayBlock() && (writes || runsQueue)) {
+            // It was sent to a worker while this node was alone, and a worker does not write to a cluster.
+            return runner.fail(command, session, reply, "CLUSTERDOWN other nodes have just come to the cluster, try again");
+        }
+        announce(session, command, request);
+        return isDistributed && !execution.mayBlock()
+                ? placement.run(command, session, request, reply)
+                : placement.runHere(command, session, request, reply);
+    }
+
+    private Outcome reject(Session session, ReplyWriter reply, @Nullable Command command, String error) {
+        Transaction transaction = session.transaction();
+        if (command != null && command.has(CommandFlag.RUNS_QUEUE)
+                && (transaction != null || error.equals(CommandErrors.wrongArity(command)))) {
+            // It is over in any case: what the client sends next is not to be queued.
+            session.endTransaction();
+            String cause = error.startsWith("ERR ") ? error.substring(4) : error;
+            return runner.fail(command, session, reply, "EXECABORT Transaction discarded because of: " + cause);
+        }
+        if (transaction != null) {
+            transaction.fail();
+        }
+        return runner.fail(command, session, reply, error);
+    }
+
+    /** Runs reads again that replicas have not confirmed, each with a reply, on records fetched for all of them. */
+    public Outcome repeat(Session session, List<Request> reads, ReplyWriter reply) {
+        return placement.repeat(session, reads, reply);
+    }
+
+    /** A command that was carried out elsewhere has been answered. If it was a transaction, that has ended. */
+    public void forwarded(Session session, byte[] reply, int offset) {
+        Transaction transaction = session.transaction();
+        if (transaction == null) {
+            return;
+        }
+        session.endTransaction();
+        boolean wasRun = reply[offset] == '*' && reply[offset + 1] != '-';
+        for (Request queued : wasRun ? transaction.queue() : List.<Request>of()) {
+            Command command = table.require(queued);
+            session.database(TransactionRun.databaseAfter(command, queued, session.database(), call.databaseCount()));
+            MonitorFeed.send(services, session, queued);
+        }
+        MonitorFeed.send(services, session, EXEC);
+    }
+
+    /** Has the keys of the reads among the next requests fetched together with those of the command that waits. */
+    public void fetchAhead(RequestDecoder decoder, Session session) {
+        if (session.transaction() == null && session.state().isFetching()) {
+            decoder.preview(fetchPreview);
+            placement.fetchAhead(fetchPreview, session);
+        }
+    }
+
+    /** The slot of all keys of a request that can run beside others of its client; -1 when it has to wait for them. */
+    public int slotToRunBeside(Session session, Request request) {
+        Command command = table.resolve(request);
+        return command == null || services.pause().isActive() ? -1 : placement.slotToRunBeside(command, session, request);
+    }
+
+    public ThreadMetrics threadMetrics() {
+        return runner.threadMetrics;
+    }
+
+    /** Notes that the commands that follow begin now, and that what was looked ahead at before is no longer there. */
+    public void startClock() {
+        call.startClock();
+        call.expectNothing();
+    }
+
+    /**
+     * Has the keys of the next requests in {@code decoder} brought closer, all at a time.
+     *
+     * @return after how many requests to look ahead again
+     */
+    public int lookAhead(RequestDecoder decoder, Session session) {
+        decoder.preview(preview);
+        if (preview.count() > 1) {
+            call.expect(preview, session.database(), table);
+        }
+        return Math.max(1, preview.count());
+    }
+
+    /** The requests that had come are all run: what was fetched ahead and not asked for is let go. */
+    public void forgetFetched(Session session) {
+        if (session.state().hasFetched()) {
+            execution.abandon(session.state());
+        }
+    }
+
+    /** Whether the next request in {@code decoder} seems to have a key in the same slot as {@code request}. */
+    public boolean isFollowedInItsSlot(RequestDecoder decoder, Session session, Request request) {
+        decoder.preview(nextPreview);
+        return nextPreview.count() > 0
+                && HashSlot.of(nextPreview.array(), nextPreview.offset(0), nextPreview.size(0)) == slotToRunBeside(session, request);
+    }
+
+    /** Notes that a request of {@code session}, which names a command, is begun elsewhere. */
+    public void announce(Session session, Request request) {
+        Command command = table.resolve(request);
+        if (command != null) {
+            announce(session, command, request);
+        }
+    }
+
+    /** Once for a request, however often it is run until it is answered. */
+    private void announce(Session session, Command command, Request request) {
+        if (session.isAnnounced()) {
+            return;
+        }
+        session.announced(true);
+        session.began(command.fullName());
+        if (TransactionRun.of(command, session) == null) {
+            MonitorFeed.send(services, session, request);
+        }
+    }
+
+    /** The client is gone while a command of its waited. */
+    public void abandon(Session session) {
+        execution.abandon(session.state());
+    }
+
+    /** Has the command that the arguments are run beside this connection, which waits for its reply. */
+    private Outcome trace(Session session, Command tracing, Request request, ReplyWriter reply) {
+        byte[][] arguments = new byte[request.count() - 1][];
+        for (int i = 0; i < arguments.length; i++) {
+            arguments[i] = request.bytes(i + 1);
+        }
+        Request traced = Request.of(arguments);
+        Command command = table.resolve(traced);
+        if (command == null) {
+            return reject(session, reply, tracing, CommandErrors.unknownCommand(traced));
+        }
+        if (!command.usesNamedKeysOnly()) {
+            return reject(session, reply, tracing, "ERR " + command.fullName()
+                    + " cannot be traced: only commands that read or write the keys they name can");
+        }
+        if (!session.state().unsettled.isEmpty()) {
+            return Outcome.BEHIND;
+        }
+        session.began(tracing.fullName());
+        session.connection().trace(traced);
+        return Outcome.AWAITED;
+    }
+
+    private Outcome queue(
+            Session session, Transaction transaction, Command command, Request request, ReplyWriter reply) {
+        if (command.has(CommandFlag.NO_MULTI)) {
+            return reject(session, reply, command, "ERR Command not allowed inside a transaction");
+        }
+        boolean writes = command.has(CommandFlag.WRITE);
+        if (!transaction.add(request, writes)) {
+            return reject(session, reply, command, "ERR transaction is too large");
+        }
+        reply.queued();
+        return Outcome.ANSWERED;
+    }
+}

@@ -1,0 +1,239 @@
+package io.ringtail.server.command.path;
+
+import io.ringtail.cluster.execution.Attempt;
+import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.Fetcher;
+import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.execution.Unsettled;
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.ValuePart;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.protocol.RequestPreview;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Transaction;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides where a command runs, has it run there, and starts it again when an attempt ends with a {@link Restart}.
+ *
+ * <p>On a node alone every command runs at once. So do reads and blind writes in a cluster. A command that reads and
+ * then writes runs at the primary of its slot, under the slot's lock; with keys of several slots it runs in parts.
+ *
+ * <p>One for each {@link Dispatcher}; confined to its thread.
+ */
+final class Placement {
+    private static final String RING_CHANGES =
+            "CLUSTERDOWN the cluster is letting nodes in and its partitions change owners, try again";
+
+    private final CommandTable table;
+    private final Execution execution;
+    private final Runner runner;
+    private final Plan plan;
+    private final Delegation delegation;
+
+    Placement(CommandTable table, Call call, Runner runner, Delegation delegation) {
+        this.table = table;
+        this.execution = call.execution();
+        this.runner = runner;
+        this.plan = new Plan(table, call);
+        this.delegation = delegation;
+    }
+
+    /** Runs a command that needs no place: on a node alone, or on a worker. */
+    Outcome runHere(Command command, Session session, Request request, ReplyWriter reply) {
+        Restart.Reason reason = runner.run(command, session, request, reply);
+        return reason == null ? Outcome.ANSWERED : await(reason, command, session, reply);
+    }
+
+    private Outcome await(Restart.Reason reason, Command command, Session session, ReplyWriter reply) {
+        return switch (reason) {
+            case WORKER -> Outcome.NEEDS_WORKER;
+            case CALLBACK -> Outcome.AWAITED;
+            case LATER -> session.state().attempt.retries()
+                    ? Outcome.POSTPONED
+                    : runner.fail(command, session, reply, RING_CHANGES);
+            case FETCH, LOCK, PARTS, LONG_WORK -> throw new IllegalStateException(command.fullName() + ": " + reason);
+        };
+    }
+
+    /** Runs a command on an event loop of a cluster, as far as it gets without waiting. */
+    Outcome run(Command command, Session session, Request request, ReplyWriter reply) {
+        try {
+            Outcome outcome = session.state().attempt.isPlaced() ? null : begin(command, session, request, reply);
+            while (outcome == null) {
+                outcome = attempt(command, session, request, reply);
+            }
+            return outcome;
+        } catch (QuorumException | CommandException e) {
+            execution.fetcher().release(session.state());
+            return runner.fail(command, session, reply, String.valueOf(e.getMessage()));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            execution.fetcher().release(session.state());
+            throw e;
+        }
+    }
+
+    /** Places a command as far as the table tells. Here and below, null says that its handler is to run now. */
+    private @Nullable Outcome begin(Command command, Session session, Request request, ReplyWriter reply) {
+        Attempt attempt = session.state().attempt;
+        Transaction transaction = TransactionRun.of(command, session);
+        attempt.writes = command.has(CommandFlag.WRITE) || transaction != null;
+        attempt.showsReads &= command.has(CommandFlag.READONLY) && !command.has(CommandFlag.NO_MULTI);
+        if (!attempt.writes || (transaction != null && transaction.failed())) {
+            return null;
+        }
+        Unsettled unsettled = session.state().unsettled;
+        if (unsettled.hasReads()) {
+            // It must not change what an earlier read has shown and may have to show again.
+            plan.clear().addKeys(command, request, session.database());
+            if (plan.count() == 0 || plan.find(unsettled::hasRead) != null) {
+                return Outcome.BEHIND;
+            }
+        }
+        boolean isPlanned = transaction != null || attempt.needsReplica || Plan.readsThenWrites(command);
+        attempt.wanted = attempt.needsReplica ? ValuePart.ALL : Plan.wanted(command);
+        return isPlanned ? place(command, session, request, reply) : null;
+    }
+
+    private @Nullable Outcome attempt(Command command, Session session, Request request, ReplyWriter reply) {
+        ClientState client = session.state();
+        Attempt attempt = client.attempt;
+        Fetcher fetcher = execution.fetcher();
+        if (attempt.isPlaced() && command.has(CommandFlag.RUNS_QUEUE)) {
+            fetcher.checkAllRead(client);
+        }
+        int shownBefore = client.unsettled.shownInTurn();
+        Restart.Reason reason = runner.run(command, session, request, reply);
+        if (reason == null) {
+            if (attempt.isPlaced() && attempt.writes) {
+                fetcher.release(client);
+            } else if (attempt.isPlaced()) {
+                fetcher.leave(client);
+            }
+            return Outcome.ANSWERED;
+        }
+        client.unsettled.unshow(shownBefore);
+        if (reason == Restart.Reason.FETCH && attempt.isPlaced()) {
+            return fetcher.fetchMissing(client) ? null : Outcome.AWAITED;
+        }
+        fetcher.release(client);
+        return switch (reason) {
+            case FETCH -> place(command, session, request, reply);
+            case LOCK -> placeAtReplica(command, session, request, reply);
+            case PARTS -> delegation.runInParts(command, session, request, reply);
+            case WORKER, CALLBACK, LATER, LONG_WORK -> await(reason, command, session, reply);
+        };
+    }
+
+    private @Nullable Outcome placeAtReplica(Command command, Session session, Request request, ReplyWriter reply) {
+        Attempt attempt = session.state().attempt;
+        if (attempt.needsReplica && plan.count() == 0) {
+            throw new IllegalStateException(command.fullName() + " changes a collection and names no key");
+        }
+        attempt.needsReplica = true;
+        attempt.wanted = ValuePart.ALL;
+        return place(command, session, request, reply);
+    }
+
+    /** Brings the records of a command here, or the command to where its slot is locked. */
+    private @Nullable Outcome place(Command command, Session session, Request request, ReplyWriter reply) {
+        ClientState client = session.state();
+        Attempt attempt = client.attempt;
+        Unsettled unsettled = client.unsettled;
+        Transaction transaction = TransactionRun.of(command, session);
+        execution.fetcher().release(client);
+        if (transaction == null) {
+            plan.clear().addRecords(command, request, session.database());
+        } else {
+            plan.clear().addTransaction(session, transaction);
+        }
+        if (!unsettled.isEmpty() && plan.find(key -> unsettled.hasWrite(key) || unsettled.hasRead(key)) != null) {
+            return Outcome.BEHIND;
+        }
+        attempt.needsReplica |= command.has(CommandFlag.CHANGES_COLLECTION);
+        boolean locks = attempt.writes
+                && plan.count() > 0
+                && (!command.has(CommandFlag.KEYWISE) || attempt.needsReplica || plan.withSiblings() != null);
+        if (!locks) {
+            return fetch(session, -1);
+        }
+        Key leading = plan.leadingKey(command);
+        if (leading == null) {
+            return delegation.runInParts(command, session, request, reply);
+        }
+        if (attempt.mayRunBeside && canRunBeside(command, session) && plan.slot() != Plan.SEVERAL_SLOTS) {
+            // The connection must not hold writes or reads that are carried out again later.
+            return unsettled.isEmpty() ? Outcome.BESIDE : Outcome.BEHIND;
+        }
+        long primary = session.isForwarded() ? 0 : execution.forwarder().primary(client, leading);
+        return primary == 0 ? fetch(session, leading.slot()) : delegation.forward(primary, leading, session, request, reply);
+    }
+
+    private @Nullable Outcome fetch(Session session, int slot) {
+        Runnable resume = session.connection()::runAgain;
+        return execution.fetcher().fetch(session.state(), plan.keys(), plan.count(), slot, resume) ? null : Outcome.AWAITED;
+    }
+
+    // ---- pipelines
+
+    private static boolean canRunBeside(Command command, Session session) {
+        return session.transaction() == null && command.usesNamedKeysOnly();
+    }
+
+    /** See {@link Dispatcher#slotToRunBeside}. */
+    int slotToRunBeside(Command command, Session session, Request request) {
+        return command.takes(request.count()) && canRunBeside(command, session)
+                ? plan.clear().addKeys(command, request, session.database()).slot()
+                : Plan.SEVERAL_SLOTS;
+    }
+
+    /** See {@link Dispatcher#fetchAhead}. A write between the reads is no obstacle: its commit updates their records. */
+    void fetchAhead(RequestPreview next, Session session) {
+        plan.clear();
+        for (int i = 0; i < next.count(); i++) {
+            Command command = table.find(next.array(), next.nameOffset(i), next.nameSize(i));
+            boolean reads = command != null && command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WORKER);
+            if (command != null && reads && command.firstKey() == 1) {
+                plan.addKey(session.database(), next.array(), next.offset(i), next.size(i));
+            }
+        }
+        execution.fetcher().fetchAhead(session.state(), plan.keys(), plan.count(), next.count());
+    }
+
+    /** See {@link Dispatcher#repeat}. */
+    Outcome repeat(Session session, List<Request> reads, ReplyWriter reply) {
+        ClientState client = session.state();
+        try {
+            if (execution.begin(client) && !client.attempt.isPlaced()) {
+                plan.clear();
+                reads.forEach(read -> plan.addRecords(table.require(read), read, session.database()));
+                if (fetch(session, -1) != null) {
+                    return Outcome.AWAITED;
+                }
+            }
+            for (Request read : reads) {
+                Restart.Reason reason = runner.run(table.require(read), session, read, reply);
+                if (reason != null) {
+                    reply.rollback(0);
+                    if (reason == Restart.Reason.FETCH) {
+                        return execution.fetcher().fetchMissing(client) ? Outcome.POSTPONED : Outcome.AWAITED;
+                    }
+                    return reason == Restart.Reason.WORKER ? Outcome.NEEDS_WORKER : Outcome.POSTPONED;
+                }
+            }
+        } catch (QuorumException | CommandException e) {
+            reply.rollback(0);
+            reads.forEach(read -> reply.error(String.valueOf(e.getMessage())));
+        }
+        return Outcome.ANSWERED;
+    }
+}

@@ -1,0 +1,186 @@
+package io.ringtail.server.command.path;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.execution.WriteRefusedException;
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.metrics.ThreadMetrics;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Transaction;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes one attempt at a command: runs its handler, commits what the handler has staged, and counts it. What the
+ * handler throws becomes an error reply. One for each {@link Dispatcher}; confined to its thread.
+ */
+final class Runner {
+    /** A value that was read is let go of after the command when it has more bytes. */
+    private static final int KEPT_VALUE_BYTES = 1 << 20;
+    private static final long UNREADABLE_LOG_INTERVAL_NANOS = 1_000_000_000L;
+    private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
+
+    final ThreadMetrics threadMetrics;
+
+    private final Services services;
+    private final Call call;
+    private final Execution execution;
+    private long lastUnreadableNanos = System.nanoTime() - UNREADABLE_LOG_INTERVAL_NANOS - 1;
+
+    Runner(Services services, Call call) {
+        this.services = services;
+        this.call = call;
+        this.execution = call.execution();
+        this.threadMetrics = services.metrics().newThread(services.table().indexed().size());
+    }
+
+    /** Returns null when one reply was written; otherwise why the command has to start again, with nothing done. */
+    Restart.@Nullable Reason run(Command command, Session session, Request request, ReplyWriter reply) {
+        Transaction transaction = TransactionRun.of(command, session);
+        int mark = reply.mark();
+        long startNanos = call.clockNanos();
+        String error = null;
+        call.session(session);
+        try {
+            while (!attempt(command, transaction, request, reply)) {
+                reply.rollback(mark);
+            }
+        } catch (Restart e) {
+            reply.rollback(mark);
+            if (e.reason() == Restart.Reason.WORKER) {
+                services.metrics().coldReads.increment();
+            }
+            return e.reason();
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            reply.rollback(mark);
+            // One huge allocation that failed leaves the heap as it was, and others may give theirs back.
+            if (e instanceof OutOfMemoryError
+                    && command.has(CommandFlag.READONLY)
+                    && session.state().attempt.retriesForMemory()) {
+                return Restart.Reason.LATER;
+            }
+            error = errorOf(command, e);
+            reply.error(error);
+        } finally {
+            if (call.record().tailSize() > KEPT_VALUE_BYTES) {
+                // The next command may be long in coming, and others need the memory.
+                byte[] ignored = call.record().clear().ownArray(0);
+            }
+        }
+        call.startClock();
+        count(command, request, call.clockNanos() - startNanos, error);
+        if (transaction != null) {
+            session.endTransaction();
+            MonitorFeed.send(services, session, request);
+        }
+        return null;
+    }
+
+    /** Returns false when long work has to be done ahead of another attempt. */
+    private boolean attempt(Command command, @Nullable Transaction transaction, Request request, ReplyWriter reply) {
+        Session session = call.session();
+        call.begin(command, request, reply, session.database());
+        boolean writes = command.has(CommandFlag.WRITE) || transaction != null;
+        if (!writes && !command.has(CommandFlag.EXCLUSIVE)) {
+            if (command.has(CommandFlag.READONLY)) {
+                execution.awaitExclusive();
+            }
+            command.handler().run(call);
+            return true;
+        }
+        TransactionRun queue = transaction == null ? null : new TransactionRun(services, this, call, transaction);
+        if (execution.worksAhead()) {
+            Preparation.prepare(services.table(), call, command, transaction);
+        }
+        boolean hasEntered = execution.enter();
+        try {
+            if (writes) {
+                execution.admit(command.has(CommandFlag.READS_FIRST));
+            }
+            if (queue == null) {
+                command.handler().run(call);
+            } else {
+                queue.stage();
+            }
+            execution.commit();
+        } catch (Restart e) {
+            if (e.reason() == Restart.Reason.LONG_WORK) {
+                return false;
+            }
+            throw e;
+        } finally {
+            if (hasEntered && execution.exit()) {
+                session.wrote(true);
+            }
+        }
+        if (command.has(CommandFlag.WRITE) || (transaction != null && transaction.writes())) {
+            // Even if it has changed nothing: its reply may tell of a write that the log has yet to take.
+            session.wrote(true);
+        }
+        if (queue != null) {
+            queue.finish();
+        }
+        return true;
+    }
+
+    /** The error reply for what a handler has thrown. Logs what is not the client's own fault. */
+    String errorOf(Command command, Throwable thrown) {
+        String client = call.session().peer();
+        return switch (thrown) {
+            case CommandException _, QuorumException _ -> String.valueOf(thrown.getMessage());
+            case WriteRefusedException e -> CommandErrors.writeRefused(e);
+            case UncheckedIOException e -> {
+                String reason = (e.getCause() == null ? e : e.getCause()).getMessage();
+                // Damage is told once a second, however often it is met.
+                if (System.nanoTime() - lastUnreadableNanos > UNREADABLE_LOG_INTERVAL_NANOS) {
+                    lastUnreadableNanos = System.nanoTime();
+                    LOG.error("command {} cannot read its data: {}", command.fullName(), reason);
+                }
+                yield "ERR the data cannot be read: " + reason;
+            }
+            case OutOfMemoryError _ -> {
+                LOG.error("command {} of client {} needs more memory than there is", command.fullName(), client);
+                yield "OOM there is no memory for this command now";
+            }
+            default -> {
+                LOG.error("command {} failed for client {}", command.fullName(), client, thrown);
+                yield "ERR internal error";
+            }
+        };
+    }
+
+    /** Counts a command that was answered, with an error or without. */
+    void count(Command command, Request request, long nanos, @Nullable String error) {
+        threadMetrics.called(command.index(), nanos);
+        if (error != null) {
+            services.metrics().error(error);
+            threadMetrics.failed(command.index());
+        }
+        if (services.slowLog().wants(nanos) && !command.has(CommandFlag.SKIP_SLOWLOG)) {
+            services.slowLog().add(nanos, SlowLogArguments.of(request), call.session().peer(), call.session().name());
+        }
+        services.latencyEvents().record(command.has(CommandFlag.FAST) ? "fast-command" : "command", nanos);
+    }
+
+    /** Answers a command that cannot be run. If it is {@code EXEC}, the transaction is over. */
+    Outcome fail(@Nullable Command command, Session session, ReplyWriter reply, String error) {
+        if (command != null) {
+            threadMetrics.rejected(command.index());
+            if (TransactionRun.of(command, session) != null) {
+                session.endTransaction();
+            }
+        }
+        services.metrics().error(error);
+        reply.error(error);
+        return Outcome.ANSWERED;
+    }
+}

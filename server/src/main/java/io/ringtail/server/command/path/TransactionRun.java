@@ -1,0 +1,194 @@
+package io.ringtail.server.command.path;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.memory.MemoryBudget;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.Numbers;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Transaction;
+import io.ringtail.server.session.WatchedKey;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt at the commands of a transaction.
+ *
+ * <p>Commands on data run first, in the exclusive section. They only stage changes, so the transaction can start again
+ * as any command can. What could not be taken back follows the commit, in its order: commands such as
+ * {@code CONFIG SET} and {@code INFO}, which may also wait, and counting and monitoring.
+ *
+ * <p>Made by {@link Runner}; confined to its thread.
+ */
+final class TransactionRun {
+    /** Commands without data that run in their turn: they have no effect, or later commands depend on it. */
+    private static final Set<String> IN_TURN = Set.of("select", "hello", "ping", "echo");
+    private static final byte[] NOTHING = {};
+
+    /**
+     * @param database and the protocol are those that the command began with
+     * @param reply is kept if the transaction has deferred commands
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Step(int database, int protocol, long nanos, @Nullable String error, byte[] reply) {}
+
+    private final Services services;
+    private final Runner runner;
+    private final Call call;
+    private final Session session;
+    private final ReplyWriter reply;
+    private final List<Request> queue;
+    private final Command[] commands;
+    private final List<Step> steps = new ArrayList<>();
+    private boolean defers;
+    private long keptBytes;
+
+    TransactionRun(Services services, Runner runner, Call call, Transaction transaction) {
+        if (transaction.failed()) {
+            throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
+        }
+        this.services = services;
+        this.runner = runner;
+        this.call = call;
+        session = call.session();
+        reply = call.reply();
+        queue = transaction.queue();
+        commands = new Command[queue.size()];
+        for (int i = 0; i < commands.length; i++) {
+            commands[i] = services.table().require(queue.get(i));
+            defers |= isDeferred(commands[i]);
+            if (commands[i].has(CommandFlag.WORKER) && !call.execution().mayBlock()) {
+                throw Restart.Reason.WORKER.restart();
+            }
+        }
+    }
+
+    /** The transaction that a command runs; null unless it is {@code EXEC} behind {@code MULTI}. */
+    static @Nullable Transaction of(Command command, Session session) {
+        return command.has(CommandFlag.RUNS_QUEUE) ? session.transaction() : null;
+    }
+
+    /** The database that is selected after a queued command. */
+    static int databaseAfter(Command command, Request request, int before, int databaseCount) {
+        return command.name().equals("select") ? database(request, 1, before, databaseCount) : before;
+    }
+
+    /** The database that an argument names; {@code otherwise} when it names none. */
+    static int database(Request request, int argument, int otherwise, int databaseCount) {
+        try {
+            long index = Numbers.parseLong(request.array(), request.offset(argument), request.size(argument));
+            return index < 0 || index >= databaseCount ? otherwise : (int) index;
+        } catch (CommandException e) {
+            return otherwise;
+        }
+    }
+
+    private static boolean isDeferred(Command command) {
+        return !command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WRITE) && !IN_TURN.contains(command.fullName());
+    }
+
+    /** Runs the commands on data, unless a watched key has changed. */
+    void stage() {
+        for (WatchedKey watched : session.watched()) {
+            if (!watched.isUnchanged(call.data(), call.record())) {
+                reply.nullArray();
+                return;
+            }
+        }
+        int database = session.database();
+        int protocol = reply.protocolVersion();
+        ReplyWriter out = defers ? new ReplyWriter() : reply;
+        out.protocolVersion(protocol);
+        reply.arrayHeader(commands.length);
+        try {
+            for (int i = 0; i < commands.length; i++) {
+                steps.add(stage(commands[i], queue.get(i), out));
+            }
+        } catch (Restart e) {
+            select(database, protocol);
+            throw e;
+        }
+        reply.protocolVersion(out.protocolVersion());
+    }
+
+    private Step stage(Command command, Request request, ReplyWriter out) {
+        int database = session.database();
+        int protocol = out.protocolVersion();
+        if (isDeferred(command)) {
+            return new Step(database, protocol, 0, null, NOTHING);
+        }
+        int mark = out.mark();
+        long startNanos = call.clockNanos();
+        String error = null;
+        try {
+            command.handler().run(call.begin(command, request, out, database));
+            call.execution().keep();
+        } catch (Restart e) {
+            // The elements may be too many for an event loop. As a part of its own, the command can go to a worker.
+            boolean walks = session.state().awaitsElements() && Preparation.elementsWanted(command, request) > 1;
+            throw walks ? Restart.Reason.PARTS.restart() : e;
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            call.execution().rollBack();
+            error = runner.errorOf(command, e);
+            out.rollback(mark);
+            out.error(error);
+        }
+        call.startClock();
+        return new Step(database, protocol, call.clockNanos() - startNanos, error, defers ? take(out) : NOTHING);
+    }
+
+    private byte[] take(ReplyWriter out) {
+        ByteBuf bytes = Objects.requireNonNull(out.drain(UnpooledByteBufAllocator.DEFAULT));
+        try {
+            MemoryBudget memory = services.data().memory();
+            long wanted = keptBytes + bytes.readableBytes();
+            if (!memory.hasRoomFor(wanted)) {
+                return ("-" + memory.refusal(wanted) + "\r\n").getBytes(StandardCharsets.UTF_8);
+            }
+            keptBytes = wanted;
+            return ByteBufUtil.getBytes(bytes);
+        } finally {
+            bytes.release();
+        }
+    }
+
+    /** Does what follows the commit. */
+    void finish() {
+        int database = session.database();
+        int protocol = reply.protocolVersion();
+        try {
+            for (int i = 0; i < steps.size(); i++) {
+                Step step = steps.get(i);
+                select(step.database, step.protocol);
+                if (!isDeferred(commands[i])) {
+                    reply.raw(step.reply, 0, step.reply.length);
+                    runner.count(commands[i], queue.get(i), step.nanos, step.error);
+                } else if (runner.run(commands[i], session, queue.get(i), reply) != null) {
+                    throw new IllegalStateException(commands[i].fullName() + " cannot be run in a transaction");
+                }
+                session.database(i + 1 < steps.size() ? steps.get(i + 1).database : database);
+                MonitorFeed.send(services, session, queue.get(i));
+            }
+        } finally {
+            select(database, protocol);
+        }
+    }
+
+    private void select(int database, int protocol) {
+        session.database(database);
+        session.protocolVersion(protocol);
+        reply.protocolVersion(protocol);
+    }
+}

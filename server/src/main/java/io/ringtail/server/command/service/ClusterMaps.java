@@ -1,0 +1,53 @@
+package io.ringtail.server.command.service;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.ring.TokenRanges;
+import io.ringtail.server.session.Session;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link ClusterMap} of now, made anew only when it would come out another. One for a server. Safe for concurrent
+ * use.
+ */
+public final class ClusterMaps {
+    private final DataSource data;
+    private volatile @Nullable ClusterMap last;
+
+    public ClusterMaps(DataSource data) {
+        this.data = data;
+    }
+
+    /** @param cluster that this server's node is a member of */
+    public ClusterMap now(ClusterView cluster) {
+        ClusterNode node = cluster.node();
+        Ring ring = node.ring();
+        byte[] states = ClusterMap.states(ring, node.selfId(), node.liveness());
+        int[] ports = ClusterMap.ports(ring, node.selfId(), node.clusterClientPort(), node.liveness());
+        ClusterMap known = last;
+        if (known != null && known.isOf(ring, states, ports)) {
+            return known;
+        }
+        ClusterMap made = new ClusterMap(ring, node.selfId(), states, ports);
+        last = made;
+        return made;
+    }
+
+    /**
+     * Whether a client is to behave as for a cluster: it has come by the port that {@code CLUSTER} tells such clients.
+     */
+    public boolean knowsClusters(Session session) {
+        ClusterView cluster = data.cluster();
+        String local = session.local();
+        return cluster != null && local.substring(local.lastIndexOf(':') + 1).equals(Integer.toString(cluster.node().clusterClientPort()));
+    }
+
+    /**
+     * The keys of the slots that this node is announced as the master of; null for all keys, when there is no other
+     * node.
+     */
+    public @Nullable TokenRanges ownTokens() {
+        ClusterView cluster = data.cluster();
+        return cluster == null || !cluster.node().isMember() || cluster.node().ring().isAlone() ? null : now(cluster).ownTokens();
+    }
+}

@@ -1,0 +1,222 @@
+package io.ringtail.server.command.service;
+
+import io.ringtail.cluster.ring.ReplicaSet;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.ring.TokenRanges;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.topology.Member;
+import io.ringtail.engine.record.HashSlot;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Decides which node is announced to clients in cluster mode as the master of which slots. Every node serves every key,
+ * so the master is only the node to which such a client sends the commands for a slot, and the one that lists the keys
+ * of the slot.
+ *
+ * <p>Each node gets one contiguous range of slots, in proportion to its weight, and not the slots of which it is the
+ * first replica. Those are scattered over the ring: some 340 ranges, which clients would fetch again and again. The
+ * price: a master may not be a replica. Its command still waits for the network once, and takes a quarter more CPU
+ * time, up to 40 % more in long pipelines. Plain clients, which do not choose a node, have the same. The ranges are
+ * chosen such that a node is a replica of much of its own.
+ *
+ * <p>While a node is down, others share its range and keep their own. So a client that is scanning the keys of one of
+ * them can continue.
+ *
+ * <p>A function of the ring, of which nodes are down, and of the data center that clients are in. Immutable.
+ */
+final class SlotMasters {
+    /** Nodes that share the stretch of one that is down. */
+    private static final int HEIRS_MAX = 8;
+
+    /** Nodes that are looked at for a stretch. */
+    private static final int TRIED_MAX = 64;
+
+    /** No master, but a master's replica for those who ask. */
+    static final int NOBODY = -1;
+
+    /** Slots from first through last, and the index of their master. */
+    record Range(int firstSlot, int lastSlot, int master) {
+        int size() {
+            return lastSlot - firstSlot + 1;
+        }
+    }
+
+    private final List<Range> ranges;
+    private final int[] masterOf;
+
+    private SlotMasters(List<Range> ranges, int[] masterOf) {
+        this.ranges = ranges;
+        this.masterOf = masterOf;
+    }
+
+    /**
+     * @param states of each member, as {@link ClusterMap} has them
+     * @param selfId the node that is asked: its clients are in its data center
+     */
+    static SlotMasters of(Ring ring, byte[] states, long selfId) {
+        int[][] held = held(ring);
+        int here = ring.datacenterOf(selfId);
+        List<Integer> near = new ArrayList<>();
+        List<Integer> anywhere = new ArrayList<>();
+        for (int i = 0; i < held.length; i++) {
+            if (held[i].length > 0 && !ring.topology().transition().isLeaving(ring.topology().members().get(i).id())) {
+                anywhere.add(i);
+                if (ring.datacenters().of(i) == here) {
+                    near.add(i);
+                }
+            }
+        }
+        if (near.stream().allMatch(i -> states[i] == ClusterMap.DOWN)) {
+            near = anywhere;
+        }
+        if (near.isEmpty()) {
+            // All are to go. Until they have, they serve.
+            near = new ArrayList<>();
+            for (int i = 0; i < held.length; i++) {
+                near.add(i);
+            }
+        }
+        List<Range> ranges = withoutDown(stretches(ring, near, held), near, states);
+        return new SlotMasters(ranges, masterOf(ring, ranges, near, states, here));
+    }
+
+    /** Of each member, the partitions that it is a replica of, ascending; for keys of no special prefix. */
+    private static int[][] held(Ring ring) {
+        Keyspace others = ring.topology().keyspaces().getFirst();
+        int partitions = ring.topology().partitions();
+        int[][] held = new int[ring.topology().members().size()][0];
+        int[] counts = new int[held.length];
+        for (int partition = 0; partition < partitions; partition++) {
+            ReplicaSet replicas = ring.replicasOf(others, partition);
+            for (int i = 0; i < replicas.countBefore(); i++) {
+                int member = replicas.preference()[i];
+                if (counts[member] == held[member].length) {
+                    held[member] = Arrays.copyOf(held[member], 2 * counts[member] + 8);
+                }
+                held[member][counts[member]++] = partition;
+            }
+        }
+        for (int i = 0; i < held.length; i++) {
+            held[i] = Arrays.copyOf(held[i], counts[i]);
+        }
+        return held;
+    }
+
+    /** One stretch for each, all around the ring. */
+    private static List<Range> stretches(Ring ring, List<Integer> masters, int[][] held) {
+        List<Member> members = ring.topology().members();
+        int slotsEach = HashSlot.COUNT / ring.topology().partitions();
+        List<Integer> left = new ArrayList<>(masters);
+        long weightLeft = masters.stream().mapToLong(i -> members.get(i).weight()).sum();
+        List<Range> stretches = new ArrayList<>();
+        int first = 0;
+        while (!left.isEmpty()) {
+            int best = 0;
+            double bestPart = -1;
+            for (int i = 0; i < Math.min(left.size(), TRIED_MAX); i++) {
+                int size = size(first, members.get(left.get(i)).weight(), weightLeft);
+                double part = size == 0 ? 0 : (double) heldBetween(held[left.get(i)], first / slotsEach, (first + size - 1) / slotsEach) * slotsEach / size;
+                if (part > bestPart) {
+                    best = i;
+                    bestPart = part;
+                }
+            }
+            int master = left.remove(best);
+            int size = size(first, members.get(master).weight(), weightLeft);
+            weightLeft -= members.get(master).weight();
+            if (size > 0) {
+                stretches.add(new Range(first, first + size - 1, master));
+                first += size;
+            }
+        }
+        return stretches;
+    }
+
+    /** What is due to a member of what is left from a slot on, to the nearest slot. */
+    private static int size(int first, long weight, long weightLeft) {
+        return (int) (((HashSlot.COUNT - first) * weight + weightLeft / 2) / weightLeft);
+    }
+
+    private static int heldBetween(int[] partitions, int first, int last) {
+        return place(partitions, last + 1) - place(partitions, first);
+    }
+
+    private static int place(int[] partitions, int partition) {
+        int found = Arrays.binarySearch(partitions, partition);
+        return found < 0 ? -1 - found : found;
+    }
+
+    /** The same, with the stretches of those that are down shared out. */
+    private static List<Range> withoutDown(List<Range> stretches, List<Integer> masters, byte[] states) {
+        int[] up = masters.stream().mapToInt(i -> i).filter(i -> states[i] != ClusterMap.DOWN).toArray();
+        if (up.length == 0) {
+            return stretches;
+        }
+        List<Range> ranges = new ArrayList<>();
+        int next = 0;
+        for (Range stretch : stretches) {
+            if (states[stretch.master()] != ClusterMap.DOWN) {
+                add(ranges, stretch);
+                continue;
+            }
+            int parts = Math.min(Math.min(up.length, HEIRS_MAX), stretch.size());
+            int first = stretch.firstSlot();
+            for (int part = 1; part <= parts; part++) {
+                int end = stretch.firstSlot() + stretch.size() * part / parts;
+                add(ranges, new Range(first, end - 1, up[next++ % up.length]));
+                first = end;
+            }
+        }
+        return List.copyOf(ranges);
+    }
+
+    private static void add(List<Range> ranges, Range range) {
+        Range last = ranges.isEmpty() ? null : ranges.getLast();
+        if (last != null && last.master() == range.master()) {
+            ranges.set(ranges.size() - 1, new Range(last.firstSlot(), range.lastSlot(), last.master()));
+        } else {
+            ranges.add(range);
+        }
+    }
+
+    /**
+     * Members of other data centers are told as replicas, so that clients know whom to ask once all near ones are gone.
+     */
+    private static int[] masterOf(Ring ring, List<Range> ranges, List<Integer> masters, byte[] states, int here) {
+        int[] masterOf = new int[states.length];
+        Arrays.fill(masterOf, NOBODY);
+        boolean[] isMaster = new boolean[states.length];
+        masters.forEach(i -> isMaster[i] = true);
+        int[] serving = ranges.stream().mapToInt(Range::master).distinct().toArray();
+        int next = 0;
+        for (int i = 0; i < masterOf.length; i++) {
+            if (states[i] != ClusterMap.DOWN && !isMaster[i] && ring.datacenters().of(i) != here) {
+                masterOf[i] = serving[next++ % serving.length];
+            }
+        }
+        return masterOf;
+    }
+
+    /** All slots, ascending; neighbours have different masters. */
+    List<Range> ranges() {
+        return ranges;
+    }
+
+    /**
+     * The index of the master whose replica this member is announced as; {@link #NOBODY} if it is announced as a
+     * master, even of no slot.
+     */
+    int masterOf(int member) {
+        return masterOf[member];
+    }
+
+    /** The slots of a master as stretches of the ring. */
+    TokenRanges tokensOf(int master) {
+        return TokenRanges.ofSlots(ranges.stream()
+                .filter(range -> range.master() == master)
+                .map(range -> new TokenRanges.Slots(range.firstSlot(), range.lastSlot()))
+                .toList());
+    }
+}

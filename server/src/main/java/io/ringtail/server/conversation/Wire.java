@@ -1,0 +1,48 @@
+package io.ringtail.server.conversation;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+
+/**
+ * What a {@link Conversation} needs of its client's socket. Confined to the event loop, except {@link #close}. It is an
+ * interface so that conversations know no sockets.
+ */
+public interface Wire {
+    /** The client's address, for people. */
+    String peer();
+
+    /** The address that the client has connected to. */
+    String local();
+
+    boolean isLoopback();
+
+    ByteBufAllocator allocator();
+
+    /** Takes over a buffer, to be sent with the next {@link #flush}. */
+    void write(ByteBuf replies);
+
+    void flush();
+
+    /** Bytes that are written and not sent. */
+    long pendingBytes();
+
+    /** Starts or stops passing on what the client sends. */
+    void reads(boolean reads);
+
+    /** Whether requests may be read: the client takes its replies, or has turned out to take none while it writes. */
+    boolean mayRead();
+
+    /** Whether requests may be answered, of which so many bytes have come. */
+    boolean mayAnswer(int requestBytes);
+
+    /** Replies have piled up. {@link Conversation#answerOn} is called when they go again, or have to be kept. */
+    void watchReading();
+
+    boolean isOpen();
+
+    /** Closes at once; what was not sent is lost. */
+    void close();
+
+    /** @param lingers whether the client may read the last reply only after it has sent more */
+    void closeWhenSent(boolean lingers);
+}

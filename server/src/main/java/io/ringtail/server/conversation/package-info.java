@@ -1,0 +1,10 @@
+/**
+ * Conversations with clients: requests in order, replies in order, what replies wait for, and the memory of both.
+ *
+ * <p>Uses {@code command.path}, and Netty's buffers and event loops, but no sockets.
+ * Start reading at {@link io.ringtail.server.conversation.Conversation}.
+ */
+@NullMarked
+package io.ringtail.server.conversation;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,189 @@
+package io.ringtail.server.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.ringtail.server.conversation.Conversation;
+import io.ringtail.server.conversation.EventLoopContext;
+import io.ringtail.server.conversation.Wire;
+import io.ringtail.server.loop.Addresses;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Sessions;
+import java.util.concurrent.TimeUnit;
+
+/** Joins a client's channel to its {@link Conversation}. Made for each channel; confined to its event loop. */
+final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
+    /** How long what a client sends after a protocol error is read and dropped. */
+    private static final int LINGER_MILLIS = 10_000;
+
+    private final Channel channel;
+    private final Sessions sessions;
+    private final Conversation conversation;
+    private final ReadingWatch reading;
+    private boolean wasActive;
+
+    SocketWire(EventLoopContext context, Channel channel, boolean authenticated) {
+        this.channel = channel;
+        sessions = context.services.sessions();
+        conversation = new Conversation(context, this, authenticated);
+        reading = new ReadingWatch(channel, conversation::answerOn);
+    }
+
+    Session session() {
+        return conversation.session();
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        wasActive = true;
+        conversation.opened();
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        if (!wasActive) {
+            // Gone before it was there: the place taken for it is given back here.
+            sessions.leave();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        conversation.closed();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        conversation.received((ByteBuf) message);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            conversation.inputEnded();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (channel.isWritable()) {
+            conversation.answerOn();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        conversation.failed(cause);
+    }
+
+    @Override
+    public String peer() {
+        return Addresses.text(channel.remoteAddress());
+    }
+
+    @Override
+    public String local() {
+        return Addresses.text(channel.localAddress());
+    }
+
+    @Override
+    public boolean isLoopback() {
+        return Addresses.isLoopback(channel.remoteAddress());
+    }
+
+    @Override
+    public ByteBufAllocator allocator() {
+        return channel.alloc();
+    }
+
+    @Override
+    public void write(ByteBuf replies) {
+        reading.wrote(replies.readableBytes());
+        if (replies instanceof CompositeByteBuf parts) {
+            // Each is copied to direct memory: of a whole that would be one piece as large.
+            for (int i = 0; i < parts.numComponents(); i++) {
+                channel.write(parts.component(i).retainedSlice(), channel.voidPromise());
+            }
+            parts.release();
+        } else {
+            channel.write(replies, channel.voidPromise());
+        }
+    }
+
+    @Override
+    public void flush() {
+        channel.flush();
+    }
+
+    @Override
+    public long pendingBytes() {
+        ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
+        return pending == null ? 0 : pending.totalPendingWriteBytes();
+    }
+
+    @Override
+    public void reads(boolean reads) {
+        if (channel.config().isAutoRead() != reads && channel.isActive()) {
+            channel.config().setAutoRead(reads);
+        }
+    }
+
+    @Override
+    public boolean mayRead() {
+        return reading.mayRead();
+    }
+
+    @Override
+    public boolean mayAnswer(int requestBytes) {
+        return reading.mayAnswer(requestBytes);
+    }
+
+    @Override
+    public void watchReading() {
+        reading.begin();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return channel.isOpen();
+    }
+
+    @Override
+    public void close() {
+        channel.close();
+    }
+
+    @Override
+    public void closeWhenSent(boolean lingers) {
+        if (lingers && channel instanceof DuplexChannel duplex) {
+            linger(duplex);
+        } else {
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    /**
+     * A socket that is closed while there is something to read resets the connection, and the client never sees the
+     * error: so what it still sends is read and dropped, for a while.
+     */
+    private void linger(DuplexChannel duplex) {
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
+            if (sent.isSuccess() && channel.isOpen()) {
+                ChannelFuture ignored = duplex.shutdownOutput();
+                channel.config().setAutoRead(true);
+                channel.eventLoop().schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
+            } else {
+                channel.close();
+            }
+        });
+    }
+}
