@@ -8,7 +8,7 @@
  *   <li>{@code topology}, {@code ring}, {@code transport}: members and owners, preference lists, links and timers
  *   <li>{@code register}, {@code membership}, {@code gossip}, {@code hint}: changes of the topology, which nodes are
  *       up, missed writes
- *   <li>{@code settle}, {@code replica}, {@code quorum}, {@code coordinator}: from the data of one node to what a
+ *   <li>{@code settle}, {@code replica}, {@code quorum}, {@code execution}: from the data of one node to what a
  *       command sees
  *   <li>{@code antientropy}, {@code transfer}: repairs replicas, moves partitions
  *   <li>{@code node}: connects all of these

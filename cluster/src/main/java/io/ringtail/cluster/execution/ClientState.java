@@ -54,7 +54,7 @@ public final class ClientState {
         return answeredTokens.get();
     }
 
-    /** @param ranges asked at each such command, since they change with the cluster */
+    /** The ranges are asked for at each such command, since they change with the cluster. */
     public void answeredTokens(Supplier<@Nullable TokenRanges> ranges) {
         answeredTokens = ranges;
     }

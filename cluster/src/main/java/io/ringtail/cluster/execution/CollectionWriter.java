@@ -7,17 +7,14 @@ import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
-import java.util.function.Consumer;
 
 /**
  * Makes what a change of elements leaves of a collection. The caller is in the exclusive section. Confined to its
- * session.
+ * thread.
  *
  * <p>A small collection is one record: its header holds the elements. It becomes a header and a record for each element
  * when it has more than {@value #HELD_MAX} of them or {@value #HELD_BYTES_MAX} bytes, and stays so until it is deleted.
- * Where records go to several nodes that takes two changes: the first gives the elements that the header holds records of
- * their own, and a later one, which has found these at a quorum, takes them from the header. All records of one change
- * have the same version.
+ * In a cluster that takes several changes: see {@link Growth}. All records of one change have the same version.
  *
  * <p>Elements are written before their header: whoever has the header of a change has its elements. But the header goes
  * first for an actor none of whose changes counts yet, because nobody counts elements of such an actor, and elements that
@@ -107,22 +104,6 @@ final class CollectionWriter {
         return !before.hasElementsOutside()
                 && before.causal().elementCount() + changes.added() <= heldMax
                 && before.size() + changes.bytes() <= HELD_BYTES_MAX;
-    }
-
-    /**
-     * Tells of each element that the header holds and that is to have a record of its own.
-     *
-     * @param before the header
-     */
-    void forEachLeaving(Key key, Record before, ElementChanges changes, boolean begins, Consumer<Key> element) {
-        if (begins || !before.isCollection() || fits(before, changes, false)) {
-            return;
-        }
-        for (int i = 0; i < before.causal().elementCount(); i++) {
-            if (held.ofElement(before, i)) {
-                element.accept(before.causal().keyOfElement(i, elementKey, key));
-            }
-        }
     }
 
     private void changeOutside(

@@ -36,6 +36,11 @@ public interface Commit {
         return ProtocolVersion.NEWEST >= ProtocolVersion.ELEMENTS;
     }
 
+    /** Whether all replicas hold the same record of a key. False as well when one of them does not tell. */
+    default boolean allAgree(Key key) {
+        return true;
+    }
+
     /**
      * Sees to it that {@link #patch} will not take long.
      *
@@ -48,7 +53,7 @@ public interface Commit {
     /** Whether so many changes of so many bytes may stay staged. If not, they are committed early. */
     boolean hasRoom(int count, long bytes);
 
-    /** @param isWhole whether the record was made of all that is held of the key */
+    /** Writes a record. It is whole if it was made of all that is held of the key. */
     void write(Key key, Record record, boolean isWhole);
 
     void patch(Key key, ValuePatch patch);

@@ -68,7 +68,7 @@ public final class DataView {
     /** The same of a part of the value: {@code into} has at least that. */
     public boolean read(Key key, Record into, ValuePart part) {
         boolean isLive = readRecord(key, into, part);
-        return isLive && into.showsCollection() && !into.isSurelyFilled()
+        return (isLive && into.showsCollection() && !into.isSurelyFilled())
                 ? !gather(key, into, ThreadLocalRandom.current().nextLong(), 1, false).isEmpty()
                 : isLive;
     }

@@ -18,15 +18,18 @@ final class ElementView implements CollectionWriter.Place {
     private final Overlay overlay;
     private final KnownMembers known;
     private final CollectionWriter writer;
+    private final Growth growth;
     private final Record probe = new Record();
     /** The header that is being changed, when it need not be read again. */
     private @Nullable Record knownHeader;
+    private boolean mayLeaveHeader;
 
     ElementView(LocalCoordinator node, Section section, Overlay overlay) {
         this.section = section;
         this.overlay = overlay;
         this.known = node.knownMembers();
         this.writer = node.collectionWriter();
+        this.growth = new Growth(node, section, overlay);
     }
 
     // ---- walking
@@ -92,24 +95,12 @@ final class ElementView implements CollectionWriter.Place {
     void change(Key key, @Nullable Record read, ElementChanges changes, boolean begins) {
         boolean mayHold = overlay.commit.mayHoldElements(changes.type());
         overlay.commit.checkState(key);
-        if (!overlay.isAlone) {
-            expectLeaving(key, changes, begins);
-        }
+        mayLeaveHeader = overlay.isAlone || (!begins && growth.moveOut(key, this));
         knownHeader = overlay.isAlone && overlay.isUnchanged() ? read : null;
         writer.change(section.nowMillis(), key, changes, begins, mayHold, this);
         if (overlay.isAlone) {
             // Should the change be dropped, no header has the new version, and what is known counts for nothing.
             known.changed(key, writer.headerBeforeHlc(), writer.headerHlc(), changes, begins);
-        }
-    }
-
-    /** Has the records of all elements that leave the header fetched together. */
-    private void expectLeaving(Key key, ElementChanges changes, boolean begins) {
-        boolean[] areHere = {true};
-        overlay.read(key, probe, ValuePart.ALL);
-        writer.forEachLeaving(key, probe, changes, begins, element -> areHere[0] &= overlay.expect(element));
-        if (!areHere[0]) {
-            throw Restart.Reason.FETCH.restart();
         }
     }
 
@@ -146,13 +137,10 @@ final class ElementView implements CollectionWriter.Place {
     public boolean put(Key key, Record element) {
         if (overlay.commitsAtOnce()) {
             write(key, element);
-            return true;
-        }
-        overlay.read(key, probe, ValuePart.ALL);
-        if (!probe.covers(element)) {
+        } else if (overlay.isAlone) {
+            overlay.read(key, probe, ValuePart.ALL);
             write(key, probe.merge(element));
         }
-        // Replicas get the records of a commit one by one, so only what a quorum has shown is surely there.
-        return overlay.isAlone || !overlay.changes.touch(key);
+        return mayLeaveHeader;
     }
 }

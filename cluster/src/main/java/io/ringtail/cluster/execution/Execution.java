@@ -297,6 +297,8 @@ public final class Execution implements AutoCloseable {
     }
 
     /**
+     * Who has synced what a client has written.
+     *
      * @param here whether this node's log has been synced
      * @param others how many nodes beyond the first have synced all of it
      */

@@ -32,6 +32,9 @@ final class Fetched {
         State state = State.AWAITED;
         /** The error reply, when it has failed. */
         String failure = "";
+        /** Whether all replicas were asked if they hold what this node holds, and whether they do. */
+        boolean isCompared;
+        boolean allAgree;
 
         boolean hasRecord() {
             return state == State.READ;
@@ -57,6 +60,7 @@ final class Fetched {
     int lockedSlot = -1;
     /** Whether this node's store shows all that the command has written. */
     boolean isHeldHere = true;
+    @Nullable Entry toCompare;
     @Nullable Copy copy;
     int timesCopied;
 
@@ -82,6 +86,7 @@ final class Fetched {
         entry = entries[count++];
         entry.key.setEncoded(key.bytes(), 0, key.size());
         entry.state = State.AWAITED;
+        entry.isCompared = false;
         return entry;
     }
 
@@ -128,6 +133,7 @@ final class Fetched {
         }
         gatherings.clear();
         index = null;
+        toCompare = null;
         copy = null;
         count = 0;
         asked = 0;

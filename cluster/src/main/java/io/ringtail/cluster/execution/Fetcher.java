@@ -6,11 +6,13 @@ import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.cluster.quorum.ReadListener;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import java.io.UncheckedIOException;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,7 @@ public final class Fetcher {
     private static final int LEFT_BYTES_MIN = 4096;
 
     private final Execution execution;
+    private final Peers peers;
     private final long selfId;
     private final Quorums quorums;
     private final SlotLocks locks;
@@ -35,6 +38,7 @@ public final class Fetcher {
 
     Fetcher(Execution execution, Peers peers) {
         this.execution = execution;
+        this.peers = peers;
         this.selfId = peers.selfId();
         this.quorums = peers.quorums();
         this.locks = peers.locks();
@@ -109,6 +113,9 @@ public final class Fetcher {
             gathering.begin(quorums, client.readLevel(), nowMillis, () -> of.number != number, of.resume);
             return false;
         }
+        if (of.toCompare != null) {
+            return compare(of, of.toCompare);
+        }
         if (of.copy != null) {
             copy(of, of.copy);
             return false;
@@ -118,6 +125,26 @@ public final class Fetcher {
         }
         memory.addKeys(of, of.count - of.asked);
         return ask(client);
+    }
+
+    /** Has all replicas confirm what this node holds of a key; whether there is nothing to wait for. */
+    private boolean compare(Fetched of, Fetched.Entry entry) {
+        of.toCompare = null;
+        entry.isCompared = true;
+        ReadGroup group = new ReadGroup();
+        // In a sloppy keyspace ALL means no more than all that can be reached.
+        LongPredicate isAway = id -> id != selfId && !peers.reachability().isReachable(id);
+        entry.allAgree = !peers.anyReplica(execution.ring(), entry.key, isAway)
+                && quorums.readHere(entry.key, ConsistencyLevel.ALL, probe, group, 0)
+                && probe.covers(entry.record);
+        if (!entry.allAgree || group.isDone()) {
+            return true;
+        }
+        group.whenDone(unlessGone(of, () -> {
+            entry.allAgree = !group.isDoubtful();
+            of.resume.run();
+        }));
+        return false;
     }
 
     /** The command keeps its slot's lock, so other changes of the value wait for it. */

@@ -78,7 +78,8 @@ public final class Forwarder {
             listener.replied(reply, at, size);
         };
         long name = client.copies.clientName;
-        if (!peers.forwarding().forward(memberId, name, command.array(), command.position(), command.remaining(), counting)) {
+        int offset = command.arrayOffset() + command.position();
+        if (!peers.forwarding().forward(memberId, name, command.array(), offset, command.remaining(), counting)) {
             throw new QuorumException("NOREPLICAS the node that carries out commands on this key cannot be reached");
         }
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A set may change while it is walked. A {@link Learning} notes what changes meanwhile, and corrects what the walk
  * has found.
  *
- * <p>One for all sessions. Safe for concurrent use; what it gives out never changes. At most {@value #SETS_MAX} sets of
+ * <p>One for all threads. Safe for concurrent use; what it gives out never changes. At most {@value #SETS_MAX} sets of
  * {@value #BYTES_MAX} bytes, and {@value #ALL_BYTES_MAX} bytes in all.
  */
 final class KnownMembers {

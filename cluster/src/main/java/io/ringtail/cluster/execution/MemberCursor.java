@@ -70,8 +70,8 @@ final class MemberCursor extends PausingWalk {
         if (order <= 0) {
             isAtHeld = held.next();
             if (order == 0) {
-                // Two have changed the element at the same time, one here and one there: the later is seen.
-                isAtHeld = held.isLaterThan(all.record());
+                // The header and a record both tell of the element. A read by its name merges them.
+                held.record().clear();
                 isAhead = false;
             }
             met++;

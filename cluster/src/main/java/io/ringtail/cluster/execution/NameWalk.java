@@ -92,11 +92,6 @@ final class NameWalk implements PausingCursor {
         return true;
     }
 
-    /** Whether the element it stands at was written after a record of its own that it has elsewhere. */
-    boolean isLaterThan(Record other) {
-        return values != null && values.isLaterThan(other);
-    }
-
     @Override
     public Key key() {
         return key;

@@ -21,6 +21,7 @@ public final class OpenCollection {
     private final DataView data;
     private final Record header = new Record();
     private final Record element = new Record();
+    private final Record heldElement = new Record();
     private final Key elementKey = new Key();
     private final ShownElements held = new ShownElements();
     private final ElementChanges changes = new ElementChanges();
@@ -83,7 +84,7 @@ public final class OpenCollection {
             return false;
         }
         boolean isHeld = held.find(name, offset, size);
-        if (hasOutside && isOutside(name, offset, size) && !(isHeld && held.isLaterThan(element))) {
+        if (hasOutside && isOutside(name, offset, size, isHeld)) {
             valueArray = element.valueArray();
             valueOffset = element.valueOffset();
             valueSize = element.valueSize();
@@ -96,10 +97,13 @@ public final class OpenCollection {
         return isHeld;
     }
 
-    private boolean isOutside(byte[] name, int offset, int size) {
+    private boolean isOutside(byte[] name, int offset, int size, boolean isHeld) {
         MemberKeys.set(elementKey, key, type.id(), name, offset, size);
         if (!data.readRecord(elementKey, element) || !header.hasMember(element, data.nowMillis())) {
             return false;
+        }
+        if (isHeld && heldElement.ofElement(header, type, name, offset, size)) {
+            element.merge(heldElement);
         }
         Record ignored = header.withoutVoidCounts(element);
         return element.isLive(data.nowMillis());

@@ -2,9 +2,14 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.Reachability;
+import io.ringtail.cluster.ring.ReplicaSet;
+import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
+import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.transport.Loop;
+import io.ringtail.engine.record.Key;
 import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,4 +29,17 @@ public record Peers(
         SlotLocks locks,
         Forwarding forwarding,
         Supplier<@Nullable String> refusal,
-        IntFunction<@Nullable String> needs) {}
+        IntFunction<@Nullable String> needs) {
+
+    /** Whether the id of some replica of a key is as wanted. */
+    boolean anyReplica(Ring ring, Key key, LongPredicate wanted) {
+        Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
+        ReplicaSet replicas = ring.replicas(keyspace, key.token());
+        for (int i = 0; i < replicas.count(); i++) {
+            if (wanted.test(ring.topology().members().get(replicas.preference()[i]).id())) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -4,9 +4,6 @@ import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.replica.ReplicaData;
-import io.ringtail.cluster.ring.ReplicaSet;
-import io.ringtail.cluster.ring.Ring;
-import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -55,23 +52,10 @@ final class ReplicaCommit implements Commit {
         }
         check(key);
         execution.storeCommit.checkStore();
-        if (!isReplica(key)) {
+        if (!peers.anyReplica(execution.ring(), key, id -> id == peers.selfId())) {
             throw new QuorumException("NOREPLICAS this node carries the command out and is no replica of one of its"
                     + " keys, whose siblings are kept or which is a set; nothing was written to that");
         }
-    }
-
-    private boolean isReplica(Key key) {
-        Ring ring = execution.ring();
-        Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
-        ReplicaSet replicas = ring.replicas(keyspace, key.token());
-        int self = ring.topology().indexOf(peers.selfId());
-        for (int i = 0; i < replicas.count(); i++) {
-            if (replicas.preference()[i] == self) {
-                return true;
-            }
-        }
-        return false;
     }
 
     @Override
@@ -92,6 +76,17 @@ final class ReplicaCommit implements Commit {
             throw new QuorumException("ERR a " + type.title() + " cannot be written: " + refusal);
         }
         return cannotHold == null;
+    }
+
+    @Override
+    public boolean allAgree(Key key) {
+        Fetched fetched = execution.client.fetched;
+        Fetched.Entry entry = fetched.add(key);
+        if (!entry.isCompared) {
+            fetched.toCompare = entry;
+            throw Restart.Reason.FETCH.restart();
+        }
+        return entry.allAgree;
     }
 
     @Override
@@ -127,7 +122,8 @@ final class ReplicaCommit implements Commit {
         int replyIndex = client.attempt.replyIndex;
         client.writtenHlc = record.maxHlc();
         execution.storeCommit.noteWrite();
-        boolean isHeld = isComputed(entry, record.maxHlc()) || (entry == null && record.isCausal())
+        // An element without an entry was met by a walk, or belongs to a collection that had no such records.
+        boolean isHeld = (isComputed(entry, record.maxHlc()) || (entry == null && record.isCausal()))
                 ? quorums.writeComputed(key, record, client.writeLevel(), client.writes(), replyIndex)
                 : quorums.write(key, record, client.writeLevel(), client.writes(), replyIndex);
         client.fetched.isHeldHere &= isHeld;

@@ -50,6 +50,7 @@ final class Section {
         nowMillis = 0;
     }
 
+    @SuppressWarnings("LockNotBeforeTry") // exit unlocks
     void enter() {
         lock.lock();
         isHeld = true;

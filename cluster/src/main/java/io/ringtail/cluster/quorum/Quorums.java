@@ -13,7 +13,6 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -130,11 +129,6 @@ public final class Quorums {
      */
     public boolean readHeld(Key key, Record into, ValuePart part) {
         return data.read(key, into, part);
-    }
-
-    /** {@link #readHeld} that waits. */
-    public void readHeldWaiting(Key key, Record into) throws IOException {
-        data.readWaiting(key, into);
     }
 
     /**
@@ -312,10 +306,6 @@ public final class Quorums {
 
     public long pendingWriteBytes() {
         return writes.pendingBytes();
-    }
-
-    public long hintsLeft() {
-        return writes.hinted;
     }
 
     public long writesRevised() {

@@ -102,9 +102,8 @@ final class Writes {
     private final MemoryShare memory;
 
     /** Counts for INFO. Written by the loop, read by anyone as of about now. */
-    long hinted;
-
     long revised;
+
     long failed;
     /**
      * Records sent to another data center once for several replicas; messages of such that a replica had to be sent
@@ -649,7 +648,6 @@ final class Writes {
     private boolean hint(WriteOperation operation, long memberId, Key written, Record version, boolean ofStandIn) {
         boolean kept = memberId != selfId && keepHint(memberId, written, version);
         if (kept) {
-            hinted++;
             if (!ofStandIn) {
                 operation.hintKept(memberId);
             }
@@ -1254,9 +1252,9 @@ final class Writes {
                 operation.hintLost |= operation.attempt == attempt;
             } else if (operation.attempt == attempt) {
                 hint(operation, memberId, written, held);
-            } else if (keepHint(memberId, written, held)) {
+            } else {
                 // Read from the disk, while the operation came to its end: that counted the hint as lost.
-                hinted++;
+                boolean ignored = keepHint(memberId, written, held);
             }
         });
     }

@@ -217,11 +217,6 @@ public final class ReplicaSet {
         return membersAfter != null;
     }
 
-    /** How many replicas there will be. */
-    public int countAfter() {
-        return after;
-    }
-
     /** Whether a member will be a replica, or is one and nothing is handed over. */
     public boolean isAfter(int member) {
         int[] members = membersAfter;

@@ -5,6 +5,7 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.compaction.TombstoneRule;
+import io.ringtail.engine.record.HeaderAbove;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.sstable.Lookup;
@@ -152,10 +153,13 @@ public final class SettledTimes implements TombstoneRule {
     /**
      * A causal record carries siblings that are older than itself, and a header speaks of changes of members. Those
      * through whose time this replica is whole, and which it does not hold, were superseded by something that may have
-     * been forgotten since, and would come back.
+     * been forgotten since, and would come back. But a recent record of an element is taken as it is: its old siblings
+     * come from the header, which has held the element while the collection was small.
      */
     private static Acceptance accept(StoreSession session, Key key, Record record, long whole, boolean mayBlock) throws IOException {
-        if (!record.isCausal() || !isThrough(record.minHlc(), whole)) {
+        if (!record.isCausal()
+                || !isThrough(record.minHlc(), whole)
+                || (HeaderAbove.isMember(key) && !isThrough(record.maxHlc(), whole))) {
             return session.accept(key, record, mayBlock);
         }
         Record held = new Record();

@@ -439,6 +439,9 @@ public final class QuorumWorld implements AutoCloseable {
             quorums.endTurn();
             if (hintStore != null) {
                 endHints(hintStore);
+            } else {
+                // A list of hints has no log to wait for.
+                quorums.hintsLogged(0, null);
             }
             long position = execution.endTurn();
             if (position != 0) {

@@ -26,8 +26,4 @@ public record CompactionResult(
     public CompactionResult {
         outputs = List.copyOf(outputs);
     }
-
-    public List<Long> outputIds() {
-        return outputs.stream().map(Output::fileId).toList();
-    }
 }

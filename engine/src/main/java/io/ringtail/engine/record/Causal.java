@@ -343,7 +343,7 @@ public final class Causal {
         if (showsAnyElement(nowMillis)) {
             return 1;
         }
-        long outside = elements.outside(type(), nowMillis);
+        long outside = elements.outside(type(), context.members, nowMillis);
         return outside == Element.UNKNOWN ? 0 : outside > 0 ? 1 : -1;
     }
 

@@ -11,7 +11,7 @@ import java.util.Arrays;
  * event. What was removed is known, and not there.
  *
  * <p>Elements that have records of their own are noted in the same way: who changes such elements replaces the notes it
- * has seen by one that says how many there are. If a header has one note, the count is right. If two changed elements at
+ * has seen by one that says how many there are. A single note that knew all changes is right. If two changed elements at
  * the same time, it has two, and the elements have to be counted. The header of a set from before there were notes
  * counts as if each actor with a change that is not void had left one without a count: see {@link #areImplied}.
  *
@@ -19,6 +19,7 @@ import java.util.Arrays;
  */
 final class Elements {
     private static final Element[] NONE = new Element[0];
+    private static final int COUNT_BITS = 40;
 
     /** The first {@link #count} are in use, the rest are spare. */
     private Element[] all = NONE;
@@ -187,6 +188,10 @@ final class Elements {
         dropEnded(seen, nowMillis);
         for (int i = 0; i < changes.count(); i++) {
             ElementChanges.Change change = changes.get(i);
+            if (!mayAdd && change.kind == ElementChanges.Kind.ADD && change.isThere) {
+                // The element's own record has the sum. Readers merge the two.
+                continue;
+            }
             int type = changes.type().id();
             long position = -1;
             long sum = change.delta;
@@ -256,8 +261,21 @@ final class Elements {
             }
         }
         truncate(kept);
-        append().set(hlc, actor, Element.OUTSIDE, type, 0, endMillis, outside);
+        long sum = outside == Element.UNKNOWN ? outside : outside | checkOf(seen.members, actor);
+        append().set(hlc, actor, Element.OUTSIDE, type, 0, endMillis, sum);
         sort();
+    }
+
+    /**
+     * The bits above a note's count: a hash of the changes by other actors that its writer knew. An actor for whom the
+     * collection is still small leaves no note, so this is what tells that the count has missed its change.
+     */
+    private static long checkOf(VersionVector members, long writer) {
+        long sum = 0;
+        for (int i = 0; i < members.size(); i++) {
+            sum += members.actor(i) == writer ? 0 : members.hlc(i);
+        }
+        return (sum * 0x9E3779B97F4A7C15L) >>> (COUNT_BITS + 1) << COUNT_BITS;
     }
 
     /** All elements have records of their own now. */
@@ -340,13 +358,14 @@ final class Elements {
     }
 
     /** How many of a type have records of their own; {@link Element#UNKNOWN} when they have to be counted. */
-    long outside(int type, long nowMillis) {
+    long outside(int type, VersionVector members, long nowMillis) {
         long found = 0;
         int notes = 0;
         for (int i = 0; i < count && all[i].kind == Element.OUTSIDE; i++) {
             if (isNoteOf(i, type)) {
                 notes++;
-                found = notes > 1 || all[i].isEnded(nowMillis) ? Element.UNKNOWN : all[i].sum;
+                found = all[i].sum ^ checkOf(members, all[i].actor);
+                found = notes > 1 || all[i].isEnded(nowMillis) || found >>> COUNT_BITS != 0 ? Element.UNKNOWN : found;
             }
         }
         return found;

@@ -500,8 +500,12 @@ public final class Record {
     /** The same of the element that a change is about; false when the header does not hold it. */
     public boolean ofElement(Record header, ElementChanges changes, int index) {
         ElementChanges.Change change = changes.get(index);
-        boolean found = clear().state()
-                .fromElements(header.state(), changes.type().id(), change.nameArray, change.nameOffset, change.nameSize);
+        return ofElement(header, changes.type(), change.nameArray, change.nameOffset, change.nameSize);
+    }
+
+    /** The same of the element of a name. */
+    public boolean ofElement(Record header, CollectionType type, byte[] name, int offset, int size) {
+        boolean found = clear().state().fromElements(header.state(), type.id(), name, offset, size);
         settle();
         return found;
     }

@@ -111,7 +111,7 @@ public final class ShownElements {
      * be counted.
      */
     public long outside() {
-        return header().elements.outside(header().type(), nowMillis);
+        return header().elements.outside(header().type(), header().context.members, nowMillis);
     }
 
     /** When the first of those ends; 0 when none does. */

@@ -71,11 +71,6 @@ public record SstableProperties(
         return Key.token(maxKey, 0);
     }
 
-    /** Whether every entry is a tombstone or has an end. */
-    public boolean everythingEnds() {
-        return tombstones + expiring >= entries;
-    }
-
     ByteBuffer encode() {
         ByteBuffer out = ByteBuffer.allocate(FIXED_SIZE + minKey.length + maxKey.length);
         out.putLong(entries).putLong(tombstones).putLong(expiring).putLong(expiryUpdates);

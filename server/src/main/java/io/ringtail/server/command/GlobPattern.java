@@ -19,11 +19,6 @@ public final class GlobPattern implements DataView.KeyFilter {
         this.all = pattern.length == 1 && pattern[0] == '*';
     }
 
-    /** Whether the pattern is a lone star. */
-    boolean matchesAll() {
-        return all;
-    }
-
     @Override
     public boolean takes(byte[] array, int offset, int size) {
         return matches(array, offset, size);

@@ -150,10 +150,6 @@ final class Acceptor {
         }
     }
 
-    int unknownCount() {
-        return unknown.size();
-    }
-
     /** Takes no more connections; on the server's thread. */
     void close(long timeoutMillis) {
         for (Channel channel : listening) {

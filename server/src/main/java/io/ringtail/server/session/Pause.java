@@ -42,10 +42,6 @@ public final class Pause {
         return isActive(System.currentTimeMillis());
     }
 
-    public boolean holdsEverything() {
-        return kind == Kind.EVERYTHING;
-    }
-
     public long endMillis() {
         return endMillis;
     }

@@ -125,11 +125,6 @@ public final class SimulatedLoop implements Loop {
         freeAtNanos = Math.max(freeAtNanos, world.nowNanos() + nanos);
     }
 
-    /** Tasks that have been offloaded and have not begun. */
-    public int offloadedCount() {
-        return offloaded;
-    }
-
     @Override
     public String toString() {
         return machine + "/" + name;

@@ -34,4 +34,9 @@ record Outcome(List<String> answers) implements Answer {
     public void refused(String why) {
         answers.add(why);
     }
+
+    @Override
+    public void members(List<byte[]> members) {
+        answers.add(members.size() + " members");
+    }
 }

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 class SettlementTest {
     private static final int KEYS = 300;
     private static final long SEEDS = 3;
-    /** More members than a header holds in the simulation: each has a record of its own. */
-    private static final int LARGE_SET = 5;
+    /** So many that they leave the header, which holds three in the simulation. */
+    private static final int LARGE_SET = 6;
 
     private @Nullable FormedCluster formed;
 
@@ -117,7 +117,10 @@ class SettlementTest {
                 assertThat(node.contents()).as("seed %d", seed).isEmpty();
             }
             cluster.fillAll(LARGE_SET, ConsistencyLevel.QUORUM);
-            assertThat(alive(cluster)).as("members and headers").isEqualTo(3L * KEYS * (1 + LARGE_SET));
+            cluster.runFor(30);
+            assertThat(cluster.askAll(1, (entrance, key, answer) -> entrance.readSet(key, ConsistencyLevel.ALL, answer)))
+                    .as("sets that have grown, with members older than the books")
+                    .containsOnly(LARGE_SET + " members");
         }
     }
 

@@ -115,7 +115,7 @@ final class ElementScan {
             return;
         }
         ScanCommands.checkRoom(batch, size, place);
-        Record record = at.record();
+        Record record = collection.header().withoutVoidCounts(at.record());
         if (!withValues) {
             batch.add(key.bytes(), offset, size);
         } else if (record.hasValue()) {

@@ -83,7 +83,7 @@ final class Plan {
         for (int i = first; i < end; i++) {
             if (call.execution().fetcher().seemsLarge(keys[i])) {
                 named.checkBytes(keys[i], request);
-                named.forEach(keys[i], request, this::nextKey, unused -> {});
+                named.forEach(keys[i], request, this::nextKey, _ -> {});
             }
         }
         return this;

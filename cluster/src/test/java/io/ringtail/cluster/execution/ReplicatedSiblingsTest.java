@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /**
  * What an execution writes of keys whose siblings are kept, message by message: five members, of which three have a key.
  */
-class SiblingSessionTest {
+class ReplicatedSiblingsTest {
     private static final Keyspace SLOPPY = new Keyspace(
             "", Replication.of(3), ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, true, ConflictPolicy.SIBLINGS);
 

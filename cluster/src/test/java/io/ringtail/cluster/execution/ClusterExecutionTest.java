@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What commands of a cluster's clients read, write, lock and wait for, over an in-memory network. */
-class ClusterSessionTest {
+class ClusterExecutionTest {
     private final QuorumWorld world = new QuorumWorld(3);
     private final Execution execution = world.node(1).execution;
     private final ClientState client = new ClientState();

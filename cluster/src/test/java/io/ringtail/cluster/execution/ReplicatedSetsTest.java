@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * What an execution writes of sets, message by message, in a keyspace where the last writer wins: five members, of which
  * three have a key.
  */
-class SetSessionTest {
+class ReplicatedSetsTest {
     private static final Keyspace SLOPPY =
             new Keyspace("", Replication.of(3), ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, true);
 
