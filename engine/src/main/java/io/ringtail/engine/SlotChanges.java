@@ -38,6 +38,15 @@ public final class SlotChanges {
         COUNT.setRelease(this, next);
     }
 
+    /** Brings closer what {@link #changed} will write for these keys. The result means nothing. */
+    long prefetch(Key[] keys, int keyCount) {
+        long touched = 0;
+        for (int i = 0; i < keyCount; i++) {
+            touched += last[keys[i].slot()];
+        }
+        return touched;
+    }
+
     void allChanged() {
         lastOfAll = count + 1;
         COUNT.setRelease(this, count + 1);

@@ -50,6 +50,11 @@ public final class StoreSession implements AutoCloseable {
     private @Nullable CopiedValue copied;
     private long refusedHlc;
     private long refusedActor;
+    /** Since the last {@link #prefetch}. Then the next keys are likely to be written, too. */
+    private boolean hasWritten;
+
+    @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
+    private long touched;
 
     StoreSession(Store store) {
         this.store = store;
@@ -82,6 +87,10 @@ public final class StoreSession implements AutoCloseable {
 
     /** Has the memory that reads and writes of these keys will touch brought closer; see {@link Memtable#prefetch}. */
     public void prefetch(Key[] keys, int count, boolean values) {
+        if (hasWritten) {
+            hasWritten = false;
+            touched = store.changes().prefetch(keys, count);
+        }
         view().active.memtable.prefetch(keys, count, values, prefetch);
     }
 
@@ -304,6 +313,7 @@ public final class StoreSession implements AutoCloseable {
      * caller holds the store's write lock and has looked at {@link Store#refusal}.
      */
     public void merge(Key key, Record record) {
+        hasWritten = true;
         store.merge(key, record, false);
     }
 
@@ -313,6 +323,7 @@ public final class StoreSession implements AutoCloseable {
      */
     public void replace(Key key, Record whole) {
         assert hasAllHeld(key, whole);
+        hasWritten = true;
         store.merge(key, whole, true);
     }
 

@@ -54,6 +54,9 @@ public final class Memtable implements AutoCloseable {
     /** Keys that can be prefetched at a time: about as many misses as a core can have under way. */
     public static final int PREFETCH_MAX = 16;
 
+    /** Of one record. The processor fetches the rest of a longer record ahead by itself. */
+    private static final int PREFETCHED_BYTES_MAX = 512;
+
     private static final int CELL_CAPACITY = 4;
     private static final int CELL_SIZE = 8;
     private static final int CELL_BYTES = 12;
@@ -700,32 +703,55 @@ public final class Memtable implements AutoCloseable {
      * @param values whether values will be looked at, and not only the versions before them
      */
     public void prefetch(Key[] keys, int count, boolean values, Prefetch scratch) {
-        long[] nodes = scratch.nodes;
         for (int i = 0; i < count; i++) {
-            nodes[i] = firstNear(keys[i]);
+            scratch.nodes[i] = firstNear(keys[i]);
+            scratch.wanted[i] = keys[i].hasSubkey() ? keys[i].subkeyPlace() : keys[i].token();
+        }
+        int found = findCells(count, values, scratch);
+        long[] cells = scratch.cells;
+        long[] sizes = scratch.read;
+        for (int i = 0; i < found; i++) {
+            sizes[i] = region.getInt(cells[i] + CELL_SIZE) & ~HAS_ALL;
         }
         long touched = 0;
-        for (int i = 0; i < count; i++) {
-            scratch.places[i] = nodes[i] == 0 ? 0 : index.place(nodes[i]);
-        }
-        for (int i = 0; i < count; i++) {
-            long node = nodes[i];
-            if (node == 0) {
-                continue;
+        for (int i = 0; values && i < found; i++) {
+            long last = cells[i] + CELL_BYTES + Math.min(sizes[i], PREFETCHED_BYTES_MAX) - Integer.BYTES;
+            for (long at = last; at > cells[i] + CELL_BYTES; at -= NodeIndex.CACHE_LINE_BYTES) {
+                touched += region.getInt(at);
             }
-            boolean isNear = scratch.places[i] == (keys[i].hasSubkey() ? keys[i].subkeyPlace() : keys[i].token());
-            // A nest of the key's members has no record.
-            if (isNear && !index.isNest(node)) {
-                long cell = NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
-                touched += region.getInt(cell);
-                if (values) {
-                    touched += region.getByte(cell + Math.min(64, region.getInt(cell + CELL_CAPACITY)));
+        }
+        scratch.touched += touched;
+    }
+
+    /** Follows all chains side by side, one node in each round. Returns how many lead to a record. */
+    private int findCells(int count, boolean values, Prefetch scratch) {
+        long[] nodes = scratch.nodes;
+        long[] wanted = scratch.wanted;
+        long[] places = scratch.read;
+        int found = 0;
+        int open = count;
+        for (int round = 0; open > 0 && round < NodeIndex.CHAIN_LIMIT; round++) {
+            // No branch here waits for memory. Where there is no node, the table is read.
+            for (int i = 0; i < open; i++) {
+                places[i] = index.place(nodes[i]);
+                scratch.touched += values ? index.touchBehind(nodes[i]) : 0;
+            }
+            int left = 0;
+            for (int i = 0; i < open; i++) {
+                long node = nodes[i];
+                if (node == 0 || Long.compareUnsigned(places[i], wanted[i]) > 0) {
+                    continue;
                 }
-            } else {
-                touched += region.getInt(index.nextNear(node));
+                if (places[i] == wanted[i] && !index.isNest(node)) {
+                    scratch.cells[found++] = NodeIndex.bytes(region.getIntAcquire(node + NodeIndex.RECORD));
+                } else {
+                    nodes[left] = index.nextNear(node);
+                    wanted[left++] = wanted[i];
+                }
             }
+            open = left;
         }
-        scratch.touched = touched;
+        return found;
     }
 
     private long firstNear(Key key) {
@@ -740,7 +766,9 @@ public final class Memtable implements AutoCloseable {
     /** Room for one thread's {@link #prefetch}. */
     public static final class Prefetch {
         private final long[] nodes = new long[PREFETCH_MAX];
-        private final long[] places = new long[PREFETCH_MAX];
+        private final long[] wanted = new long[PREFETCH_MAX];
+        private final long[] cells = new long[PREFETCH_MAX];
+        private final long[] read = new long[PREFETCH_MAX];
 
         @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
         private long touched;

@@ -2,6 +2,7 @@ package io.ringtail.engine.memtable;
 
 import io.ringtail.engine.io.Region;
 import java.lang.invoke.VarHandle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a memtable's nodes are found by name, and how they are kept in order: a table of slots in ring order, of which
@@ -42,6 +43,7 @@ final class NodeIndex {
     /** Nodes in a chain beyond which its slot branches. */
     static final int CHAIN_LIMIT = 4;
 
+    static final int CACHE_LINE_BYTES = 64;
     static final int BRANCH_BITS = 4;
     static final int MAX_HEIGHT = 12;
     /**
@@ -354,7 +356,15 @@ final class NodeIndex {
 
     /** The node that follows in the chain, warm or not, or 0; for those who bring memory closer. */
     long nextNear(long node) {
-        return bytes(region.getInt(node + NEXT));
+        return bytes(region.getIntAcquire(node + NEXT));
+    }
+
+    /** Reads the cache lines behind a node, where its record most often is. The result means nothing. */
+    int touchBehind(long node) {
+        long last = region.size() - Integer.BYTES;
+        return region.getInt(Math.min(last, node + CACHE_LINE_BYTES))
+                + region.getInt(Math.min(last, node + 2 * CACHE_LINE_BYTES))
+                + region.getInt(Math.min(last, node + 3 * CACHE_LINE_BYTES));
     }
 
     private long nameAt(long node) {
@@ -399,6 +409,9 @@ final class NodeIndex {
     final class Walk {
         private static final int WARM_SLOTS = 64;
 
+        /** A walk is long when it has warmed slots so often. */
+        private static final int SHORT_WARMINGS = 4;
+
         /** 0 in the table. */
         private long nest;
 
@@ -408,6 +421,11 @@ final class NodeIndex {
         private int bits;
         private int next;
         private long warmTo;
+
+        /** Nodes that are being brought closer; made when the walk turns out to be long. */
+        private int @Nullable [] ahead;
+
+        private int warmings;
 
         @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
         private long touched;
@@ -539,7 +557,37 @@ final class NodeIndex {
             }
         }
 
+        /** Reads whole chains side by side, with what is behind each node. */
+        private void warmChains(long from, int count) {
+            int[] nodes = ahead == null ? new int[WARM_SLOTS] : ahead;
+            ahead = nodes;
+            for (int i = 0; i < count; i++) {
+                nodes[i] = region.getIntAcquire(from + 4L * i);
+            }
+            long sum = 0;
+            int open = count;
+            for (int round = 0; round < CHAIN_LIMIT; round++) {
+                int left = 0;
+                for (int i = 0; i < open; i++) {
+                    nodes[left] = nodes[i];
+                    left += nodes[i] > 0 ? 1 : 0;
+                }
+                open = left;
+                for (int i = 0; i < open; i++) {
+                    long node = bytes(nodes[i]);
+                    nodes[i] = region.getIntAcquire(node + NEXT);
+                    sum += touchBehind(node);
+                }
+            }
+            touched += sum;
+        }
+
         private void warm(long from, int count) {
+            if (warmings == SHORT_WARMINGS) {
+                warmChains(from, count);
+                return;
+            }
+            warmings++;
             long sum = 0;
             for (int i = 0; i < count; i++) {
                 int head = region.getInt(from + 4L * i);
