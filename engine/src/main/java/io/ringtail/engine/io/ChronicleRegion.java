@@ -4,14 +4,19 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import net.openhft.chronicle.bytes.BytesStore;
-import net.openhft.chronicle.bytes.PointerBytesStore;
+import net.openhft.chronicle.core.Memory;
+import net.openhft.chronicle.core.OS;
 
-/** A {@link Region} read and written through Chronicle Bytes. */
+/**
+ * A {@link Region} that Chronicle Bytes allocates. It is read and written by address, through the {@link Memory} that
+ * is below a {@link BytesStore}: so each access compiles to one instruction, and many cache misses can overlap.
+ */
 final class ChronicleRegion implements Region {
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    private final PointerBytesStore store = new PointerBytesStore();
+    private static final Memory MEMORY = OS.memory();
+
     private final long size;
     private final long address;
     private final Runnable free;
@@ -21,8 +26,6 @@ final class ChronicleRegion implements Region {
         this.address = address;
         this.size = size;
         this.free = free;
-        store.singleThreadedCheckDisabled(true);
-        store.set(address, size);
     }
 
     static Region allocate(long size) {
@@ -43,61 +46,61 @@ final class ChronicleRegion implements Region {
     @Override
     public byte getByte(long offset) {
         assert within(offset, 1) : offset;
-        return store.readByte(offset);
+        return MEMORY.readByte(address + offset);
     }
 
     @Override
     public int getInt(long offset) {
         assert within(offset, 4) : offset;
-        return Integer.reverseBytes(store.readInt(offset));
+        return Integer.reverseBytes(MEMORY.readInt(address + offset));
     }
 
     @Override
     public long getLong(long offset) {
         assert within(offset, 8) : offset;
-        return Long.reverseBytes(store.readLong(offset));
+        return Long.reverseBytes(MEMORY.readLong(address + offset));
     }
 
     @Override
     public void putByte(long offset, byte value) {
         assert within(offset, 1) : offset;
-        store.writeByte(offset, value);
+        MEMORY.writeByte(address + offset, value);
     }
 
     @Override
     public void putInt(long offset, int value) {
         assert within(offset, 4) : offset;
-        store.writeInt(offset, Integer.reverseBytes(value));
+        MEMORY.writeInt(address + offset, Integer.reverseBytes(value));
     }
 
     @Override
     public void putLong(long offset, long value) {
         assert within(offset, 8) : offset;
-        store.writeLong(offset, Long.reverseBytes(value));
+        MEMORY.writeLong(address + offset, Long.reverseBytes(value));
     }
 
     @Override
     public int getIntAcquire(long offset) {
         assert within(offset, 4) && (offset & 3) == 0 : offset;
-        return Integer.reverseBytes(store.readVolatileInt(offset));
+        return Integer.reverseBytes(MEMORY.readVolatileInt(address + offset));
     }
 
     @Override
     public void putIntRelease(long offset, int value) {
         assert within(offset, 4) && (offset & 3) == 0 : offset;
-        store.writeOrderedInt(offset, Integer.reverseBytes(value));
+        MEMORY.writeOrderedInt(address + offset, Integer.reverseBytes(value));
     }
 
     @Override
     public void read(long offset, byte[] target, int targetOffset, int length) {
         assert within(offset, length) : offset + " + " + length;
-        store.read(offset, target, targetOffset, length);
+        MEMORY.readBytes(address + offset, target, targetOffset, length);
     }
 
     @Override
     public void write(long offset, byte[] source, int sourceOffset, int length) {
         assert within(offset, length) : offset + " + " + length;
-        store.write(offset, source, sourceOffset, length);
+        MEMORY.writeBytes(address + offset, source, sourceOffset, length);
     }
 
     @Override
@@ -106,14 +109,14 @@ final class ChronicleRegion implements Region {
         int common = Math.min(length, otherSize);
         int i = 0;
         for (; i <= common - 8; i += 8) {
-            long a = Long.reverseBytes(store.readLong(offset + i));
+            long a = Long.reverseBytes(MEMORY.readLong(address + offset + i));
             long b = (long) LONG.get(other, otherOffset + i);
             if (a != b) {
                 return Long.compareUnsigned(a, b);
             }
         }
         for (; i < common; i++) {
-            int order = (store.readByte(offset + i) & 0xFF) - (other[otherOffset + i] & 0xFF);
+            int order = (MEMORY.readByte(address + offset + i) & 0xFF) - (other[otherOffset + i] & 0xFF);
             if (order != 0) {
                 return order;
             }
