@@ -165,6 +165,8 @@ final class SegmentWriter {
             file.truncate(end);
         }
         file.sync();
+        // Only a start reads the log. Its pages would push those of tables out, and the next segment can reuse them.
+        file.dropFromCache();
         file.close();
     }
 

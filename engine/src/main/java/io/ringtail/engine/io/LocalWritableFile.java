@@ -87,6 +87,11 @@ final class LocalWritableFile implements WritableFile {
     }
 
     @Override
+    public void dropFromCache() {
+        NativeFiles.dropFromCache(file);
+    }
+
+    @Override
     public void close() throws IOException {
         try {
             channel.close();

@@ -4,7 +4,8 @@ import java.lang.foreign.Arena;
 import java.nio.file.Path;
 
 /**
- * The two system calls the JDK does not offer: reserving room for a file without changing its size, and giving it back.
+ * The system calls the JDK does not offer: reserving room for a file without changing its size, giving it back, and
+ * dropping a file from the page cache.
  *
  * <p>Called by {@link LocalFileSystem}, seldom (once a commit log segment). Where a call is missing (not Linux, or
  * access to native code denied) {@link #UNSUPPORTED} is returned, and the caller does without. Safe for concurrent use.
@@ -19,11 +20,13 @@ final class NativeFiles {
     private static final int O_WRONLY = 1;
     private static final int O_CLOEXEC = 0x80000;
     private static final int FALLOC_FL_KEEP_SIZE = 1;
+    private static final int POSIX_FADV_DONTNEED = 4;
 
     private static final long OPEN = LinuxCalls.find("open");
     private static final long CLOSE = LinuxCalls.find("close");
     private static final long FALLOCATE = LinuxCalls.find("fallocate");
     private static final long TRUNCATE = LinuxCalls.find("truncate");
+    private static final long FADVISE = LinuxCalls.find("posix_fadvise");
 
     private NativeFiles() {}
 
@@ -47,6 +50,18 @@ final class NativeFiles {
     static int truncate(Path file, long size) {
         try (Arena arena = Arena.ofConfined()) {
             return outcome(LinuxCalls.call(TRUNCATE, arena.allocateFrom(file.toString()).address(), size, 0, 0));
+        }
+    }
+
+    /** Frees the clean pages that cache a file. This is advice: if it fails, the pages stay. */
+    static void dropFromCache(Path file) {
+        try (Arena arena = Arena.ofConfined()) {
+            long name = arena.allocateFrom(file.toString()).address();
+            int descriptor = LinuxCalls.call(OPEN, name, O_WRONLY | O_CLOEXEC, 0, 0);
+            if (descriptor >= 0) {
+                int ignored = LinuxCalls.call(FADVISE, descriptor, 0, 0, POSIX_FADV_DONTNEED);
+                ignored = LinuxCalls.call(CLOSE, descriptor, 0, 0, 0);
+            }
         }
     }
 

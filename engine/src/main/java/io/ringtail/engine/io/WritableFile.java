@@ -20,4 +20,7 @@ public interface WritableFile extends Closeable {
 
     /** Returns when all that was written before the call would survive a power cut. */
     void sync() throws IOException;
+
+    /** Says that what has been synced will not be read soon, so that the memory which caches it may be reused. */
+    default void dropFromCache() {}
 }
