@@ -707,34 +707,37 @@ public final class Memtable implements AutoCloseable {
             scratch.nodes[i] = firstNear(keys[i]);
             scratch.wanted[i] = keys[i].hasSubkey() ? keys[i].subkeyPlace() : keys[i].token();
         }
-        int found = findCells(count, values, scratch);
+        int found = findCells(count, values && scratch.areBehindNodes, scratch);
         long[] cells = scratch.cells;
-        long[] sizes = scratch.read;
-        for (int i = 0; i < found; i++) {
-            sizes[i] = region.getInt(cells[i] + CELL_SIZE) & ~HAS_ALL;
-        }
+        // To wait for each record's size would take one more round. So the records before these tell how far to read.
+        int reach = values ? scratch.reachBytes : 0;
+        long last = region.size() - Integer.BYTES;
         long touched = 0;
-        for (int i = 0; values && i < found; i++) {
-            long last = cells[i] + CELL_BYTES + Math.min(sizes[i], PREFETCHED_BYTES_MAX) - Integer.BYTES;
-            for (long at = last; at > cells[i] + CELL_BYTES; at -= NodeIndex.CACHE_LINE_BYTES) {
-                touched += region.getInt(at);
+        for (int at = 0; at < reach + NodeIndex.CACHE_LINE_BYTES; at += NodeIndex.CACHE_LINE_BYTES) {
+            int offset = Math.min(at, reach);
+            for (int i = 0; i < found; i++) {
+                touched += region.getInt(Math.min(last, cells[i] + offset));
             }
         }
         scratch.touched += touched;
+        if (found > 0) {
+            int size = region.getInt(cells[0] + CELL_SIZE) & ~HAS_ALL;
+            scratch.reachBytes = CELL_BYTES + Math.min(size, PREFETCHED_BYTES_MAX) - Integer.BYTES;
+        }
     }
 
     /** Follows all chains side by side, one node in each round. Returns how many lead to a record. */
-    private int findCells(int count, boolean values, Prefetch scratch) {
+    private int findCells(int count, boolean readsBehind, Prefetch scratch) {
         long[] nodes = scratch.nodes;
         long[] wanted = scratch.wanted;
-        long[] places = scratch.read;
+        long[] places = scratch.places;
         int found = 0;
         int open = count;
         for (int round = 0; open > 0 && round < NodeIndex.CHAIN_LIMIT; round++) {
             // No branch here waits for memory. Where there is no node, the table is read.
             for (int i = 0; i < open; i++) {
                 places[i] = index.place(nodes[i]);
-                scratch.touched += values ? index.touchBehind(nodes[i]) : 0;
+                scratch.touched += readsBehind ? index.touchBehind(nodes[i]) : 0;
             }
             int left = 0;
             for (int i = 0; i < open; i++) {
@@ -743,7 +746,9 @@ public final class Memtable implements AutoCloseable {
                     continue;
                 }
                 if (places[i] == wanted[i] && !index.isNest(node)) {
-                    scratch.cells[found++] = NodeIndex.bytes(region.getIntAcquire(node + NodeIndex.RECORD));
+                    long cell = NodeIndex.bytes(region.getIntAcquire(node + NodeIndex.RECORD));
+                    scratch.cells[found++] = cell;
+                    scratch.areBehindNodes = cell - node < 2 * NodeIndex.CACHE_LINE_BYTES;
                 } else {
                     nodes[left] = index.nextNear(node);
                     wanted[left++] = wanted[i];
@@ -768,7 +773,11 @@ public final class Memtable implements AutoCloseable {
         private final long[] nodes = new long[PREFETCH_MAX];
         private final long[] wanted = new long[PREFETCH_MAX];
         private final long[] cells = new long[PREFETCH_MAX];
-        private final long[] read = new long[PREFETCH_MAX];
+        private final long[] places = new long[PREFETCH_MAX];
+
+        // Guesses from the last call. A record that has grown is not behind its node any more.
+        private boolean areBehindNodes;
+        private int reachBytes;
 
         @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
         private long touched;
