@@ -23,6 +23,10 @@ public final class ActorCounts {
     }
 
     ActorCounts copy(ActorCounts other) {
+        if (other.size == 0) {
+            size = 0;
+            return this;
+        }
         ensureRoom(other.size);
         System.arraycopy(other.actors, 0, actors, 0, other.size);
         System.arraycopy(other.hlcs, 0, hlcs, 0, other.size);

@@ -9,6 +9,9 @@ final class ActorSearch {
      * @return where {@code actor} is, or {@code -1 - index} of where it would be
      */
     static int find(long[] actors, int size, long actor) {
+        if (size > 0 && actors[0] == actor) {
+            return 0;
+        }
         int low = 0;
         int high = size - 1;
         while (low <= high) {

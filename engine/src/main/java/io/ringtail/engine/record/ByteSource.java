@@ -31,6 +31,16 @@ final class ByteSource {
         return at;
     }
 
+    /** Where the bytes end, exclusive. */
+    int endOffset() {
+        return end;
+    }
+
+    /** Goes back to an offset that it has been at. */
+    void rewindTo(int offset) {
+        at = offset;
+    }
+
     private void require(int size) {
         if (size > end - at) {
             throw new IllegalArgumentException(size + " bytes wanted, " + (end - at) + " left");

@@ -45,8 +45,10 @@ public final class Causal {
     long expiryActor;
     /** Changes of members that are void: what those had seen who deleted the collection. */
     final VersionVector cleared = new VersionVector();
-    /** What this holds of a collection's elements itself, and notes of the others. */
-    final Elements elements = new Elements();
+    /** What this holds of a collection's elements itself, and notes of the others; empty while packed. */
+    private final Elements elements = new Elements();
+    /** The elements while they are not decoded. None of them is a note, ends or is void. */
+    final PackedHeader packed = new PackedHeader();
 
     /** The first {@link #count} are in use, the rest are spare. */
     private Sibling[] siblings = NONE;
@@ -57,6 +59,7 @@ public final class Causal {
         context.clear();
         cleared.clear();
         elements.clear();
+        packed.clear();
         hasExpiry = false;
         for (int i = 0; i < count; i++) {
             siblings[i].release();
@@ -82,7 +85,7 @@ public final class Causal {
         clear();
         context.copy(other.context);
         cleared.copy(other.cleared);
-        elements.copy(other.elements);
+        elements().copy(other.elements());
         hasExpiry = other.hasExpiry;
         expireAtMillis = other.expireAtMillis;
         expiryHlc = other.expiryHlc;
@@ -258,17 +261,46 @@ public final class Causal {
 
     /** Whether the header says of its elements what headers did not say before they could hold any. */
     public boolean tellsOfElements() {
-        return !elements.areImplied(this);
+        return isPacked() || !elements.areImplied(this);
     }
 
     /** How many elements this holds itself, and notes of others. */
     public int elementCount() {
-        return elements.size();
+        return isPacked() ? packed.count : elements.size();
+    }
+
+    /** Whether some elements may have records of their own. */
+    boolean hasElementsOutside() {
+        return elements.hasOutside(type());
+    }
+
+    boolean isPacked() {
+        return packed.count > 0;
+    }
+
+    /** Whether the elements are packed, and a reader sees all of them. */
+    boolean showsPacked(long nowMillis) {
+        return isPacked() && !isEnded(collectionEndMillis(), nowMillis);
+    }
+
+    /** The elements, decoded. */
+    Elements elements() {
+        return unpacked().elements;
+    }
+
+    /** Decodes packed elements. This comes before any change, because their bytes refer to the vectors. */
+    Causal unpacked() {
+        if (isPacked()) {
+            ByteSource in = new ByteSource().set(packed.bytes, packed.countOffset, packed.size - packed.countOffset);
+            packed.clear();
+            ElementsFormat.decode(this, in, true);
+        }
+        return this;
     }
 
     /** Sets {@code into} to the key of the record of its own that an element would have. */
     public Key keyOfElement(int index, Key into, Key header) {
-        Element element = elements.get(index);
+        Element element = elements().get(index);
         return MemberKeys.set(into, header, element.type, element.nameArray, element.nameOffset, element.nameSize);
     }
 
@@ -279,8 +311,8 @@ public final class Causal {
     boolean fromElements(Causal header, int type, byte[] name, int offset, int size) {
         clear();
         Element latest = null;
-        for (int i = 0; i < header.elements.size(); i++) {
-            Element element = header.elements.get(i);
+        for (int i = 0; i < header.elements().size(); i++) {
+            Element element = header.elements().get(i);
             if (!element.isNamed(type, name, offset, size)) {
                 continue;
             }
@@ -305,9 +337,9 @@ public final class Causal {
 
     /** The same of the element at an index; false when it is a note, or an element before it has that name. */
     boolean fromElement(Causal header, int index) {
-        Element element = header.elements.get(index);
+        Element element = header.elements().get(index);
         for (int i = 0; i < index; i++) {
-            if (header.elements.get(i).isNamed(element.type, element.nameArray, element.nameOffset, element.nameSize)) {
+            if (header.elements().get(i).isNamed(element.type, element.nameArray, element.nameOffset, element.nameSize)) {
                 return false;
             }
         }
@@ -324,8 +356,8 @@ public final class Causal {
 
     private boolean showsAnyElement(long nowMillis) {
         long end = collectionEndMillis();
-        for (int i = 0; i < elements.size(); i++) {
-            if (shows(elements.get(i), end, nowMillis)) {
+        for (int i = 0; i < elements().size(); i++) {
+            if (shows(elements().get(i), end, nowMillis)) {
                 return true;
             }
         }
@@ -337,13 +369,16 @@ public final class Causal {
      * be looked for, -1 when it has none.
      */
     int filled(int latestChange, long nowMillis) {
-        if (elements.areImplied(this)) {
+        if (showsPacked(nowMillis)) {
+            return 1;
+        }
+        if (elements().areImplied(this)) {
             return isSurelyFilled(latestChange) ? 1 : 0;
         }
         if (showsAnyElement(nowMillis)) {
             return 1;
         }
-        long outside = elements.outside(type(), nowMillis);
+        long outside = elements().outside(type(), nowMillis);
         return outside == Element.UNKNOWN ? 0 : outside > 0 ? 1 : -1;
     }
 
@@ -526,7 +561,7 @@ public final class Causal {
             }
         }
         sort(before);
-        elements.merge(context, other.elements, other.context);
+        elements().merge(context, other.elements(), other.context);
         cleared.merge(other.cleared);
         context.merge(other.context);
         if (other.hasExpiry) {
@@ -569,7 +604,7 @@ public final class Causal {
         if (context.hasFloor) {
             cleared.dropThrough(context.floorHlc, context.floorActor);
         }
-        elements.dropVoid(cleared, context);
+        elements().dropVoid(cleared, context);
         if (context.hasFloor && hasExpiry && Record.compareVersion(expiryHlc, expiryActor, context.floorHlc, context.floorActor) < 0) {
             hasExpiry = false;
         }
@@ -679,7 +714,7 @@ public final class Causal {
         checkNewest(hlc, 0);
         context.type = newType | (adds ? Context.ADDS : 0);
         context.members.raise(actor, hlc);
-        elements.noteSome(hlc, actor);
+        elements().noteSome(hlc, actor);
     }
 
     /**
@@ -689,13 +724,13 @@ public final class Causal {
      */
     void changeMembers(long hlc, long actor, int newType, boolean adds, Context seen, boolean begins, long nowMillis) {
         changeCollection(hlc, actor, newType, adds, seen, begins, nowMillis);
-        elements.noteSome(hlc, actor);
+        elements().noteSome(hlc, actor);
     }
 
     /** The same of elements that this holds itself. */
     void changeElements(long hlc, long actor, ElementChanges changes, Context seen, boolean begins, long nowMillis) {
         changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
-        elements.apply(hlc, actor, changes, seen, nowMillis, true);
+        elements().apply(hlc, actor, changes, seen, nowMillis, true);
     }
 
     /**
@@ -717,11 +752,25 @@ public final class Causal {
             long endMillis) {
         changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
         if (keepsHeld) {
-            elements.apply(hlc, actor, changes, seen, nowMillis, false);
+            elements().apply(hlc, actor, changes, seen, nowMillis, false);
         } else {
-            elements.keepNotesOnly();
+            elements().keepNotesOnly();
         }
-        elements.noteOutside(hlc, actor, changes.type().id(), outside, endMillis, seen);
+        elements().noteOutside(hlc, actor, changes.type().id(), outside, endMillis, seen);
+    }
+
+    /**
+     * Whether {@link #changeCollection} would only make this change known, and the writer has seen all elements. For
+     * a collection that does not begin with the change.
+     */
+    boolean goesOnAsItIs(long hlc, long actor, int newType, Context seen, long nowMillis) {
+        checkNewest(hlc, seen.maxHlc());
+        long end = collectionEndMillis();
+        return newType == type()
+                && (end == 0 || end > nowMillis && Long.compareUnsigned(hlc, hlcOf(end)) <= 0)
+                && !hasOthersThanBeginnings()
+                && counts(actor)
+                && seen.members.isSameAs(context.members);
     }
 
     private void changeCollection(
@@ -833,7 +882,7 @@ public final class Causal {
         for (int i = 0; i < members.size(); i++) {
             voidThrough(i, throughHlc);
         }
-        elements.dropVoid(cleared, context);
+        elements().dropVoid(cleared, context);
     }
 
     private void voidThrough(int index, long throughHlc) {
@@ -890,7 +939,7 @@ public final class Causal {
             }
         }
         boolean begins = latestChange(nowMillis) >= 0 && !hasBegun(nowMillis);
-        boolean impliesNotes = begins && elements.areImplied(this);
+        boolean impliesNotes = begins && elements().areImplied(this);
         if (count == 0 && !context.counts.isEmpty() && !begins) {
             // What was counted upon is forgotten: the end needs something that ends. One such does where a collection
             // begins: there are no two siblings of one version.
@@ -903,7 +952,7 @@ public final class Causal {
             raiseMembers(hlc, actor);
             context.type &= ~Context.ADDS;
             if (impliesNotes) {
-                elements.imply(this);
+                elements().imply(this);
             }
         }
         context.vector.raise(actor, hlc);
@@ -931,7 +980,7 @@ public final class Causal {
         }
         context.vector.rename(actor, hlc, newHlc);
         context.members.rename(actor, hlc, newHlc);
-        elements.rename(hlc, actor, newHlc);
+        elements().rename(hlc, actor, newHlc);
         context.counts.rename(actor, hlc, newHlc);
         for (int i = 0; i < count; i++) {
             Sibling sibling = siblings[i];
@@ -944,6 +993,21 @@ public final class Causal {
 
     // ---- forgetting
 
+    /** Whether {@link #forgetThrough} would surely change nothing. Does not look at the elements. */
+    boolean isAllLaterThan(long hlc) {
+        // Members and elements are not older than what is cleared of their actor, expiries not than their sibling.
+        boolean isLater = !hasExpiry
+                && (!context.hasFloor || Long.compareUnsigned(context.floorHlc, hlc) > 0)
+                && context.counts.isEmpty()
+                && context.vector.isAllLaterThan(hlc)
+                && cleared.size() == context.members.size()
+                && cleared.isAllLaterThan(hlc);
+        for (int i = 0; isLater && i < count; i++) {
+            isLater = Long.compareUnsigned(siblings[i].hlc, hlc) > 0 && siblings[i].superseded.isEmpty();
+        }
+        return isLater;
+    }
+
     /** Takes away all events whose hybrid time is {@code throughHlc} or older. */
     void forgetThrough(long throughHlc) {
         // No actor is greater, so nothing of that time is.
@@ -955,7 +1019,7 @@ public final class Causal {
         context.counts.dropThrough(throughHlc, actor);
         context.members.dropThrough(throughHlc, actor);
         cleared.dropThrough(throughHlc, actor);
-        elements.forgetThrough(throughHlc);
+        elements().forgetThrough(throughHlc);
         context.reduce();
         if (hasExpiry && Long.compareUnsigned(expiryHlc, throughHlc) <= 0) {
             hasExpiry = false;
@@ -983,8 +1047,8 @@ public final class Causal {
                 voidThrough(i, throughHlc);
             }
         }
-        elements.dropVoid(cleared, context);
-        elements.dropUnlessHeld(throughHlc, held.elements);
+        elements().dropVoid(cleared, context);
+        elements().dropUnlessHeld(throughHlc, held.elements());
         int kept = 0;
         for (int i = 0; i < count; i++) {
             Sibling sibling = siblings[i];
@@ -1097,7 +1161,7 @@ public final class Causal {
     boolean isSameAs(Causal other) {
         if (count != other.count
                 || !cleared.isSameAs(other.cleared)
-                || !elements.isSameAs(other.elements)
+                || !elements().isSameAs(other.elements())
                 || hasExpiry != other.hasExpiry || !context.isSameAs(other.context)) {
             return false;
         }
@@ -1119,8 +1183,8 @@ public final class Causal {
         if (!cleared.isEmpty()) {
             text.append(" cleared ").append(cleared);
         }
-        if (!elements.areImplied(this)) {
-            text.append(" elements").append(elements);
+        if (!elements().areImplied(this)) {
+            text.append(" elements").append(elements());
         }
         if (hasExpiry) {
             text.append(" expires ").append(expireAtMillis).append(" by ").append(Long.toUnsignedString(expiryHlc));

@@ -32,12 +32,12 @@ import java.nio.ByteOrder;
  * one, so equal states are equal bytes, and one that a last-write-wins record can say is one. Pure.
  */
 final class CausalFormat {
-    /** More siblings, actors, counts or ends than a record is read with. */
     /** Of what there is once: kind, flags, floor, expiry, type and the numbers of the lists. */
     private static final int FIXED_MAX = 2 + 16 + 24 + 1 + 6 * 5;
     /** Of an entry in any list but that of the elements. */
     private static final int ENTRY_MAX = 5 + 16 + 5;
 
+    /** More siblings, actors, counts or ends than a record is read with. */
     static final int MAX_COUNT = 4096;
 
     private static final int CONTEXT_FORMAT = 1;
@@ -48,10 +48,10 @@ final class CausalFormat {
 
     private static final int TOMBSTONE = 1;
     private static final int FLOOR = 2;
-    private static final int LATEST = 4;
+    static final int LATEST = 4;
     private static final int ENDS = 8;
     private static final int OVER_COUNTS = 16;
-    private static final int COLLECTION = 32;
+    static final int COLLECTION = 32;
     private static final int SIBLING_FLAGS = TOMBSTONE | FLOOR | LATEST | ENDS | OVER_COUNTS | COLLECTION;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -86,7 +86,7 @@ final class CausalFormat {
         if (record.context.type == 0) {
             return Record.KIND_CAUSAL;
         }
-        return record.elements.areImplied(record) ? Record.KIND_COLLECTION : Record.KIND_ELEMENTS;
+        return record.elements().areImplied(record) ? Record.KIND_COLLECTION : Record.KIND_ELEMENTS;
     }
 
     static int contextSize(Context context) {
@@ -161,8 +161,7 @@ final class CausalFormat {
         }
         at = putBody(context, target, at);
         if (context.type != 0) {
-            target[at++] = (byte) context.type;
-            at = putVector(context.members, target, at);
+            at = putMembers(context, target, at);
             at = putVector(record.cleared, target, at);
         }
         at = putVarint(target, at, record.siblingCount());
@@ -179,10 +178,15 @@ final class CausalFormat {
         at = putFloor(context, target, at);
         at = putBody(context, target, at);
         if (context.type != 0) {
-            target[at++] = (byte) context.type;
-            at = putVector(context.members, target, at);
+            at = putMembers(context, target, at);
         }
         return at - offset;
+    }
+
+    /** Writes the type and the members; returns where they end. */
+    static int putMembers(Context context, byte[] target, int offset) {
+        target[offset] = (byte) context.type;
+        return putVector(context.members, target, offset + 1);
     }
 
     private static int putFloor(Context context, byte[] target, int offset) {
@@ -271,8 +275,12 @@ final class CausalFormat {
         decode(into, in, kind, false);
     }
 
-    /** @param isChecked whether this program has read or made the bytes before */
+    /**
+     * @param isChecked whether this program has read or made the bytes before. Then plain elements stay packed, if the
+     *     record is at the start of its array
+     */
     static void decode(Causal into, ByteSource in, int kind, boolean isChecked) {
+        boolean mayPack = isChecked && in.offset() == 1;
         into.clear();
         Context context = into.context;
         int flags = in.u8();
@@ -286,6 +294,7 @@ final class CausalFormat {
                     "an expiry that is void");
         }
         readBody(context, in);
+        int typeOffset = in.offset();
         if (kind != Record.KIND_CAUSAL) {
             readMembers(context, in);
             readVector(context, into.cleared, in);
@@ -303,10 +312,13 @@ final class CausalFormat {
             }
         }
         if (kind == Record.KIND_ELEMENTS) {
+            if (mayPack && ElementsFormat.maybePack(into.packed, in, typeOffset)) {
+                return;
+            }
             ElementsFormat.decode(into, in, isChecked);
-            check(isChecked || !into.elements.areImplied(into), "elements that say nothing");
+            check(isChecked || !into.elements().areImplied(into), "elements that say nothing");
         } else if (kind == Record.KIND_COLLECTION) {
-            into.elements.imply(into);
+            into.elements().imply(into);
         }
         in.requireEnd();
         check(!into.isRegister() && !into.isEmpty(), "a register in disguise");

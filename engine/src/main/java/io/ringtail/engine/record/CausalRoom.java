@@ -1,5 +1,7 @@
 package io.ringtail.engine.record;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a {@link Record} needs once it has to do with causal records, made then and reused. Keeps the bytes of the
  * state, too, once somebody has asked for them: a memtable and a log take the same. Confined to one thread at a time.
@@ -29,6 +31,14 @@ final class CausalRoom {
 
     private byte[] encoded = EMPTY;
     private boolean isEncoded;
+    private @Nullable ElementSplicer splicer;
+
+    ElementSplicer splicer() {
+        if (splicer == null) {
+            splicer = new ElementSplicer();
+        }
+        return splicer;
+    }
 
     /** The state has changed. */
     void forgetEncoded() {
@@ -38,13 +48,28 @@ final class CausalRoom {
 
     /** Whoever asks for the size most often wants the bytes next: small ones are made at once. */
     int size() {
+        if (state.isPacked()) {
+            return state.packed.size;
+        }
         if (size < 0 && !encodeSmall()) {
             size = Math.toIntExact(CausalFormat.size(state));
         }
         return size;
     }
 
+    /** Writes the state at {@code target[offset …]}; returns its size. */
+    int encode(byte[] target, int offset) {
+        if (!isEncoded && !state.isPacked()) {
+            return CausalFormat.encode(state, target, offset, true);
+        }
+        System.arraycopy(encoded(), 0, target, offset, size());
+        return size();
+    }
+
     byte[] encoded() {
+        if (state.isPacked()) {
+            return state.packed.bytes;
+        }
         if (isEncoded || encodeSmall()) {
             return encoded;
         }

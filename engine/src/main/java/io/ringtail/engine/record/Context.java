@@ -172,9 +172,9 @@ public final class Context {
 
     /** The greatest hybrid time in it, unsigned; 0 when it knows nothing. */
     public long maxHlc() {
-        VersionVector latest = latest();
-        int greatest = latest.greatest();
-        long max = greatest < 0 ? 0 : latest.hlc(greatest);
+        long events = vector.maxHlc();
+        long changes = members.maxHlc();
+        long max = Long.compareUnsigned(events, changes) >= 0 ? events : changes;
         return hasFloor && Long.compareUnsigned(floorHlc, max) > 0 ? floorHlc : max;
     }
 

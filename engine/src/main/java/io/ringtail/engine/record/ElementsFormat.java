@@ -9,10 +9,9 @@ import static io.ringtail.engine.record.CausalFormat.varintSize;
  * The bytes of the {@link Elements} behind a header.
  *
  * <pre>
- *   elements  count (varint) · element …                          in their order
+ *   elements  2 × count + plain (varint) · element …              in their order
  *   element   flags (1)
- *             [ actor (varint) · age (varint) ]                   unless SAME_EVENT: its version. The actor is an index
- *                                                                 in the members, the age what its latest HLC there is greater
+ *             [ actor (varint) · distance (varint) ]              unless SAME_EVENT: its version
  *             [ type (1) ]                                        OTHER_TYPE than the collection's
  *             [ gap (varint) ]                                    unless NEXT: places left out since the element before
  *             [ ends at ms (8) ]                                  ENDS
@@ -21,14 +20,20 @@ import static io.ringtail.engine.record.CausalFormat.varintSize;
  *             [ size (varint) · value ]                           unless EMPTY, ADDEND or OUTSIDE
  * </pre>
  *
- * Each state has one form, and others are refused. Pure.
+ * The actor is an index in the members. The distance counts from the HLC that is cleared of the actor, or from 0. That
+ * HLC stays the same while the actor writes, so a change of one element leaves the bytes of the others alone.
+ *
+ * <p>The elements are <i>plain</i> if there are any, each is a value of the collection's type that does not end, and no
+ * two have one place. Plain elements can stay {@linkplain PackedHeader packed}.
+ *
+ * <p>Each state has one form, and others are refused. Pure.
  */
 final class ElementsFormat {
-    private static final int SAME_EVENT = 1;
-    private static final int NEXT = 2;
+    static final int SAME_EVENT = 1;
+    static final int NEXT = 2;
     private static final int ENDS = 4;
     private static final int OTHER_TYPE = 8;
-    private static final int EMPTY = 16;
+    static final int EMPTY = 16;
     private static final int ADDEND = 32;
     private static final int OUTSIDE = 64;
     private static final int KNOWN = SAME_EVENT | NEXT | ENDS | OTHER_TYPE | EMPTY | ADDEND | OUTSIDE;
@@ -36,18 +41,75 @@ final class ElementsFormat {
     /** Of an element without its name and value: flags, version, type, gap, end, two sizes and a sum. */
     private static final int ELEMENT_MAX = 1 + 5 + 10 + 1 + 10 + 8 + 5 + 5 + 8;
 
+    /** Bytes of a version. */
+    static final int VERSION_MAX = 5 + 10;
+
+    /** The lowest bit of the number that has the count. */
+    static final int PLAIN = 1;
+
     private ElementsFormat() {}
 
+    static int countSize(int count) {
+        return varintSize(count << 1);
+    }
+
+    static int putCount(byte[] target, int offset, int count, boolean arePlain) {
+        return putVarint(target, offset, count << 1 | (arePlain ? PLAIN : 0));
+    }
+
+    private static int readCountAndPlain(ByteSource in) {
+        return in.varint(CausalFormat.MAX_COUNT << 1 | PLAIN);
+    }
+
+    private static boolean arePlain(Causal header) {
+        Elements elements = header.elements();
+        long before = -1;
+        for (int i = 0; i < elements.size(); i++) {
+            Element element = elements.get(i);
+            if (element.kind != Element.VALUE
+                    || element.type != header.type()
+                    || element.endMillis != 0
+                    || element.position == before) {
+                return false;
+            }
+            before = element.position;
+        }
+        return elements.size() > 0;
+    }
+
+    /** The HLC from which the distances of an actor's elements count. */
+    private static long baseHlc(Causal header, long actor) {
+        int index = header.cleared.indexOf(actor);
+        return index < 0 ? 0 : header.cleared.hlc(index);
+    }
+
+    static int putVersion(Causal header, long hlc, long actor, byte[] target, int offset) {
+        int at = putVarint(target, offset, header.context.members.indexOf(actor));
+        return putVarlong(target, at, hlc - baseHlc(header, actor));
+    }
+
+    /** Leaves the elements packed if they are plain; otherwise it reads nothing, and returns false. */
+    static boolean maybePack(PackedHeader into, ByteSource in, int typeOffset) {
+        int countOffset = in.offset();
+        int countAndPlain = readCountAndPlain(in);
+        if ((countAndPlain & PLAIN) == 0) {
+            in.rewindTo(countOffset);
+            return false;
+        }
+        into.set(in.bytes(), in.endOffset(), typeOffset, countOffset, countAndPlain >>> 1);
+        return true;
+    }
+
     static long size(Causal header) {
-        Elements elements = header.elements;
-        long size = varintSize(elements.size());
+        Elements elements = header.elements();
+        long size = countSize(elements.size());
         for (int i = 0; i < elements.size(); i++) {
             Element element = elements.get(i);
             int flags = flags(header, i);
             size += 1 + ((flags & OTHER_TYPE) != 0 ? 1 : 0) + ((flags & ENDS) != 0 ? 8 : 0);
             if ((flags & SAME_EVENT) == 0) {
                 int index = header.context.members.indexOf(element.actor);
-                size += varintSize(index) + varlongSize(header.context.members.hlc(index) - element.hlc);
+                size += varintSize(index) + varlongSize(element.hlc - baseHlc(header, element.actor));
             }
             if ((flags & OUTSIDE) != 0) {
                 size += 8;
@@ -65,7 +127,7 @@ final class ElementsFormat {
 
     /** No less than {@link #size}. */
     static long sizeMax(Causal header) {
-        Elements elements = header.elements;
+        Elements elements = header.elements();
         long size = 5 + ELEMENT_MAX * (long) elements.size();
         for (int i = 0; i < elements.size(); i++) {
             size += elements.get(i).nameSize + elements.get(i).valueSize;
@@ -74,15 +136,15 @@ final class ElementsFormat {
     }
 
     private static int flags(Causal header, int index) {
-        Element element = header.elements.get(index);
-        Element before = index == 0 ? null : header.elements.get(index - 1);
+        Element element = header.elements().get(index);
+        Element before = index == 0 ? null : header.elements().get(index - 1);
         int flags = before != null && before.hlc == element.hlc && before.actor == element.actor ? SAME_EVENT : 0;
         flags |= element.endMillis != 0 ? ENDS : 0;
         flags |= element.type != header.type() ? OTHER_TYPE : 0;
         return switch (element.kind) {
             case Element.OUTSIDE -> flags | OUTSIDE;
-            case Element.ADDEND -> flags | ADDEND | (gap(header.elements, index) == 0 ? NEXT : 0);
-            default -> flags | (element.valueSize == 0 ? EMPTY : 0) | (gap(header.elements, index) == 0 ? NEXT : 0);
+            case Element.ADDEND -> flags | ADDEND | (gap(header.elements(), index) == 0 ? NEXT : 0);
+            default -> flags | (element.valueSize == 0 ? EMPTY : 0) | (gap(header.elements(), index) == 0 ? NEXT : 0);
         };
     }
 
@@ -109,16 +171,14 @@ final class ElementsFormat {
 
     /** @param values whether with the bytes of names and values, or with their sizes only; returns where it ends */
     static int encode(Causal header, byte[] target, int offset, boolean values) {
-        Elements elements = header.elements;
-        int at = putVarint(target, offset, elements.size());
+        Elements elements = header.elements();
+        int at = putCount(target, offset, elements.size(), arePlain(header));
         for (int i = 0; i < elements.size(); i++) {
             Element element = elements.get(i);
             int flags = flags(header, i);
             target[at++] = (byte) flags;
             if ((flags & SAME_EVENT) == 0) {
-                int index = header.context.members.indexOf(element.actor);
-                at = putVarint(target, at, index);
-                at = putVarlong(target, at, header.context.members.hlc(index) - element.hlc);
+                at = putVersion(header, element.hlc, element.actor, target, at);
             }
             if ((flags & OTHER_TYPE) != 0) {
                 target[at++] = (byte) element.type;
@@ -157,12 +217,13 @@ final class ElementsFormat {
      * @throws IllegalArgumentException when the bytes are no elements of this header
      */
     static void decode(Causal header, ByteSource in, boolean isChecked) {
-        int count = in.varint(CausalFormat.MAX_COUNT);
+        int countAndPlain = readCountAndPlain(in);
+        int count = countAndPlain >>> 1;
         Element before = null;
         for (int i = 0; i < count; i++) {
             int flags = in.u8();
             check((flags & ~KNOWN) == 0, "flags of an element");
-            Element element = header.elements.append();
+            Element element = header.elements().append();
             readEvent(header, element, before, flags, in);
             int kind = (flags & OUTSIDE) != 0 ? Element.OUTSIDE : (flags & ADDEND) != 0 ? Element.ADDEND : Element.VALUE;
             int type = (flags & OTHER_TYPE) != 0 ? in.u8() : header.type();
@@ -173,6 +234,7 @@ final class ElementsFormat {
             readContent(element, flags, in);
             before = isChecked ? element : checkElement(header, i, element, before, flags);
         }
+        check(isChecked || arePlain(header) == ((countAndPlain & PLAIN) != 0), "a wrong mark of plain elements");
     }
 
     private static Element checkElement(
@@ -199,9 +261,10 @@ final class ElementsFormat {
         }
         VersionVector members = header.context.members;
         int index = in.varint(members.size() - 1);
-        long age = in.varlong();
-        check(Long.compareUnsigned(age, members.hlc(index)) <= 0, "an element older than time");
-        element.hlc = members.hlc(index) - age;
+        long base = baseHlc(header, members.actor(index));
+        long distance = in.varlong();
+        check(Long.compareUnsigned(distance, members.hlc(index) - base) <= 0, "an element of an unknown change");
+        element.hlc = base + distance;
         element.actor = members.actor(index);
     }
 

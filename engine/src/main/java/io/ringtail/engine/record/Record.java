@@ -180,7 +180,25 @@ public final class Record {
 
     /** The same of bytes that a record of this process has written, which are right. */
     public Record wrapOwn(byte[] source, int offset, int size) {
-        return wrap(source, offset, size, true);
+        return offset == 0 && UsualHeader.matches(source, size)
+                ? wrapUsualHeader(source, size)
+                : wrap(source, offset, size, true);
+    }
+
+    /** What such a header shows is known at once: a collection that has elements and does not end. */
+    private Record wrapUsualHeader(byte[] source, int size) {
+        clear();
+        CausalRoom room = room();
+        room.forgetEncoded();
+        UsualHeader.decode(room.state, source, size);
+        causal = true;
+        shown = SHOWN_FOR_GOOD;
+        showsCollection = true;
+        surelyFilled = true;
+        flags = FLAG_VALUE;
+        hlc = room.state.context.members.hlc(0);
+        actor = room.state.context.members.actor(0);
+        return this;
     }
 
     private Record wrap(byte[] source, int offset, int size, boolean isChecked) {
@@ -300,7 +318,7 @@ public final class Record {
      * the greatest version, that of the event that made it. */
     public Record reversion(long newHlc) {
         if (causal) {
-            state().reversion(newHlc);
+            causalState().reversion(newHlc);
             return settle();
         }
         boolean together = hasValue() && hasExpiry() && compareVersion(expiryHlc, expiryActor, hlc, actor) == 0;
@@ -320,7 +338,9 @@ public final class Record {
      */
     public Record forgetThrough(long floorHlc) {
         if (causal) {
-            state().forgetThrough(floorHlc);
+            if (!state().isPacked() || !state().isAllLaterThan(floorHlc)) {
+                causalState().forgetThrough(floorHlc);
+            }
             return settle();
         }
         if (hasExpiry() && Long.compareUnsigned(expiryHlc, floorHlc) <= 0) {
@@ -461,7 +481,14 @@ public final class Record {
      * are not copied.
      */
     public Record changeElements(long hlc, long actor, ElementChanges changes, Context seen, boolean begins, long nowMillis) {
-        causalState().changeElements(hlc, actor, changes, seen, begins, nowMillis);
+        boolean isSpliced = causal
+                && !begins
+                && state().isPacked()
+                && state().goesOnAsItIs(hlc, actor, changes.type().id(), seen, nowMillis)
+                && room().splicer().put(state(), hlc, actor, changes);
+        if (!isSpliced) {
+            causalState().changeElements(hlc, actor, changes, seen, begins, nowMillis);
+        }
         return settle();
     }
 
@@ -513,7 +540,7 @@ public final class Record {
 
     /** Whether some elements of this collection may have records of their own. */
     public boolean hasElementsOutside() {
-        return causal && state().elements.hasOutside(state().type());
+        return causal && state().hasElementsOutside();
     }
 
     /**
@@ -532,7 +559,7 @@ public final class Record {
      */
     public Record withoutVoidCounts(Record member) {
         if (causal && member.causal && !member.state().context.counts.isEmpty()) {
-            state().dropVoid(member.state().context.counts);
+            state().dropVoid(member.causalState().context.counts);
             return member.settle();
         }
         return member;
@@ -561,7 +588,7 @@ public final class Record {
      */
     public Record endCollection() {
         if (causal) {
-            state().endCollection();
+            causalState().endCollection();
             return settle();
         }
         return this;
@@ -573,7 +600,7 @@ public final class Record {
      */
     public Record prune(int maxActors) {
         if (causal) {
-            state().prune(maxActors);
+            causalState().prune(maxActors);
             return settle();
         }
         return this;
@@ -586,7 +613,7 @@ public final class Record {
      */
     public Record dropUnlessHeld(long throughHlc, Record held) {
         if (causal) {
-            state().dropUnlessHeld(throughHlc, held.causal ? held.state() : room().theirs.fromRegister(held));
+            causalState().dropUnlessHeld(throughHlc, held.causal ? held.state() : room().theirs.fromRegister(held));
             return settle();
         }
         return this;
@@ -595,7 +622,7 @@ public final class Record {
     /** Makes tombstones of all that a causal record holds; their ends stay. */
     public Record bury() {
         if (causal) {
-            state().bury();
+            causalState().bury();
             return settle();
         }
         return this;
@@ -663,7 +690,7 @@ public final class Record {
 
     /** Whether what a reader sees depends on the moment: something in it ends. */
     public boolean hasEnds() {
-        return causal ? state().hasEnds() : (flags & FLAG_EXPIRY) != 0;
+        return causal ? shown != SHOWN_FOR_GOOD && state().hasEnds() : (flags & FLAG_EXPIRY) != 0;
     }
 
     /** Whether a reader at {@code nowMillis} sees a value. */
@@ -868,7 +895,7 @@ public final class Record {
     /** Writes the header at {@code target[offset …]}; returns its size. */
     public int encodeHeader(byte[] target, int offset) {
         if (causal) {
-            return CausalFormat.encode(state(), target, offset, true);
+            return room().encode(target, offset);
         }
         int at = offset;
         target[at++] = KIND_REGISTER;
@@ -1051,9 +1078,9 @@ public final class Record {
         return room().state;
     }
 
-    /** This as a causal state, whatever it is; {@link #settle} follows. */
+    /** This as a causal state that may be changed, whatever it is; {@link #settle} follows. */
     private Causal causalState() {
-        return causal ? state() : state().fromRegister(this);
+        return causal ? state().unpacked() : state().fromRegister(this);
     }
 
     /** Becomes what the causal state is: a last-write-wins record when that says it all. */

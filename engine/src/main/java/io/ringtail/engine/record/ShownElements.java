@@ -16,6 +16,11 @@ public final class ShownElements {
     private long collectionEnd;
     private boolean mayRepeat;
     private int next;
+    /** Whether {@link #packed} is what moves, and not {@link #next}. */
+    private boolean isPacked;
+
+    private int packedCount;
+    private final PackedCursor packed = new PackedCursor();
 
     private byte[] nameArray = EMPTY;
     private int nameOffset;
@@ -37,8 +42,14 @@ public final class ShownElements {
         next = 0;
         // An actor replaces what it has written itself, so that alone it leaves each name once, but for sums.
         mayRepeat = causal.context.members.size() > 1;
-        for (int i = 0; !mayRepeat && i < causal.elements.size(); i++) {
-            mayRepeat = causal.elements.get(i).kind == Element.ADDEND;
+        isPacked = causal.showsPacked(moment);
+        if (isPacked) {
+            causal.packed.begin(packed);
+            packedCount = causal.packed.count;
+            return this;
+        }
+        for (int i = 0; !mayRepeat && i < causal.elements().size(); i++) {
+            mayRepeat = causal.elements().get(i).kind == Element.ADDEND;
         }
         return this;
     }
@@ -57,7 +68,11 @@ public final class ShownElements {
 
     /** Moves on to the next; false at the end. */
     public boolean next() {
-        Elements elements = header().elements;
+        if (isPacked && !mayRepeat) {
+            return packed.next() && showPacked();
+        }
+        isPacked = false;
+        Elements elements = header().elements();
         while (next < elements.size()) {
             int index = next++;
             Element element = elements.get(index);
@@ -69,8 +84,19 @@ public final class ShownElements {
         return false;
     }
 
+    private boolean showPacked() {
+        nameArray = packed.bytes;
+        nameOffset = packed.nameOffset;
+        nameSize = packed.nameSize;
+        valueArray = packed.bytes;
+        valueOffset = packed.valueOffset();
+        valueSize = packed.valueSize;
+        endMillis = 0;
+        return true;
+    }
+
     private boolean isNamedBefore(int index) {
-        Elements elements = header().elements;
+        Elements elements = header().elements();
         Element element = elements.get(index);
         for (int i = 0; i < index; i++) {
             if (elements.get(i).isNamed(element.type, element.nameArray, element.nameOffset, element.nameSize) && isShown(elements.get(i))) {
@@ -80,9 +106,13 @@ public final class ShownElements {
         return false;
     }
 
-    /** Moves to the element of a name; false when there is none. Begins anew where {@link #next} is concerned. */
+    /** Moves to the element of a name; false when there is none. A walk has to begin anew with {@link #of} then. */
     public boolean find(byte[] name, int offset, int size) {
-        Elements elements = header().elements;
+        if (isPacked && !(mayRepeat && packed.isRepeated(name, offset, size))) {
+            return packed.find(name, offset, size) && showPacked();
+        }
+        isPacked = false;
+        Elements elements = header().elements();
         int type = header().type();
         for (int i = 0; i < elements.size(); i++) {
             if (elements.get(i).isNamed(type, name, offset, size) && isShown(elements.get(i))) {
@@ -96,6 +126,9 @@ public final class ShownElements {
 
     /** How many there are. */
     public int count() {
+        if (isPacked && !mayRepeat) {
+            return packedCount;
+        }
         int count = 0;
         int before = next;
         next = 0;
@@ -111,16 +144,16 @@ public final class ShownElements {
      * be counted.
      */
     public long outside() {
-        return header().elements.outside(header().type(), nowMillis);
+        return isPacked ? 0 : header().elements().outside(header().type(), nowMillis);
     }
 
     /** When the first of those ends; 0 when none does. */
     public long outsideEndMillis() {
-        return header().elements.outsideEndMillis();
+        return isPacked ? 0 : header().elements().outsideEndMillis();
     }
 
     private void show(int first) {
-        Elements elements = header().elements;
+        Elements elements = header().elements();
         Element shown = elements.get(first);
         nameArray = shown.nameArray;
         nameOffset = shown.nameOffset;
@@ -201,6 +234,11 @@ public final class ShownElements {
 
     /** Whether the element was written after a record of its own that it has elsewhere. */
     public boolean isLaterThan(Record record) {
+        if (isPacked) {
+            // Only a decoded element has its version at hand.
+            isPacked = false;
+            boolean ignored = find(nameArray, nameOffset, nameSize);
+        }
         return Record.compareVersion(hlc, actor, record.hlc(), record.actor()) > 0;
     }
 

@@ -22,8 +22,11 @@ public final class VersionVector {
 
     VersionVector copy(VersionVector other) {
         ensureRoom(other.size);
-        System.arraycopy(other.actors, 0, actors, 0, other.size);
-        System.arraycopy(other.hlcs, 0, hlcs, 0, other.size);
+        // Most vectors name one actor: a loop is faster than a call.
+        for (int i = 0; i < other.size; i++) {
+            actors[i] = other.actors[i];
+            hlcs[i] = other.hlcs[i];
+        }
         size = other.size;
         return this;
     }
@@ -69,7 +72,9 @@ public final class VersionVector {
 
     /** Adds an actor that is greater than all it names. */
     void append(long actor, long hlc) {
-        insert(size, actor, hlc);
+        ensureRoom(size + 1);
+        actors[size] = actor;
+        hlcs[size++] = hlc;
     }
 
     private void insert(int index, long actor, long hlc) {
@@ -129,9 +134,26 @@ public final class VersionVector {
         return greatest;
     }
 
+    /** The greatest time it names, unsigned; 0 when it is empty. */
+    long maxHlc() {
+        return size == 0 ? 0 : hlcs[size == 1 ? 0 : greatest()];
+    }
+
+    boolean isAllLaterThan(long hlc) {
+        for (int i = 0; i < size; i++) {
+            if (Long.compareUnsigned(hlcs[i], hlc) <= 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     boolean isSameAs(VersionVector other) {
-        return Arrays.equals(actors, 0, size, other.actors, 0, other.size)
-                && Arrays.equals(hlcs, 0, size, other.hlcs, 0, other.size);
+        boolean isSame = size == other.size;
+        for (int i = 0; isSame && i < size; i++) {
+            isSame = actors[i] == other.actors[i] && hlcs[i] == other.hlcs[i];
+        }
+        return isSame;
     }
 
     @Override

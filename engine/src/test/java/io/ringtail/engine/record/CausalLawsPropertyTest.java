@@ -236,11 +236,11 @@ class CausalLawsPropertyTest {
         if (merged.causal().type() != before.causal().type()) {
             return true;
         }
-        for (int i = 0; i < before.causal().elements.size(); i++) {
-            Element element = before.causal().elements.get(i);
+        for (int i = 0; i < before.causal().elements().size(); i++) {
+            Element element = before.causal().elements().get(i);
             boolean isLeft = false;
-            for (int j = 0; j < merged.causal().elements.size(); j++) {
-                isLeft |= merged.causal().elements.get(j).isOfSameEvent(element);
+            for (int j = 0; j < merged.causal().elements().size(); j++) {
+                isLeft |= merged.causal().elements().get(j).isOfSameEvent(element);
             }
             if (!isLeft) {
                 return true;

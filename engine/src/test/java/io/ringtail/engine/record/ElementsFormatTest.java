@@ -45,6 +45,14 @@ class ElementsFormatTest {
         return Arrays.copyOf(buffer.array(), buffer.position());
     }
 
+    private static int count(int elements) {
+        return 2 * elements;
+    }
+
+    private static int plain(int elements) {
+        return 2 * elements + 1;
+    }
+
     private static void refused(String why, Object... elements) {
         byte[] bytes = bytes(HEADER, elements);
         assertThatThrownBy(() -> new Record().wrap(bytes, 0, bytes.length))
@@ -56,12 +64,12 @@ class ElementsFormatTest {
     void elementsAreReadAndWrittenAgainAsTheyWere() {
         byte[] bytes = bytes(
                 HEADER,
-                5,
-                OUTSIDE, 0, 0, 7L,
-                NEXT, 1, 0, 1, "a", 2, "xy",
+                count(5),
+                OUTSIDE, 0, 10, 7L,
+                NEXT, 1, 8, 1, "a", 2, "xy",
                 SAME_EVENT | NEXT | EMPTY, 1, "b",
-                ENDS, 1, 5, 3, 99L, 1, "c", 1, "z",
-                ADDEND | NEXT, 0, 4, 1, "d", -3L);
+                ENDS, 1, 3, 3, 99L, 1, "c", 1, "z",
+                ADDEND | NEXT, 0, 6, 1, "d", -3L);
         Record record = new Record().wrap(bytes, 0, bytes.length);
         assertThat(record.collectionType()).isEqualTo(CollectionType.HASH);
         assertThat(record.causal().toString())
@@ -78,34 +86,41 @@ class ElementsFormatTest {
 
     @Test
     void anElementIsSaidInTheFewestWords() {
-        refused("fewer words", 1, 0, 1, 0, 0, 1, "a", 1, "x");
-        refused("fewer words", 1, NEXT, 1, 0, 1, "a", 0);
-        refused("fewer words", 1, NEXT | OTHER_TYPE, 1, 0, 2, 1, "a", 1, "x");
-        refused("fewer words", 2, NEXT, 1, 0, 1, "a", 1, "x", NEXT, 1, 0, 1, "b", 1, "x");
-        refused("ends never", 1, NEXT | ENDS, 1, 0, 0L, 1, "a", 1, "x");
-        refused("flags of an element", 1, 128 | NEXT, 1, 0, 1, "a", 1, "x");
+        refused("fewer words", plain(1), 0, 1, 8, 0, 1, "a", 1, "x");
+        refused("fewer words", plain(1), NEXT, 1, 8, 1, "a", 0);
+        refused("fewer words", plain(1), NEXT | OTHER_TYPE, 1, 8, 2, 1, "a", 1, "x");
+        refused("fewer words", plain(2), NEXT, 1, 8, 1, "a", 1, "x", NEXT, 1, 8, 1, "b", 1, "x");
+        refused("ends never", count(1), NEXT | ENDS, 1, 8, 0L, 1, "a", 1, "x");
+        refused("flags of an element", plain(1), 128 | NEXT, 1, 8, 1, "a", 1, "x");
     }
 
     @Test
     void anElementIsOfAKnownChangeThatIsNotVoid() {
-        refused("void", 1, NEXT, 1, 8, 1, "a", 1, "x");
-        refused("older than time", 1, NEXT, 0, 11, 1, "a", 1, "x");
-        refused("the event of no element", 1, NEXT | SAME_EVENT, 1, "a", 1, "x");
+        refused("void", plain(1), NEXT, 1, 0, 1, "a", 1, "x");
+        refused("unknown change", plain(1), NEXT, 0, 11, 1, "a", 1, "x");
+        refused("the event of no element", plain(1), NEXT | SAME_EVENT, 1, "a", 1, "x");
+    }
+
+    @Test
+    void elementsAreMarkedAsPlainIfAndOnlyIfTheyAre() {
+        refused("wrong mark", count(1), NEXT, 1, 8, 1, "a", 1, "x");
+        refused("wrong mark", plain(1), NEXT | ENDS, 1, 8, 99L, 1, "a", 1, "x");
+        refused("wrong mark", plain(0));
     }
 
     @Test
     void elementsAreInOrder() {
-        refused("out of order", 2, NEXT, 1, 0, 1, "a", 1, "x", OUTSIDE, 0, 0, 7L);
+        refused("out of order", count(2), NEXT, 1, 8, 1, "a", 1, "x", OUTSIDE, 0, 0, 7L);
     }
 
     @Test
     void aHeaderThatHoldsNothingIsWrittenInTheOldWay() {
-        refused("say nothing", 2, OUTSIDE | OTHER_TYPE, 0, 0, 0, -1L, OUTSIDE | OTHER_TYPE, 1, 0, 0, -1L);
+        refused("say nothing", count(2), OUTSIDE | OTHER_TYPE, 0, 10, 0, -1L, OUTSIDE | OTHER_TYPE, 1, 8, 0, -1L);
     }
 
     @Test
     void bytesThatEndTooSoonAreRefused() {
-        byte[] bytes = bytes(HEADER, 1, NEXT, 1, 0, 1, "a", 2, "xy");
+        byte[] bytes = bytes(HEADER, plain(1), NEXT, 1, 8, 1, "a", 2, "xy");
         for (int size = 1; size < bytes.length; size++) {
             int cut = size;
             assertThatThrownBy(() -> new Record().wrap(bytes, 0, cut)).as("%d bytes", size).isInstanceOf(IllegalArgumentException.class);
