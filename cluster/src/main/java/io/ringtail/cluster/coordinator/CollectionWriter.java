@@ -250,10 +250,13 @@ final class CollectionWriter {
 
     /** A new event is later than all that it may have seen. */
     private long tick(long nowMillis, long latest) {
-        if (clock.isTooFarAhead(latest)) {
+        // The wall clock is read only if the turn's time, which may be a little old, leaves a doubt.
+        if (clock.isTooFarAhead(latest, nowMillis) && clock.isTooFarAhead(latest)) {
             throw new QuorumException("ERR the key was written by a clock that was far ahead, and cannot be written before that time has come");
         }
-        clock.observe(latest);
+        if (Long.compareUnsigned(latest, clock.nowHlc()) > 0) {
+            clock.observe(latest);
+        }
         return clock.tick(nowMillis);
     }
 }
