@@ -4,6 +4,7 @@ import io.ringtail.bench.changes.ChangesCommand;
 import io.ringtail.bench.changes.RepairBenchCommand;
 import io.ringtail.bench.compare.EngineComparison;
 import io.ringtail.bench.gossip.GossipCommand;
+import io.ringtail.bench.hashes.HashSizesCommand;
 import io.ringtail.bench.load.Driver;
 import io.ringtail.bench.load.LoadCommand;
 import io.ringtail.bench.load.LoadComparison;
@@ -35,7 +36,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,
-        subcommands = {ClusterBenchCommand.class, LoadCommand.class, EngineComparison.class, MicroCommand.class, GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, SetsBenchCommand.class, SiblingsBenchCommand.class, ValuesBenchCommand.class},
+        subcommands = {
+            ClusterBenchCommand.class, LoadCommand.class, EngineComparison.class, MicroCommand.class,
+            GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, SetsBenchCommand.class,
+            HashSizesCommand.class, SiblingsBenchCommand.class, ValuesBenchCommand.class
+        },
         description = {
             "Measures a server under load, beside Redis where a redis-server is installed.",
             "Figures are warm: each measurement follows some seconds of the same load, for the compiler.",

@@ -48,6 +48,13 @@ class BenchSmokeTest {
     }
 
     @Test
+    void sizesOfHashesAreMeasured() {
+        Run run = bench("hash-sizes", "--keys", "1000", "--large", "1000", "--fields", "3", "--rounds", "1");
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).contains("MB of tables", "HGETALL, 3 fields", "HLEN, 1,000 fields");
+    }
+
+    @Test
     void aClusterIsDriven() {
         Run run = bench(
                 "cluster", "--rounds", "1", "--seconds", "0.3", "--warmup-seconds", "0.1", "--keys", "2000", "--clients", "5",

@@ -188,6 +188,11 @@ public final class ServerUnderTest implements Closeable {
         return port;
     }
 
+    /** Where its files are. */
+    public Path directory() {
+        return directory.path();
+    }
+
     public long pid() {
         return process.pid();
     }
