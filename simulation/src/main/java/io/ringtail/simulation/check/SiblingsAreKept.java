@@ -107,20 +107,20 @@ public final class SiblingsAreKept {
     }
 
     private @Nullable Violation goneBack(Operation read) {
+        Set<String> explained = new HashSet<>(read.siblings());
         for (Operation earlier : key.siblingReads()) {
             if (!earlier.precedes(read) || !meets(read, earlier)) {
                 continue;
             }
             for (String value : earlier.siblings()) {
+                if (!explained.add(value)) {
+                    continue;
+                }
                 Operation writer = key.writerOf(value);
                 // A walk over a set does not make more replicas hold what it has found: that stays once its write is
                 // acknowledged.
                 boolean isKept = writer != null && (!isSet || (writer.isOk() && writer.precedes(read)));
-                if (writer != null
-                        && isKept
-                        && !read.siblings().contains(value)
-                        && !isSuperseded(writer, read)
-                        && !mayHaveEnded(writer, read)) {
+                if (writer != null && isKept && !isSuperseded(writer, read) && !mayHaveEnded(writer, read)) {
                     return violation("what one read found the next does not, though nobody has superseded it", writer, earlier, read);
                 }
             }
