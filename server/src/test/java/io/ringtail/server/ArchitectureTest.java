@@ -104,8 +104,10 @@ class ArchitectureTest {
                     List.of("cluster.transport", "cluster.topology", "cluster.message", "server.config", "server.loop")),
             Map.entry(
                     "server.net",
-                    List.of("protocol", "protocol.client", "cluster.execution", "cluster.memory", "cluster.quorum", "cluster.transport",
-                            "server.config", "server.loop", "server.metrics", "server.session", "server.command.service", "server.conversation")));
+                    List.of("protocol", "protocol.client", "cluster.execution", "cluster.memory", "cluster.quorum",
+                            "cluster.transport",
+                            "server.config", "server.loop", "server.metrics", "server.session",
+                                    "server.command.service", "server.conversation")));
 
     /** What {@code docs/architecture.md} draws: a module knows those its arrows lead to. */
     private static final Map<String, Set<String>> MODULES = Map.of(

@@ -35,7 +35,7 @@ final class Changes {
     private static final int CHANGE_BYTES = 300;
     private static final byte[] NONE = {};
 
-    private enum Kind { RECORD, WHOLE_RECORD, EXPIRY, PATCH, CLEAR }
+    private enum Kind { RECORD, WHOLE_RECORD, SUPERSEDED, EXPIRY, PATCH, CLEAR }
 
     private static final class Change {
         final Key key = new Key();
@@ -43,11 +43,13 @@ final class Changes {
         final Record register = new Record();
         Kind kind = Kind.RECORD;
         int index;
+        /** Whether it is the last change of its command. */
+        boolean isLast;
         /** A causal record is kept encoded: decoded it takes many objects. */
         byte[] encoded = NONE;
         /** Of the encoded record; of a patch, the size of the value that it leaves. */
         int size;
-        /** What an expiry or a patch is laid over; null for the source. Never of its own kind. */
+        /** What an expiry or a patch is laid over, or a whole record was made of; null for the source. */
         @Nullable Change beneath;
         @Nullable ValuePatch patch;
         /** Shared by the patches of a value. */
@@ -56,7 +58,7 @@ final class Changes {
 
     private final ArrayList<Change> changes = new ArrayList<>();
     private final Map<Integer, Change> clears = new HashMap<>();
-    private final Record decoded = new Record();
+    private Record decoded = new Record();
     /** The latest change of each key, among the first {@link #indexed}. */
     private Map<ByteBuffer, Change> latest = Map.of();
     private int indexed;
@@ -79,6 +81,7 @@ final class Changes {
     void add(Key key, Record record, boolean isWhole) {
         Change change = next(key, isWhole ? Kind.WHOLE_RECORD : Kind.RECORD);
         if (record.isCausal()) {
+            change.beneath = isWhole ? find(key) : null;
             change.size = record.size();
             change.encoded = change.encoded.length < change.size ? new byte[change.size] : change.encoded;
             bytes += record.encode(change.encoded, 0);
@@ -218,9 +221,21 @@ final class Changes {
 
     // ---- ending
 
-    /** Puts the changes so far out of the reach of {@link #rollBack}. */
+    /**
+     * Puts the changes so far out of the reach of {@link #rollBack}. A state that a later one contains is left out,
+     * unless it is the first of its key or its command has put it before elements: replicas need those in their turn.
+     */
     void keep() {
-        kept = count;
+        for (; kept < count; kept++) {
+            Change change = changes.get(kept);
+            change.isLast = kept == count - 1;
+            Change before = change.kind == Kind.WHOLE_RECORD ? change.beneath : null;
+            if (before != null && before.kind == Kind.WHOLE_RECORD && before.beneath != null && before.isLast) {
+                before.kind = Kind.SUPERSEDED;
+                before.encoded = NONE;
+                bytes -= before.size;
+            }
+        }
     }
 
     /** Drops the changes since the last {@link #keep}. */
@@ -248,7 +263,7 @@ final class Changes {
                     to.patch(change.key, change.patch);
                 } else if (change.kind == Kind.CLEAR) {
                     to.clear(change.key.database(), change.register.hlc());
-                } else {
+                } else if (change.kind != Kind.SUPERSEDED) {
                     boolean isCausal = change.register.isEmpty();
                     Record record = isCausal ? decoded.wrapOwn(change.encoded, 0, change.size) : change.register;
                     to.write(change.key, record, change.kind == Kind.WHOLE_RECORD);
@@ -262,6 +277,7 @@ final class Changes {
     void clear() {
         if (bytes > 0) {
             dropFrom(0);
+            decoded = bytes > COPIED_BYTES_MAX ? new Record() : decoded;
             kept = 0;
             bytes = 0;
         }

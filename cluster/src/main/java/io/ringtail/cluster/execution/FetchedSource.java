@@ -43,7 +43,8 @@ final class FetchedSource implements Source {
             }
         } else if (!attempt.showsReads
                 || client.unsettled.mayLackWrite(key)
-                || !quorums.readHere(key, client.readLevel(), into, part, client.unsettled.reads(), attempt.replyIndex)) {
+                || !quorums.readHere(
+                        key, client.readLevel(), into, part, client.unsettled.reads(), attempt.replyIndex)) {
             throw missing(part);
         }
     }

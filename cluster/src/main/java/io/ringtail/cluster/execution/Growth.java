@@ -49,7 +49,8 @@ final class Growth {
             return false;
         }
         overlay.read(key, header, ValuePart.ALL);
-        if (!header.hasElementsOutside() || !shown.of(header, section.nowMillis()).next() || !overlay.commit.allAgree(key)) {
+        boolean isGrowing = header.hasElementsOutside() && shown.of(header, section.nowMillis()).next();
+        if (!isGrowing || !overlay.commit.allAgree(key)) {
             return false;
         }
         place.read(key, seen, header);

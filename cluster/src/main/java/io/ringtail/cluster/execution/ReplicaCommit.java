@@ -162,7 +162,8 @@ final class ReplicaCommit implements Commit {
         // A value that was not fetched is in this node's store: the command has just read it there.
         Record whole = entry.record.isPart() ? readHeld(key, ValuePart.ALL) : entry.record;
         byte[] value = DataView.patched(whole, patch.start(), patch.array(), patch.offset(), patch.size());
-        write(key, outgoing.setValue(patch.hlc(), patch.actor(), patch.expireAtMillis(), value, 0, value.length), false);
+        outgoing.setValue(patch.hlc(), patch.actor(), patch.expireAtMillis(), value, 0, value.length);
+        write(key, outgoing, false);
         outgoing.clear();
     }
 

@@ -187,7 +187,8 @@ final class StoreCommit implements Commit {
         try {
             loggedPosition = store.append();
         } catch (IOException e) {
-            throw new WriteRefusedException("MISCONF the outcome of this write is unknown, the commit log could not take it yet: "
+            throw new WriteRefusedException(
+                    "MISCONF the outcome of this write is unknown, the commit log could not take it yet: "
                     + e.getMessage());
         }
     }

@@ -55,7 +55,8 @@ class ClientsMemoryTest {
         Key[] keys = new Key[MANY];
         Arrays.fill(keys, key("a"));
         leave(1 << 20);
-        assertThatThrownBy(() -> fetch(keys)).hasMessageStartingWith("OOM ").hasMessageContaining("all clients together");
+        assertThatThrownBy(() -> fetch(keys)).hasMessageStartingWith("OOM ")
+                .hasMessageContaining("all clients together");
         assertThat(world.sent).isEmpty();
         execution.fetcher().release(client);
     }

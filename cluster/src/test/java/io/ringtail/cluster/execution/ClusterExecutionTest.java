@@ -76,7 +76,8 @@ class ClusterExecutionTest {
             node.put(key("a"), hlc(0), "v");
         }
         begin(client);
-        assertThatThrownBy(() -> execution.view().read(key("a"), new Record())).isSameAs(Restart.Reason.FETCH.restart());
+        assertThatThrownBy(() -> execution.view().read(key("a"), new Record()))
+                .isSameAs(Restart.Reason.FETCH.restart());
         assertThat(fetch(client, "a", -1, "a")).isFalse();
         world.pass(5);
         assertThat(resumed).containsExactly("a");
@@ -84,9 +85,11 @@ class ClusterExecutionTest {
         Record record = new Record();
         assertThat(execution.view().read(key("a"), record)).isTrue();
         assertThat(record.value()).asString(StandardCharsets.UTF_8).isEqualTo("v");
-        assertThatThrownBy(() -> execution.view().read(key("b"), new Record())).isSameAs(Restart.Reason.FETCH.restart());
+        assertThatThrownBy(() -> execution.view().read(key("b"), new Record()))
+                .isSameAs(Restart.Reason.FETCH.restart());
         execution.fetcher().release(client);
-        assertThatThrownBy(() -> execution.view().read(key("a"), new Record())).isSameAs(Restart.Reason.FETCH.restart());
+        assertThatThrownBy(() -> execution.view().read(key("a"), new Record()))
+                .isSameAs(Restart.Reason.FETCH.restart());
     }
 
     @Test
@@ -118,7 +121,8 @@ class ClusterExecutionTest {
             node.put(key("b"), hlc(0), "b");
         }
         begin(client);
-        assertThat(execution.fetcher().fetch(client, new Key[] {key("a"), key("b"), key("a")}, 3, -1, () -> resumed.add("all"))).isFalse();
+        assertThat(execution.fetcher().fetch(client, new Key[] {key("a"), key("b"), key("a")}, 3, -1, () ->
+                resumed.add("all"))).isFalse();
         world.pass(5);
         assertThat(resumed).containsExactly("all");
         assertThat(read("a")).isEqualTo("old");

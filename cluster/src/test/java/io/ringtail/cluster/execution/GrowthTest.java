@@ -160,6 +160,7 @@ class GrowthTest {
             check(1 + random.nextInt(3));
             change(1 + random.nextInt(3), random);
         }
-        assertThat(new ShownElements().of(world.node(3).held(key), world.millis()).count()).as("in the header").isZero();
+        assertThat(new ShownElements().of(world.node(3).held(key), world.millis()).count()).as("in the header")
+                .isZero();
     }
 }

@@ -120,9 +120,11 @@ class LeftValuesTest {
         put(first, value(hlc(0), VALUE, 0), 2, 3, 4);
         fetch(first);
         Record record = new Record();
-        assertThatThrownBy(() -> execution.view().read(first, record)).as("the same command begins again").isSameAs(Restart.Reason.LATER.restart());
+        assertThatThrownBy(() -> execution.view().read(first, record)).as("the same command begins again")
+                .isSameAs(Restart.Reason.LATER.restart());
         begin(false);
-        assertThatThrownBy(() -> execution.view().read(first, record)).as("the next one waits").isSameAs(Restart.Reason.FETCH.restart());
+        assertThatThrownBy(() -> execution.view().read(first, record)).as("the next one waits")
+                .isSameAs(Restart.Reason.FETCH.restart());
         execution.fetcher().release(client);
         await(first);
         assertThat(execution.view().read(first, record)).isTrue();

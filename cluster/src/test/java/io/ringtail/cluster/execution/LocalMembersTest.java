@@ -72,7 +72,8 @@ class LocalMembersTest {
                 .toArray(Key[]::new);
         execution.enter();
         try {
-            execution.view().changeElements(queue, null, SetChanges.of(adds, members), !execution.view().readRecord(queue, new Record()));
+            execution.view().changeElements(
+                    queue, null, SetChanges.of(adds, members), !execution.view().readRecord(queue, new Record()));
             execution.commit();
         } finally {
             execution.exit();
@@ -96,7 +97,8 @@ class LocalMembersTest {
         try {
             Record header = new Record();
             assertThat(execution.view().readRecord(queue, header)).isTrue();
-            return execution.view().gather(queue, header, SOMEWHERE, wanted, true).stream().map(member -> new String(member, StandardCharsets.UTF_8)).toList();
+            return execution.view().gather(queue, header, SOMEWHERE, wanted, true)
+                    .stream().map(member -> new String(member, StandardCharsets.UTF_8)).toList();
         } finally {
             execution.exit();
         }

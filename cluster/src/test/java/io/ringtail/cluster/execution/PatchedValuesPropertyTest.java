@@ -90,7 +90,8 @@ class PatchedValuesPropertyTest {
             }
             byte[] bytes = Long.toString(random.nextLong()).getBytes(StandardCharsets.US_ASCII);
             int size = read.wholeValueSize();
-            execution.view().patch(KEY, read, random.nextBoolean() ? size : random.nextInt(size), bytes, 0, bytes.length);
+            execution.view().patch(
+                    KEY, read, random.nextBoolean() ? size : random.nextInt(size), bytes, 0, bytes.length);
             return true;
         } catch (Restart | QuorumException e) {
             return false;

@@ -63,7 +63,8 @@ class PatchedValuesTest {
     private void fetch() {
         begin();
         resumed = false;
-        assertThatThrownBy(() -> execution.view().read(KEY, new Record(), new ValuePart().bytes(0, 9))).isSameAs(Restart.Reason.FETCH.restart());
+        assertThatThrownBy(() -> execution.view().read(KEY, new Record(), new ValuePart().bytes(0, 9)))
+                .isSameAs(Restart.Reason.FETCH.restart());
         assertThat(execution.fetcher().fetch(client, new Key[] {KEY}, 1, KEY.slot(), () -> resumed = true)).isFalse();
     }
 
@@ -250,7 +251,8 @@ class PatchedValuesTest {
             node.put(KEY, hlc(3), expected);
         }
         begin();
-        assertThatThrownBy(() -> execution.view().read(KEY, new Record(), new ValuePart().bytes(0, 9))).isSameAs(Restart.Reason.LATER.restart());
+        assertThatThrownBy(() -> execution.view().read(KEY, new Record(), new ValuePart().bytes(0, 9)))
+                .isSameAs(Restart.Reason.LATER.restart());
         assertThat(client.attempt.retries()).isTrue();
         execution.fetcher().release(client);
         WriteGroup written = append("one");

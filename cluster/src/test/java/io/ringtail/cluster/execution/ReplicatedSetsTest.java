@@ -21,8 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What an execution writes of sets, message by message, in a keyspace where the last writer wins: five members, of which
- * three have a key.
+ * What an execution writes of sets, message by message, in a keyspace where the last writer wins: five members, of
+ * which three have a key.
  */
 class ReplicatedSetsTest {
     private static final Keyspace SLOPPY =
@@ -202,7 +202,8 @@ class ReplicatedSetsTest {
         begin(node);
         Record header = new Record();
         assertThat(node.execution.view().readRecord(key, header)).isTrue();
-        assertThatThrownBy(() -> node.execution.view().gather(key, header, 99, Integer.MAX_VALUE, true)).isSameAs(Restart.Reason.FETCH.restart());
+        assertThatThrownBy(() -> node.execution.view().gather(key, header, 99, Integer.MAX_VALUE, true))
+                .isSameAs(Restart.Reason.FETCH.restart());
         assertThat(client.awaitsElements()).isTrue();
         boolean[] resumed = new boolean[1];
         client.fetched.resume = () -> resumed[0] = true;

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What an execution writes of keys whose siblings are kept, message by message: five members, of which three have a key.
+ * What an execution writes of keys whose siblings are kept, message by message: five members, of which three have a
+ * key.
  */
 class ReplicatedSiblingsTest {
     private static final Keyspace SLOPPY = new Keyspace(
@@ -92,7 +93,8 @@ class ReplicatedSiblingsTest {
         node.beginTurn();
         node.execution.begin(client);
         node.execution.enter();
-        assertThatThrownBy(() -> node.execution.view().write(key, bytes("v"), 0, 1, 0)).isSameAs(Restart.Reason.LOCK.restart());
+        assertThatThrownBy(() -> node.execution.view().write(key, bytes("v"), 0, 1, 0))
+                .isSameAs(Restart.Reason.LOCK.restart());
         node.execution.commit();
         node.execution.exit();
         set(node, "one");

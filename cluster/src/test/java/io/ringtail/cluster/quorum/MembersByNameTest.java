@@ -61,7 +61,8 @@ class MembersByNameTest {
         node.beginTurn();
         node.execution.begin(client);
         boolean[] resumed = new boolean[1];
-        assertThat(node.execution.fetcher().fetch(client, new Key[] {set, member}, 2, -1, () -> resumed[0] = true)).isFalse();
+        assertThat(node.execution.fetcher().fetch(client, new Key[] {set, member}, 2, -1, () -> resumed[0] = true))
+                .isFalse();
         world.pass(2);
         meanwhile.run();
         world.pass(500);

@@ -11,8 +11,8 @@ import java.util.Arrays;
  * event. What was removed is known, and not there.
  *
  * <p>Elements that have records of their own are noted in the same way: who changes such elements replaces the notes it
- * has seen by one that says how many there are. A single note that knew all changes is right. If two changed elements at
- * the same time, it has two, and the elements have to be counted. The header of a set from before there were notes
+ * has seen by one that says how many there are. A single note that knew all changes is right. If two changed elements
+ * at the same time, the elements have to be counted. The header of a set from before there were notes
  * counts as if each actor with a change that is not void had left one without a count: see {@link #areImplied}.
  *
  * <p>Sorted: notes first, then by place. Reusable and mutable; confined to one thread at a time.

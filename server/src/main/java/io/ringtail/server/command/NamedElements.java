@@ -46,7 +46,8 @@ public record NamedElements(CollectionType type, int first, int step) {
     public void forEach(Key of, Request request, Supplier<Key> empty, Consumer<Key> taker) {
         for (int i = first(request); i < request.count(); i += step) {
             if (of.userKeySize() + request.size(i) <= MemberKeys.MAX_SIZE) {
-                taker.accept(MemberKeys.set(empty.get(), of, type.id(), request.array(), request.offset(i), request.size(i)));
+                taker.accept(MemberKeys.set(
+                        empty.get(), of, type.id(), request.array(), request.offset(i), request.size(i)));
             }
         }
     }

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The conversation with one client: its bytes go to the decoder, its requests to the dispatcher one after the other, its replies into one
- * buffer that the turn's end sends.
+ * The conversation with one client: its bytes go to the decoder, its requests to the dispatcher one after the other,
+ * its replies into one buffer that the turn's end sends.
  *
  * <p>Made for each {@link Wire}. Confined to the connection's event loop, except the methods of
  * {@link Connection}. Long because a connection is one state machine, whose transitions are easier to check side by
@@ -40,7 +40,8 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code reply} belongs to the worker from {@link #endTurn}, which gives it away empty, to the worker's completion.
  *   <li>Held for a client are at most: unfinished requests up to {@code client-query-buffer-limit}, replies up to {@code
  *       client-output-buffer-limit} plus one reply; before it has authenticated far less of both. For all clients together {@link ClientMemory} has the bound.
- *   <li>A client that reads its replies is answered as fast as it reads; of one that reads nothing requests are read on, for it may not have written all of them ({@link Wire#mayRead}).
+ *   <li>A client that reads its replies is answered as fast as it reads; of one that reads nothing requests are read
+ *       on, for it may not have written all of them ({@link Wire#mayRead}).
  * </ol>
  */
 public final class Conversation implements Connection, TurnMember, HeldReply.Owner {
@@ -871,7 +872,8 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         session.postponed(true);
         wire.reads(false);
         long millis = context.services.pause().endMillis() - System.currentTimeMillis();
-        context.loop.schedule(this::retry, Math.clamp(millis, session.state().attempt.retryMillis(), 1000), TimeUnit.MILLISECONDS);
+        context.loop.schedule(
+                this::retry, Math.clamp(millis, session.state().attempt.retryMillis(), 1000), TimeUnit.MILLISECONDS);
     }
 
     /** Tries a postponed request again. */

@@ -85,7 +85,8 @@ public final class EventLoopContext {
     private long turnNanos;
     private long neededPosition;
 
-    public EventLoopContext(EventLoop loop, Services services, WorkerPool workers, Limits limits, ClientMemory clientMemory) {
+    public EventLoopContext(
+            EventLoop loop, Services services, WorkerPool workers, Limits limits, ClientMemory clientMemory) {
         this.loop = loop;
         this.services = services;
         this.workers = workers;

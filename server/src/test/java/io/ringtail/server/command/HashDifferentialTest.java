@@ -45,7 +45,8 @@ class HashDifferentialTest {
     private void open(int heldMax) throws IOException {
         store = Store.open(StoreOptions.of(directory.resolve("data")).withSizes(8 << 20, 1 << 20, 1 << 20, 1 << 20), StoreListener.NONE);
         NodeClock clock = new NodeClock(() -> nowMillis, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
-        execution = Execution.alone(new LocalCoordinator(store, () -> nowMillis, clock, key -> false, Set.of(), heldMax), true);
+        execution = Execution.alone(
+                new LocalCoordinator(store, () -> nowMillis, clock, key -> false, Set.of(), heldMax), true);
         tester = new CommandTester(execution);
     }
 

@@ -47,7 +47,8 @@ public final class MemoryStore implements AutoCloseable {
 
     /** For {@link Execution#intercept}. */
     public static <T> UnaryOperator<T> around(Class<T> type, Interceptor interceptor) {
-        return real -> type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
+        return real -> type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
             try {
                 return interceptor.call(method.getName(), arguments, () -> method.invoke(real, arguments));
             } catch (InvocationTargetException e) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StagedChangesTest {
     private static final int COMMANDS = Integer.getInteger("ringtail.differential.commands", 3000);
     private static final List<RespSocket> CLIENTS = new ArrayList<>();
+    private static final AtomicInteger ATTEMPTS = new AtomicInteger();
     private static LocalCluster cluster;
 
     private final long seed = Long.getLong("ringtail.differential.seed", System.nanoTime());
@@ -53,11 +55,13 @@ class StagedChangesTest {
 
     /** {@code EACH key a,b,c …} runs commands as a script would: it names one key, and ends at the first error. */
     private static void each(CommandTable table, Call call) {
+        ATTEMPTS.incrementAndGet();
         List<String> lines = IntStream.range(2, call.count()).mapToObj(call::text).toList();
         call.reply().arrayHeader(lines.size());
         for (String line : lines) {
             Request request = Request.of(
-                    Arrays.stream(line.split(",")).map(word -> word.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new));
+                    Arrays.stream(line.split(",")).map(word -> word.getBytes(StandardCharsets.UTF_8))
+                            .toArray(byte[][]::new));
             Command command = table.require(request);
             command.handler().run(call.begin(command, request, call.reply(), call.database()));
         }
@@ -84,7 +88,8 @@ class StagedChangesTest {
     @Test
     void aCommandReadsWhatItHasChangedAndKeysThatItDidNotName() throws IOException {
         ask("MSET {t}b 10 elsewhere far");
-        assertThat(ask("EACH {t}a INCR,{t}a INCR,{t}b INCR,{t}a GET,elsewhere HSET,{t}h,f,v HGET,{t}h,f DEL,{t}b GET,{t}b"))
+        assertThat(ask(
+                "EACH {t}a INCR,{t}a INCR,{t}b INCR,{t}a GET,elsewhere HSET,{t}h,f,v HGET,{t}h,f DEL,{t}b GET,{t}b"))
                 .isEqualTo("[:1 :11 :2 \"far\" :1 \"v\" :1 nil]");
         assertThat(CLIENTS.getFirst().ask("MGET {t}a {t}b")).isEqualTo("[\"2\" nil]");
     }
@@ -108,6 +113,18 @@ class StagedChangesTest {
         ask("INCR {t}a");
         assertThat(ask("EXEC")).startsWith("[:10000 -ERR value").endsWith("\"abxx\" :1]");
         assertThat(ask("GETRANGE {t}large 0 3")).isEqualTo("\"abxx\"");
+    }
+
+    @Test
+    void aLongTransactionThatMakesACollectionLargeStartsOnlyTwice() throws IOException {
+        List<List<String>> pipeline = new ArrayList<>(List.of(List.of("MULTI"), List.of("EACH", "h", "DEL,h")));
+        IntStream.range(0, 2000).forEach(i -> pipeline.add(List.of("HSET", "h", "field" + i, "v" + i)));
+        pipeline.add(List.of("EXEC"));
+        ATTEMPTS.set(0);
+        assertThat(CLIENTS.getFirst().askAll(pipeline).getLast()).isEqualTo("[[:0]" + " :1".repeat(2000) + "]");
+        assertThat(ATTEMPTS).hasValueBetween(1, 2);
+        assertThat(ask("HLEN h")).isEqualTo(":2000");
+        assertThat(ask("HMGET h field0 field1999")).isEqualTo("[\"v0\" \"v1999\"]");
     }
 
     @Test

@@ -138,7 +138,8 @@ class TransactionTest {
             client.ask("CLIENT", "SETNAME", "before");
             client.ask("CONFIG", "RESETSTAT");
             server.data.coldPrefix = "cold";
-            client.send("MULTI\r\nINCR n\r\nCLIENT GETNAME\r\nCLIENT SETNAME after\r\nSELECT 1\r\nINCR cold:n\r\nEXEC\r\n");
+            client.send(
+                    "MULTI\r\nINCR n\r\nCLIENT GETNAME\r\nCLIENT SETNAME after\r\nSELECT 1\r\nINCR cold:n\r\nEXEC\r\n");
             for (int i = 0; i < 6; i++) {
                 client.reply();
             }

@@ -118,7 +118,8 @@ class SettlementTest {
             }
             cluster.fillAll(LARGE_SET, ConsistencyLevel.QUORUM);
             cluster.runFor(30);
-            assertThat(cluster.askAll(1, (entrance, key, answer) -> entrance.readSet(key, ConsistencyLevel.ALL, answer)))
+            assertThat(
+                    cluster.askAll(1, (entrance, key, answer) -> entrance.readSet(key, ConsistencyLevel.ALL, answer)))
                     .as("sets that have grown, with members older than the books")
                     .containsOnly(LARGE_SET + " members");
         }

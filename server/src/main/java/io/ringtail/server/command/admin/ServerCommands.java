@@ -157,7 +157,8 @@ final class ServerCommands {
         long timeoutMillis = timeout(call, 2);
         // Nothing waits within a transaction.
         long patienceMillis = call.session().transaction() == null ? timeoutMillis : -1;
-        call.reply().integer(call.execution().awaitReplicas(replicas, patienceMillis, call.session().connection()::runAgain));
+        call.reply().integer(
+                call.execution().awaitReplicas(replicas, patienceMillis, call.session().connection()::runAgain));
     }
 
     private static long timeout(Call call, int index) {

@@ -46,7 +46,8 @@ final class TransactionCommands {
                 .flags(NOSCRIPT, LOADING, STALE, FAST, NO_MULTI, ALLOW_BUSY, READONLY)
                 .neverQueued()
                 .keys(1, -1, 1)
-                .docs(GROUP, "2.2.0", "O(N), N keys", "Has EXEC do nothing if a key has changed by then.", "key [key ...]");
+                .docs(GROUP, "2.2.0", "O(N), N keys", "Has EXEC do nothing if a key has changed by then.",
+                        "key [key ...]");
         table.add("unwatch", 1, TransactionCommands::unwatch)
                 .flags(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)
                 .docs(GROUP, "2.2.0", "O(1)", "Forgets the watched keys.", "");

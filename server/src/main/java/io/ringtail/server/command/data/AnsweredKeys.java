@@ -20,7 +20,8 @@ public final class AnsweredKeys {
         TokenRanges answered = call.session().state().answeredTokens();
         return answered == null
                 ? call.data().scan(database, fromToken, throughToken)
-                : new RangesWalk(answered, fromToken, throughToken, (from, through) -> call.data().scan(database, from, through));
+                : new RangesWalk(answered, fromToken, throughToken, (from, through) ->
+                        call.data().scan(database, from, through));
     }
 
     /** Whether a key is one of them. */

@@ -56,7 +56,8 @@ final class Delegation {
     }
 
     private static boolean isInParts(byte[] array, int offset, int count) {
-        return count > IN_PARTS.length && Arrays.equals(array, offset, offset + IN_PARTS.length, IN_PARTS, 0, IN_PARTS.length);
+        return count > IN_PARTS.length
+                && Arrays.equals(array, offset, offset + IN_PARTS.length, IN_PARTS, 0, IN_PARTS.length);
     }
 
     /** Each part commits by itself. A commit of all parts or none belongs here, in the place of {@link Parts}. */

@@ -82,7 +82,8 @@ public final class Dispatcher {
         try {
             isDistributed = execution.begin(session.state());
         } catch (QuorumException e) {
-            if (!command.has(CommandFlag.STALE) || command.has(CommandFlag.RUNS_QUEUE) || command.has(CommandFlag.READONLY)) {
+            boolean usesData = command.has(CommandFlag.RUNS_QUEUE) || command.has(CommandFlag.READONLY);
+            if (usesData || !command.has(CommandFlag.STALE)) {
                 execution.abandon(session.state());
                 return reject(session, reply, command, String.valueOf(e.getMessage()));
             }
@@ -123,7 +124,8 @@ public final class Dispatcher {
         }
         if (isDistributed && execution.mayBlock() && (writes || runsQueue)) {
             // It was sent to a worker while this node was alone, and a worker does not write to a cluster.
-            return runner.fail(command, session, reply, "CLUSTERDOWN other nodes have just come to the cluster, try again");
+            return runner.fail(
+                    command, session, reply, "CLUSTERDOWN other nodes have just come to the cluster, try again");
         }
         announce(session, command, request);
         return isDistributed && !execution.mayBlock()
@@ -178,7 +180,10 @@ public final class Dispatcher {
     /** The slot of all keys of a request that can run beside others of its client; -1 when it has to wait for them. */
     public int slotToRunBeside(Session session, Request request) {
         Command command = table.resolve(request);
-        return command == null || services.pause().isActive() ? -1 : placement.slotToRunBeside(command, session, request);
+        if (command == null || services.pause().isActive()) {
+            return -1;
+        }
+        return placement.slotToRunBeside(command, session, request);
     }
 
     public ThreadMetrics threadMetrics() {
@@ -215,7 +220,8 @@ public final class Dispatcher {
     public boolean isFollowedInItsSlot(RequestDecoder decoder, Session session, Request request) {
         decoder.preview(nextPreview);
         return nextPreview.count() > 0
-                && HashSlot.of(nextPreview.array(), nextPreview.offset(0), nextPreview.size(0)) == slotToRunBeside(session, request);
+                && HashSlot.of(nextPreview.array(), nextPreview.offset(0), nextPreview.size(0))
+                        == slotToRunBeside(session, request);
     }
 
     /** Notes that a request of {@code session}, which names a command, is begun elsewhere. */

@@ -22,7 +22,8 @@ final class MonitorFeed {
      * session that is no client's, whose id is 0, is shown where the client has sent it.
      */
     static void send(Services services, Session session, Request request) {
-        Command command = services.sessions().isMonitored() && session.id() != 0 ? services.table().resolve(request) : null;
+        Command command =
+                services.sessions().isMonitored() && session.id() != 0 ? services.table().resolve(request) : null;
         if (command != null && !command.has(CommandFlag.SKIP_MONITOR) && !command.has(CommandFlag.ADMIN)) {
             send(services.sessions(), session, request);
         }

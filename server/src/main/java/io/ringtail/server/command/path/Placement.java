@@ -175,12 +175,15 @@ final class Placement {
             return unsettled.isEmpty() ? Outcome.BESIDE : Outcome.BEHIND;
         }
         long primary = session.isForwarded() ? 0 : execution.forwarder().primary(client, leading);
-        return primary == 0 ? fetch(session, leading.slot()) : delegation.forward(primary, leading, session, request, reply);
+        return primary == 0
+                ? fetch(session, leading.slot())
+                : delegation.forward(primary, leading, session, request, reply);
     }
 
     private @Nullable Outcome fetch(Session session, int slot) {
         Runnable resume = session.connection()::runAgain;
-        return execution.fetcher().fetch(session.state(), plan.keys(), plan.count(), slot, resume) ? null : Outcome.AWAITED;
+        boolean isHere = execution.fetcher().fetch(session.state(), plan.keys(), plan.count(), slot, resume);
+        return isHere ? null : Outcome.AWAITED;
     }
 
     // ---- pipelines
@@ -196,7 +199,9 @@ final class Placement {
                 : Plan.SEVERAL_SLOTS;
     }
 
-    /** See {@link Dispatcher#fetchAhead}. A write between the reads is no obstacle: its commit updates their records. */
+    /**
+     * See {@link Dispatcher#fetchAhead}. A write between the reads is no obstacle: its commit updates their records.
+     */
     void fetchAhead(RequestPreview next, Session session) {
         plan.clear();
         for (int i = 0; i < next.count(); i++) {

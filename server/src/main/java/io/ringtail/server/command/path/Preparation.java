@@ -50,7 +50,8 @@ final class Preparation {
             case "dbsize" -> call.data().countKeys(database);
             default -> KeyPositions.forEach(command, request, index -> {
                 if (request.size(index) <= Key.MAX_USER_KEY_SIZE) {
-                    Key key = call.otherKey().set(database, request.array(), request.offset(index), request.size(index));
+                    Key key = call.otherKey().set(
+                            database, request.array(), request.offset(index), request.size(index));
                     prepareKey(call, command, request, index, key);
                 }
             });
@@ -60,7 +61,8 @@ final class Preparation {
     private static void prepareKey(Call call, Command command, Request request, int argument, Key key) {
         Record record = call.record();
         boolean isOnlyWritten =
-                command.has(CommandFlag.FIRST_KEY) && command.has(CommandFlag.KEYWISE) && argument == command.firstKey();
+                command.has(CommandFlag.FIRST_KEY) && command.has(CommandFlag.KEYWISE)
+                        && argument == command.firstKey();
         if (!call.data().read(key, record, ValuePart.WARM) || isOnlyWritten) {
             return;
         }
@@ -83,7 +85,10 @@ final class Preparation {
         if (command.has(CommandFlag.WALKS)) {
             return Integer.MAX_VALUE;
         }
+        if (command.has(CommandFlag.PICKS)) {
+            return RandomElements.wanted(command, request);
+        }
         // One that names no elements may ask whether there are any.
-        return command.has(CommandFlag.PICKS) ? RandomElements.wanted(command, request) : command.elements() == null ? 1 : 0;
+        return command.elements() == null ? 1 : 0;
     }
 }

@@ -114,7 +114,9 @@ final class TransactionParts implements Parts {
     }
 
     private static boolean isAlone(Command command, Request request, Set<Integer> slots) {
-        return slots.isEmpty() ? command.has(CommandFlag.WRITE) : slots.size() > 1 || Preparation.elementsWanted(command, request) > 1;
+        return slots.isEmpty()
+                ? command.has(CommandFlag.WRITE)
+                : slots.size() > 1 || Preparation.elementsWanted(command, request) > 1;
     }
 
     private static Set<Integer> slots(Command command, Request request, int database) {

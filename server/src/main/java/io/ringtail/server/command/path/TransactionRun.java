@@ -53,6 +53,8 @@ final class TransactionRun {
     private final Command[] commands;
     private final List<Step> steps = new ArrayList<>();
     private boolean defers;
+    /** Whether a command has missed a record. The others still run, so that all missing records are fetched at once. */
+    private boolean misses;
     private long keptBytes;
 
     TransactionRun(Services services, Runner runner, Call call, Transaction transaction) {
@@ -96,7 +98,8 @@ final class TransactionRun {
     }
 
     private static boolean isDeferred(Command command) {
-        return !command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WRITE) && !IN_TURN.contains(command.fullName());
+        return !command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WRITE)
+                && !IN_TURN.contains(command.fullName());
     }
 
     /** Runs the commands on data, unless a watched key has changed. */
@@ -115,6 +118,9 @@ final class TransactionRun {
         try {
             for (int i = 0; i < commands.length; i++) {
                 steps.add(stage(commands[i], queue.get(i), out));
+            }
+            if (misses) {
+                throw Restart.Reason.FETCH.restart();
             }
         } catch (Restart e) {
             select(database, protocol);
@@ -136,9 +142,16 @@ final class TransactionRun {
             command.handler().run(call.begin(command, request, out, database));
             call.execution().keep();
         } catch (Restart e) {
-            // The elements may be too many for an event loop. As a part of its own, the command can go to a worker.
-            boolean walks = session.state().awaitsElements() && Preparation.elementsWanted(command, request) > 1;
-            throw walks ? Restart.Reason.PARTS.restart() : e;
+            if (session.state().awaitsElements()) {
+                // They may be too many for an event loop. As a part of its own, the command can go to a worker.
+                throw Preparation.elementsWanted(command, request) > 1 ? Restart.Reason.PARTS.restart() : e;
+            }
+            if (e.reason() != Restart.Reason.FETCH) {
+                throw e;
+            }
+            misses = true;
+            call.execution().rollBack();
+            out.rollback(mark);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             call.execution().rollBack();
             error = runner.errorOf(command, e);
@@ -146,7 +159,8 @@ final class TransactionRun {
             out.error(error);
         }
         call.startClock();
-        return new Step(database, protocol, call.clockNanos() - startNanos, error, defers ? take(out) : NOTHING);
+        byte[] kept = (defers && !misses) ? take(out) : NOTHING;
+        return new Step(database, protocol, call.clockNanos() - startNanos, error, kept);
     }
 
     private byte[] take(ReplyWriter out) {

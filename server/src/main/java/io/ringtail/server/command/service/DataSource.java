@@ -10,8 +10,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data behind this server, as its assembly hands them over: an execution for each thread, and what the server has to tell
- * or to do about storage as a whole. Tests and the simulation have their own.
+ * The data behind this server, as its assembly hands them over: an execution for each thread, and what the server has
+ * to tell or to do about storage as a whole. Tests and the simulation have their own.
  *
  * <p>Safe for concurrent use.
  */

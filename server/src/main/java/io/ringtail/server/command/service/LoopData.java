@@ -5,8 +5,8 @@ import io.ringtail.cluster.transport.ReplyPath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one event loop has of the data: the execution of its clients' commands and, where there are other nodes, its part
- * in every turn. Confined to the loop.
+ * What one event loop has of the data: the execution of its clients' commands and, where there are other nodes, its
+ * part in every turn. Confined to the loop.
  */
 public interface LoopData {
     Execution execution();
