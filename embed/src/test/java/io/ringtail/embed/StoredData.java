@@ -22,6 +22,10 @@ final class StoredData {
     static void fill(BlockingClient client) throws IOException {
         fill(client, "table", 0);
         client.text("SET", "large", "x".repeat(200_000));
+        // Too many for a header: each gets a record of its own.
+        for (int i = 0; i < 140; i++) {
+            client.text("HSET", "large:hash", "field:" + i, "value " + i);
+        }
         client.text("SELECT", "5");
         client.text("SET", "cleared", "before");
         client.text("SELECT", "0");
@@ -36,6 +40,10 @@ final class StoredData {
         client.text("PERSIST", "table:expiring:1");
         client.text("SREM", "table:set:1", "member:2", "member:3");
         client.text("INCRBY", "table:count", "1000");
+        client.text("DEL", "table:hash:0");
+        client.text("HDEL", "table:hash:1", "field:4");
+        client.text("HSET", "table:hash:1", "field:1", "changed");
+        client.text("HDEL", "large:hash", "field:7");
         // From log version 2 on these are patches of values that are not written again.
         client.text("APPEND", "large", "and more");
         client.text("SETRANGE", "large", "100000", "in the middle");
@@ -48,6 +56,8 @@ final class StoredData {
             client.text("SET", prefix + ":string:" + i, ("value " + i + ' ').repeat(i * i));
             client.text("SET", prefix + ":expiring:" + i, "value " + i, "EXAT", Long.toString(4_102_444_800L + i));
             client.text("SADD", prefix + ":set:" + i % 3, "member:" + i, "member:" + (i + 1), "\u00e9\r\n\u0000" + i);
+            client.text("HSET", prefix + ":hash:" + i % 3, "field:" + i, "value " + i, "empty", "");
+            client.text("HINCRBY", prefix + ":sums", "field:" + i % 2, Integer.toString(i));
             client.text("INCRBY", prefix + ":count", Integer.toString(i));
             client.text("INCRBY", SIBLINGS + "count", Integer.toString(i));
             client.text("SELECT", Integer.toString(i % 4 + 1));
@@ -55,6 +65,8 @@ final class StoredData {
             client.text("SELECT", "0");
         }
         client.text("EXPIREAT", prefix + ":set:2", "4102444800");
+        client.text("EXPIREAT", prefix + ":hash:1", "4102444800");
+        client.call("HEXPIREAT", prefix + ":hash:2", "4102444800", "FIELDS", "1", "empty");
         client.text("SET", SIBLINGS + prefix, "bread");
         String seen = text(((Reply.Array) client.call("RT.GET", SIBLINGS + prefix)).elements().getFirst());
         client.text("RT.SET", SIBLINGS + prefix, "bread, milk", "CONTEXT", seen);
@@ -75,6 +87,7 @@ final class StoredData {
                 String value = switch (type) {
                     case "string" -> client.text("GET", key);
                     case "set" -> String.join(" | ", texts(client.call("SMEMBERS", key)));
+                    case "hash" -> fields(client, key);
                     default -> throw new IllegalStateException("how is a " + type + " read?");
                 };
                 String siblings = key.startsWith(SIBLINGS)
@@ -84,6 +97,15 @@ final class StoredData {
             }
         }
         return lines;
+    }
+
+    private static String fields(BlockingClient client, String key) throws IOException {
+        List<String> fields = new ArrayList<>(List.of(client.text("HLEN", key)));
+        for (String name : texts(client.call("HKEYS", key))) {
+            Reply end = ((Reply.Array) client.call("HEXPIRETIME", key, "FIELDS", "1", name)).elements().getFirst();
+            fields.add(name + "=" + client.text("HGET", key, name) + " ends " + ((Reply.Int) end).value());
+        }
+        return String.join(" | ", fields);
     }
 
     private static String shown(String value) {

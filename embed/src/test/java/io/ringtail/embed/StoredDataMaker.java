@@ -79,6 +79,7 @@ final class StoredDataMaker implements AutoCloseable {
         for (int i = 0; i < 20; i++) {
             clients.get(i % 2).text("SET", "hinted:" + i, "value " + i);
             clients.get(i % 2).text("SADD", "hinted:set", "member " + i);
+            clients.get(i % 2).text("HSET", "hinted:hash", "field " + i % 7, "value " + i);
             clients.get(i % 2).text("INCR", "cart:hinted");
         }
         described = StoredData.describe(clients.getFirst());
