@@ -339,7 +339,8 @@ public final class Causal {
     boolean fromElement(Causal header, int index) {
         Element element = header.elements().get(index);
         for (int i = 0; i < index; i++) {
-            if (header.elements().get(i).isNamed(element.type, element.nameArray, element.nameOffset, element.nameSize)) {
+            Element before = header.elements().get(i);
+            if (before.isNamed(element.type, element.nameArray, element.nameOffset, element.nameSize)) {
                 return false;
             }
         }
