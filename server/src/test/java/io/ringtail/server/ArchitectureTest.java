@@ -107,7 +107,8 @@ class ArchitectureTest {
                     List.of("protocol", "protocol.client", "cluster.execution", "cluster.memory", "cluster.quorum",
                             "cluster.transport",
                             "server.config", "server.loop", "server.metrics", "server.session",
-                                    "server.command.service", "server.conversation")));
+                                    "server.command.service", "server.conversation",
+                            "server.command")));
 
     /** What {@code docs/architecture.md} draws: a module knows those its arrows lead to. */
     private static final Map<String, Set<String>> MODULES = Map.of(

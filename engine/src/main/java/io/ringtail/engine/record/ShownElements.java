@@ -29,8 +29,6 @@ public final class ShownElements {
     private int valueOffset;
     private int valueSize;
     private long endMillis;
-    private long hlc;
-    private long actor;
     private final byte[] digits = new byte[Decimal.MAX_SIZE];
 
     /** Begins before the first element of a header that {@linkplain Record#showsCollection shows a collection}. */
@@ -158,8 +156,6 @@ public final class ShownElements {
         nameArray = shown.nameArray;
         nameOffset = shown.nameOffset;
         nameSize = shown.nameSize;
-        hlc = shown.hlc;
-        actor = shown.actor;
         if (!mayRepeat) {
             value(shown);
             return;
@@ -171,10 +167,6 @@ public final class ShownElements {
             Element other = elements.get(i);
             if (!other.isNamed(shown.type, nameArray, nameOffset, nameSize) || !isShown(other)) {
                 continue;
-            }
-            if (Record.compareVersion(other.hlc, other.actor, hlc, actor) > 0) {
-                hlc = other.hlc;
-                actor = other.actor;
             }
             if (other.kind == Element.ADDEND) {
                 isNumber = true;
@@ -230,16 +222,6 @@ public final class ShownElements {
 
     public int valueSize() {
         return valueSize;
-    }
-
-    /** Whether the element was written after a record of its own that it has elsewhere. */
-    public boolean isLaterThan(Record record) {
-        if (isPacked) {
-            // Only a decoded element has its version at hand.
-            isPacked = false;
-            boolean ignored = find(nameArray, nameOffset, nameSize);
-        }
-        return Record.compareVersion(hlc, actor, record.hlc(), record.actor()) > 0;
     }
 
     /** When the element ends, in milliseconds since 1970; 0 is never. */

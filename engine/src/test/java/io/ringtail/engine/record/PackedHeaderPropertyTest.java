@@ -139,8 +139,6 @@ class PackedHeaderPropertyTest {
         while (elements.next()) {
             shown.add(text(elements));
         }
-        Record older = new Record().setTombstone(hlc - (3 << 16), 0);
-        shown.add(elements.find(name(2), 0, 2) && elements.isLaterThan(older));
         return shown;
     }
 
