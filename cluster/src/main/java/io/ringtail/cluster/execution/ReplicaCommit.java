@@ -178,6 +178,7 @@ final class ReplicaCommit implements Commit {
         ClientState client = execution.client;
         execution.storeCommit.noteWrite();
         quorums.clear(database, hlc, client.writes(), client.attempt.replyIndex);
+        client.unsettled.clearing = client.writes();
         for (int i = 0; i < client.fetched.count; i++) {
             if (client.fetched.entries[i].key.database() == database) {
                 show(client.fetched.entries[i], outgoing.setTombstone(hlc, ReplicaData.FLOOR_ACTOR));

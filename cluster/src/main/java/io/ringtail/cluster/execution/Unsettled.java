@@ -16,6 +16,8 @@ public final class Unsettled {
 
     /** The writes of this turn. */
     @Nullable WriteGroup group;
+    /** The writes among which the client has last cleared a database. */
+    @Nullable WriteGroup clearing;
     /** Those of earlier turns, oldest first; as many as the connection may hold replies. */
     private final ArrayDeque<WriteGroup> unsettled = new ArrayDeque<>(0);
     /** Keys that are being written without having been read: these writes may yet get a later version. */
@@ -26,6 +28,11 @@ public final class Unsettled {
     private @Nullable ReadGroup reads;
     /** Those of earlier turns, oldest first. */
     private final ArrayDeque<ReadGroup> shown = new ArrayDeque<>(0);
+
+    /** Whether a clearing may yet be repeated with a later time, which would void what the client writes now. */
+    public boolean hasClearing() {
+        return clearing != null && !clearing.isDone();
+    }
 
     public boolean isEmpty() {
         return !hasWrites() && !hasReads();

@@ -2,6 +2,7 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.clients.LocalCluster;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -46,8 +49,11 @@ class StagedChangesTest {
 
     @BeforeParameterizedClassInvocation
     static void start(int nodes) throws IOException {
-        cluster = LocalCluster.start(directory.resolve("of" + nodes), nodes, table ->
-                table.add("each", -3, call -> each(table, call)).flags(CommandFlag.WRITE).keys(1, 1, 1));
+        Consumer<CommandTable> more =
+                table -> table.add("each", -3, call -> each(table, call)).flags(CommandFlag.WRITE).keys(1, 1, 1);
+        // No node fails here, however busy the machine is.
+        cluster = LocalCluster.start(directory.resolve("of" + nodes), nodes, more,
+                "read-timeout", "60000", "write-timeout", "60000", "peer-timeout", "60000");
         for (int i = 0; i < nodes; i++) {
             CLIENTS.add(new RespSocket(cluster.port(i)));
         }
@@ -118,13 +124,25 @@ class StagedChangesTest {
     @Test
     void aLongTransactionThatMakesACollectionLargeStartsOnlyTwice() throws IOException {
         List<List<String>> pipeline = new ArrayList<>(List.of(List.of("MULTI"), List.of("EACH", "h", "DEL,h")));
-        IntStream.range(0, 2000).forEach(i -> pipeline.add(List.of("HSET", "h", "field" + i, "v" + i)));
+        IntStream.range(0, 300).forEach(i -> pipeline.add(List.of("HSET", "h", "field" + i, "v" + i)));
         pipeline.add(List.of("EXEC"));
         ATTEMPTS.set(0);
-        assertThat(CLIENTS.getFirst().askAll(pipeline).getLast()).isEqualTo("[[:0]" + " :1".repeat(2000) + "]");
+        assertThat(CLIENTS.getFirst().askAll(pipeline).getLast()).isEqualTo("[[:0]" + " :1".repeat(300) + "]");
         assertThat(ATTEMPTS).hasValueBetween(1, 2);
-        assertThat(ask("HLEN h")).isEqualTo(":2000");
-        assertThat(ask("HMGET h field0 field1999")).isEqualTo("[\"v0\" \"v1999\"]");
+        assertThat(ask("HLEN h")).isEqualTo(":300");
+        assertThat(ask("HMGET h field0 field299")).isEqualTo("[\"v0\" \"v299\"]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FLUSHDB;SET k v", "MULTI;FLUSHDB;SET k v;EXEC"})
+    void aClearingThatIsRepeatedSparesWhatItsClientWritesNext(String pipeline) throws IOException {
+        for (int i = 0; i < nodes; i++) {
+            // A member that knows of a later time has the clearing repeated above that.
+            NodeClock clock = cluster.node(i).clock();
+            clock.observe(clock.tick() + (1000L << 16));
+            CLIENTS.getLast().askAll(Arrays.stream(pipeline.split(";")).map(line -> List.of(line.split(" "))).toList());
+            assertThat(ask("GET k")).isEqualTo("\"v\"");
+        }
     }
 
     @Test

@@ -92,6 +92,13 @@ final class Placement {
             return null;
         }
         Unsettled unsettled = session.state().unsettled;
+        if (unsettled.hasClearing()) {
+            return Outcome.BEHIND;
+        }
+        if (transaction != null && !session.isForwarded() && plan.writesAfterClearing(transaction)) {
+            // As parts, the later writes wait until the clearing has its final time.
+            return delegation.runInParts(command, session, request, reply);
+        }
         if (unsettled.hasReads()) {
             // It must not change what an earlier read has shown and may have to show again.
             plan.clear().addKeys(command, request, session.database());

@@ -102,6 +102,21 @@ final class Plan {
         return this;
     }
 
+    /** Whether a transaction clears a database and writes keys afterwards. */
+    boolean writesAfterClearing(Transaction transaction) {
+        boolean hasCleared = false;
+        for (Request queued : transaction.queue()) {
+            Command command = table.require(queued);
+            if (command.has(CommandFlag.WRITE)) {
+                if (hasCleared && KeyPositions.hasKeys(command)) {
+                    return true;
+                }
+                hasCleared |= !KeyPositions.hasKeys(command);
+            }
+        }
+        return false;
+    }
+
     private Key nextKey() {
         if (count == keys.length) {
             keys = Arrays.copyOf(keys, Math.max(16, 2 * count));
