@@ -146,6 +146,14 @@ class StagedChangesTest {
     }
 
     @Test
+    void aClearingDoesNotOvertakeTheWritesBeforeIt() throws IOException {
+        for (RespSocket client : CLIENTS) {
+            client.askAll(List.of(List.of("SET", "k", "v"), List.of("FLUSHDB")));
+            assertThat(ask("GET k")).isEqualTo("nil");
+        }
+    }
+
+    @Test
     void aWalkOverALargeCollectionMeetsWhatIsStaged() throws IOException {
         ask("SADD {t}s" + IntStream.range(0, 300).mapToObj(i -> " m" + i).collect(Collectors.joining()));
         ask("SADD {t}few m1 m2 new");

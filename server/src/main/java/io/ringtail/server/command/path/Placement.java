@@ -92,11 +92,11 @@ final class Placement {
             return null;
         }
         Unsettled unsettled = session.state().unsettled;
-        if (unsettled.hasClearing()) {
+        // A clearing and a write may each be repeated with a later time, so one has to end before the other begins.
+        if (unsettled.hasClearing() || (Plan.clears(command) && unsettled.hasWrites())) {
             return Outcome.BEHIND;
         }
-        if (transaction != null && !session.isForwarded() && plan.writesAfterClearing(transaction)) {
-            // As parts, the later writes wait until the clearing has its final time.
+        if (transaction != null && !session.isForwarded() && plan.clears(transaction)) {
             return delegation.runInParts(command, session, request, reply);
         }
         if (unsettled.hasReads()) {

@@ -102,19 +102,13 @@ final class Plan {
         return this;
     }
 
-    /** Whether a transaction clears a database and writes keys afterwards. */
-    boolean writesAfterClearing(Transaction transaction) {
-        boolean hasCleared = false;
-        for (Request queued : transaction.queue()) {
-            Command command = table.require(queued);
-            if (command.has(CommandFlag.WRITE)) {
-                if (hasCleared && KeyPositions.hasKeys(command)) {
-                    return true;
-                }
-                hasCleared |= !KeyPositions.hasKeys(command);
-            }
-        }
-        return false;
+    /** Whether a command writes all keys of a database. */
+    static boolean clears(Command command) {
+        return command.has(CommandFlag.WRITE) && !KeyPositions.hasKeys(command);
+    }
+
+    boolean clears(Transaction transaction) {
+        return transaction.queue().stream().anyMatch(queued -> clears(table.require(queued)));
     }
 
     private Key nextKey() {
