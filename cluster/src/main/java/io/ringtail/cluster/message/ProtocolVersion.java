@@ -10,7 +10,7 @@ public final class ProtocolVersion {
     public static final int OLDEST = 1;
 
     /** The newest that there is. */
-    public static final int LATEST = 9;
+    public static final int LATEST = 10;
 
     /**
      * From which on a record for several replicas of another data center is sent to one of them, which passes it on.
@@ -34,6 +34,9 @@ public final class ProtocolVersion {
 
     /** From which on the header of a collection may hold elements itself. */
     public static final int ELEMENTS = 9;
+
+    /** From which on nodes exchange subscriptions, published messages and scripts. */
+    public static final int MESSAGES = 10;
 
     private static final String PROPERTY = "ringtail.protocol.version";
 

@@ -37,6 +37,7 @@ public final class Call {
     private final Record otherRecord = new Record();
     private final ValuePart part = new ValuePart();
     private final FieldWindow fieldWindow = new FieldWindow(this);
+    private final KeyEvents events = new KeyEvents();
     private final byte[] oneByte = new byte[1];
     private final OpenCollection collection;
     private final OpenCollection otherCollection;
@@ -57,6 +58,7 @@ public final class Call {
     private int database;
     private @Nullable Session session;
     private long clockNanos;
+    private boolean inScript;
     private @Nullable NamedElements named;
 
     public Call(Execution execution) {
@@ -116,6 +118,43 @@ public final class Call {
 
     public Request request() {
         return request;
+    }
+
+    /** Whether a script has called the command. It must not wait then. */
+    public boolean inScript() {
+        return inScript;
+    }
+
+    public void inScript(boolean isSo) {
+        inScript = isSo;
+    }
+
+    /** Names what the command has done to the key in argument {@code index}, for keyspace notifications. */
+    public void changed(KeyEvent event, int index) {
+        if (events.areWanted()) {
+            events.add(event, database, request.array(), request.offset(index), request.size(index));
+        }
+    }
+
+    /** The same for a key of any database. */
+    public void changed(KeyEvent event, Key of) {
+        if (events.areWanted()) {
+            events.add(event, of.database(), of.bytes(), of.userKeyOffset(), of.userKeySize());
+        }
+    }
+
+    /** {@link #changed} for the removal of elements: {@link KeyEvent#DEL} follows if none is left. */
+    public void removed(KeyEvent event, int index) {
+        if (events.areWanted()) {
+            changed(event, index);
+            if (!data.exists(key(index, new Key()))) {
+                changed(KeyEvent.DEL, index);
+            }
+        }
+    }
+
+    public KeyEvents events() {
+        return events;
     }
 
     /** The database the client has selected. */
