@@ -107,6 +107,8 @@ public final class Store implements Closeable {
     private int replayUnflushed;
     private @Nullable Memtable spare;
     private MergeListener mergeListener = MergeListener.NONE;
+    private volatile @Nullable KeyListener keyListener;
+    private final Record patchHeader = new Record();
     private boolean closed;
 
     private volatile View view;
@@ -351,7 +353,7 @@ public final class Store implements Closeable {
         assert writeLock.isHeldByCurrentThread();
         putIntoMemtable(key, record, isWhole);
         log.add(key, record);
-        noteChange(key);
+        noteChange(key, record);
     }
 
     /**
@@ -364,7 +366,7 @@ public final class Store implements Closeable {
         switch (outcome) {
             case MERGED, REFUSED_MERGED -> {
                 log.add(key, record);
-                noteChange(key);
+                noteChange(key, record);
             }
             case NO_ROOM -> rotate(Memtable.capacityFor(key.size(), record.size()));
             case UNCHANGED, REFUSED -> {}
@@ -389,7 +391,8 @@ public final class Store implements Closeable {
             return false;
         }
         log.addPatch(key, patch);
-        noteChange(key);
+        patch.headerInto(patchHeader);
+        noteChange(key, patchHeader);
         return true;
     }
 
@@ -409,7 +412,7 @@ public final class Store implements Closeable {
         }
         log.add(copied.logged, header);
         copied.written();
-        noteChange(key);
+        noteChange(key, header);
         return true;
     }
 
@@ -422,7 +425,7 @@ public final class Store implements Closeable {
         assert writeLock.isHeldByCurrentThread();
         putGrowing(key, record);
         log.add(key, record);
-        noteChange(key);
+        noteChange(key, record);
     }
 
     private void putGrowing(Key key, Record record) {
@@ -445,9 +448,18 @@ public final class Store implements Closeable {
         }
     }
 
-    private void noteChange(Key key) {
+    private void noteChange(Key key, Record written) {
         changes.changed(key);
         mergeListener.merged(key.token());
+        KeyListener told = keyListener;
+        if (told != null) {
+            told.changed(key, written);
+        }
+    }
+
+    /** Has a listener told of every changed key from now on; null is nobody. */
+    public void keyListener(@Nullable KeyListener told) {
+        keyListener = told;
     }
 
     /** Where the store has changed since. */
@@ -472,6 +484,10 @@ public final class Store implements Closeable {
         log.addClear(database, hlc);
         changes.allChanged();
         mergeListener.cleared(database);
+        KeyListener told = keyListener;
+        if (told != null) {
+            told.cleared(database);
+        }
     }
 
     private void raiseFloor(int database, long hlc) {

@@ -285,6 +285,20 @@ public final class ReplyWriter {
         return out;
     }
 
+    /** {@link #drain} into an array. */
+    public byte[] takeBytes() {
+        byte[] all = new byte[size()];
+        int at = 0;
+        for (Part part : parts) {
+            System.arraycopy(part.array, 0, all, at, part.size);
+            at += part.size;
+        }
+        System.arraycopy(array, 0, all, at, size);
+        rollback(0);
+        shrink();
+        return all;
+    }
+
     private ByteBuf drainParts() {
         CompositeByteBuf out = Unpooled.compositeBuffer(Integer.MAX_VALUE);
         for (Part part : parts) {

@@ -9,6 +9,7 @@ import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.SlowLog;
@@ -59,9 +60,11 @@ public final class Server implements AutoCloseable {
     public static Services services(
             Configuration configuration, DataSource data, Consumer<CommandTable> dataCommands, Consumer<Boolean> stop) {
         CommandTable table = new CommandTable();
+        Sessions sessions = new Sessions();
         Services services = new Services(
                 configuration,
-                new Sessions(),
+                sessions,
+                new Messaging(configuration, sessions),
                 new Pause(),
                 new Metrics(),
                 new SlowLog(),
@@ -166,6 +169,7 @@ public final class Server implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
+        services.messaging().close();
         try {
             listener.close();
         } catch (InterruptedException e) {

@@ -84,6 +84,15 @@ class ArchitectureTest {
                     "cluster.transfer",
                     List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.gossip", "cluster.hint", "cluster.membership", "cluster.message",
                             "cluster.ring", "cluster.topology", "cluster.transport")),
+            Map.entry(
+                    "cluster.watch",
+                    List.of("engine", "engine.record", "engine.sstable", "cluster.clock", "cluster.transport")),
+            Map.entry(
+                    "server.messaging",
+                    List.of("protocol", "engine.record", "cluster.execution", "cluster.gossip", "cluster.message",
+                            "cluster.node", "cluster.quorum", "cluster.replica", "cluster.ring", "cluster.topology",
+                            "cluster.transport", "cluster.watch", "server.command", "server.config", "server.loop",
+                            "server.session")),
             Map.entry("server.config", List.of()),
             Map.entry("server.metrics", List.of()),
             Map.entry("server.session", List.of("protocol", "engine.record", "cluster.execution", "cluster.message")),
@@ -97,7 +106,7 @@ class ArchitectureTest {
                     "server.command.path",
                     List.of("protocol", "protocol.client", "engine.record", "cluster.execution", "cluster.memory",
                             "cluster.message", "cluster.quorum", "cluster.topology", "server.command",
-                            "server.command.service", "server.config", "server.metrics", "server.session")),
+                            "server.command.service", "server.config", "server.messaging", "server.metrics", "server.session")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
                     "server.peer",

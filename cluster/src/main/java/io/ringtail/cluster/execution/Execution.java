@@ -149,6 +149,11 @@ public final class Execution implements AutoCloseable {
         return isDistributed;
     }
 
+    /** What {@link #begin} has returned last. */
+    public boolean isDistributed() {
+        return isDistributed;
+    }
+
     /** Whether some keyspace of the cluster keeps siblings. */
     public boolean anyKeepsSiblings() {
         return ring().anyKeepsSiblings();

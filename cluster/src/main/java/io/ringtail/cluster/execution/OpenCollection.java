@@ -226,6 +226,10 @@ public final class OpenCollection {
         return changes.removed();
     }
 
+    public boolean hasChanges() {
+        return changes.count() > 0;
+    }
+
     /**
      * Makes the changes. A collection that loses its last element is deleted. What it was is not to be looked at any more.
      */

@@ -34,6 +34,11 @@ public final class Unsettled {
         return clearing != null && !clearing.isDone();
     }
 
+    /** The writes of this turn; null when there are none. */
+    public @Nullable WriteGroup writesInTurn() {
+        return group;
+    }
+
     public boolean isEmpty() {
         return !hasWrites() && !hasReads();
     }

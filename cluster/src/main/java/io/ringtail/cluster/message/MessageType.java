@@ -58,7 +58,16 @@ public enum MessageType {
      * Records to merge, for a replica and others of its data center that it passes them on to. Answered with a
      * {@link #WRITE_REPLY} for each of them.
      */
-    RELAY(42);
+    RELAY(42),
+    /** What the clients of a node listen to. */
+    LISTEN(44),
+    LISTEN_REPLY(45),
+    /** Published messages and changed keys. Answered only if its id is not 0. */
+    PUBLISH(46),
+    PUBLISH_REPLY(47),
+    /** Scripts and function libraries. */
+    SCRIPTS(48),
+    SCRIPTS_REPLY(49);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[64];
 

@@ -40,6 +40,7 @@ import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.Transport;
 import io.ringtail.cluster.transport.TransportListener;
+import io.ringtail.cluster.watch.KeyWatch;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
@@ -618,6 +619,16 @@ public final class ClusterNode implements RingView {
 
     Store store() {
         return place.store();
+    }
+
+    /** A watch over this node's keys, which the caller starts and stops. One runs at a time. */
+    public KeyWatch watch(Loop loop, long bytesMax, KeyWatch.Listener listener) {
+        return new KeyWatch(place.store(), place.wallClock(), loop, bytesMax, listener);
+    }
+
+    /** The author of the versions that this node makes. */
+    public long actor() {
+        return place.store().actor();
     }
 
     public HintStore hints() {

@@ -30,9 +30,13 @@ import io.ringtail.cluster.transport.Transport;
 import io.ringtail.cluster.transport.TransportListener;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +61,8 @@ public final class DataLoop implements TransportListener, Forwarding {
     private final Peers peers;
     private final Execution execution;
     private final ForwardHandler forwardHandler;
+    private final Map<MessageType, LinkService> services = new EnumMap<>(MessageType.class);
+    private final List<LongConsumer> linkListeners = new ArrayList<>();
     private final MessageReader reader = new MessageReader();
     private final MessageWriter forwarded = new MessageWriter();
     private final MessageWriter answer = new MessageWriter();
@@ -103,8 +109,26 @@ public final class DataLoop implements TransportListener, Forwarding {
         execution = Execution.onLoop(node.local(), peers);
     }
 
-    Calls calls() {
+    public Calls calls() {
         return calls;
+    }
+
+    public ClusterNode node() {
+        return node;
+    }
+
+    public boolean reaches(long memberId) {
+        return reachability.isReachable(memberId);
+    }
+
+    /** Has a service answer a type of request. To be called before the node starts. */
+    public void serve(MessageType type, LinkService service) {
+        services.put(type, service);
+    }
+
+    /** Has the id of a member told when its link comes up or breaks. To be called before the node starts. */
+    public void whenLinkChanges(LongConsumer listener) {
+        linkListeners.add(listener);
     }
 
     /**
@@ -206,7 +230,11 @@ public final class DataLoop implements TransportListener, Forwarding {
             CopiesMessage.Question asked = CopiesMessage.Question.read(reader);
             tellCopies(from, id, new OtherClient(from.memberId(), asked.client()), asked.sync());
         } else if (!replica.request(from, type, reader) && !relay.request(from, type, reader) && !repairs.request(from, type, reader)) {
-            throw new MalformedMessageException(type + " on a data link");
+            LinkService service = services.get(type);
+            if (service == null) {
+                throw new MalformedMessageException(type + " on a data link");
+            }
+            service.request(from, reader.readLong(), reader);
         }
     }
 
@@ -216,12 +244,15 @@ public final class DataLoop implements TransportListener, Forwarding {
     }
 
     @Override
-    public void linkUp(long memberId) {}
+    public void linkUp(long memberId) {
+        linkListeners.forEach(listener -> listener.accept(memberId));
+    }
 
     @Override
     public void linkDown(long memberId) {
         calls.linkDown(memberId);
         quorums.linkDown(memberId);
+        linkListeners.forEach(listener -> listener.accept(memberId));
     }
 
     // ---- turns

@@ -130,6 +130,18 @@ public final class Calls {
         }
     }
 
+    /** Sends a request that was started with {@link #begin} and wants no answer; false when it was not sent. */
+    public boolean tell(long memberId, MessageWriter request) {
+        request.setLong(ID_OFFSET, 0);
+        return transport.send(memberId, request.bytes(), 0, request.size());
+    }
+
+    /** Sends an answer that has nothing but its id. */
+    public static void answer(ReplyPath to, MessageType type, long id) {
+        MessageWriter answer = beginReply(new MessageWriter(), type, id);
+        to.send(answer.bytes(), 0, answer.size());
+    }
+
     /** {@link Transport#flush}. */
     public void flush() {
         transport.flush();

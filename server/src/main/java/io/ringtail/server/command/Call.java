@@ -37,7 +37,7 @@ public final class Call {
     private final Record otherRecord = new Record();
     private final ValuePart part = new ValuePart();
     private final FieldWindow fieldWindow = new FieldWindow(this);
-    private final KeyEvents events = new KeyEvents();
+    private StagedMessages messages = new StagedMessages();
     private final byte[] oneByte = new byte[1];
     private final OpenCollection collection;
     private final OpenCollection otherCollection;
@@ -131,30 +131,37 @@ public final class Call {
 
     /** Names what the command has done to the key in argument {@code index}, for keyspace notifications. */
     public void changed(KeyEvent event, int index) {
-        if (events.areWanted()) {
-            events.add(event, database, request.array(), request.offset(index), request.size(index));
+        if (messages.wants(event)) {
+            messages.add(event, database, request.bytes(index));
         }
     }
 
     /** The same for a key of any database. */
     public void changed(KeyEvent event, Key of) {
-        if (events.areWanted()) {
-            events.add(event, of.database(), of.bytes(), of.userKeyOffset(), of.userKeySize());
+        if (messages.wants(event)) {
+            messages.add(event, of.database(), of.userKey());
         }
     }
 
     /** {@link #changed} for the removal of elements: {@link KeyEvent#DEL} follows if none is left. */
     public void removed(KeyEvent event, int index) {
-        if (events.areWanted()) {
-            changed(event, index);
-            if (!data.exists(key(index, new Key()))) {
-                changed(KeyEvent.DEL, index);
-            }
+        changed(event, index);
+        if (messages.wants(KeyEvent.DEL) && !data.exists(key(index, new Key()))) {
+            changed(KeyEvent.DEL, index);
         }
     }
 
-    public KeyEvents events() {
-        return events;
+    public StagedMessages messages() {
+        return messages;
+    }
+
+    /** Runs the handler of the command that has {@linkplain #begin begun}. */
+    public void run(Command command) {
+        if (messages.wantsEvents()) {
+            ExistenceEvents.run(this, command);
+        } else {
+            command.handler().run(this);
+        }
     }
 
     /** The database the client has selected. */

@@ -47,6 +47,12 @@ public enum CommandFlag {
     WORKER,
     /** Tells of the client's connection, or changes it. Another node that runs a transaction for it has none. */
     CONNECTION,
+    /** Stages a message. It follows the client's earlier writes, and waits while other nodes are behind. */
+    PUBLISHES,
+    /** May be sent by a client of RESP2 that has subscribed. */
+    WHILE_SUBSCRIBED,
+    /** Runs a script, which may read and write any key. */
+    SCRIPT,
     /** Runs the commands of the client's transaction. */
     RUNS_QUEUE,
     /** Runs the command that its arguments are, and tells how that went. */

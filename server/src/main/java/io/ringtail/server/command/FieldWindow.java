@@ -32,6 +32,7 @@ public final class FieldWindow {
     private int size;
     private int changedFrom;
     private int changedTo;
+    private int messagesBefore;
 
     FieldWindow(Call call) {
         this.call = call;
@@ -65,6 +66,7 @@ public final class FieldWindow {
 
     /** Reads the string, as far as fields are in it. */
     public void begin(Key of) {
+        messagesBefore = call.messages().count();
         key = of;
         changedTo = 0;
         // What only reads has all fields at one moment: others may write in between.
@@ -154,6 +156,9 @@ public final class FieldWindow {
     public void save() {
         if (changedFrom < changedTo) {
             call.change(key, found ? call.record() : null, changedFrom, bytes, changedFrom - start, changedTo - changedFrom);
+            if (call.messages().count() == messagesBefore) {
+                call.changed(KeyEvent.SETBIT, 1);
+            }
         }
         changedTo = 0;
     }

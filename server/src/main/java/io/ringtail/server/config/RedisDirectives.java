@@ -78,7 +78,7 @@ final class RedisDirectives {
             max-new-connections-per-cycle max-new-tls-connections-per-cycle
             maxmemory-clients maxmemory-eviction-tenacity maxmemory-samples
             min-replicas-max-lag min-replicas-to-write min-slaves-max-lag min-slaves-to-write mptcp
-            no-appendfsync-on-rewrite notify-keyspace-events oom-score-adj oom-score-adj-values
+            no-appendfsync-on-rewrite oom-score-adj oom-score-adj-values
             prefetch-batch-max-size proc-title-template propagation-error-behavior
             rdb-del-sync-files rdb-save-incremental-fsync rdb-version-check rdbchecksum rdbcompression
             rdma-bind rdma-completion-vector rdma-port rdma-rx-size
@@ -97,7 +97,7 @@ final class RedisDirectives {
             tls-auth-clients tls-auth-clients-user tls-ca-cert-dir tls-ca-cert-file tls-cert-file tls-ciphers tls-ciphersuites
             tls-client-cert-file tls-client-key-file tls-client-key-file-pass tls-dh-params-file tls-key-file
             tls-key-file-pass tls-prefer-server-ciphers tls-protocols tls-session-cache-size tls-session-cache-timeout
-            tls-session-caching tracking-table-max-keys
+            tls-session-caching
             unixsocket unixsocketgroup unixsocketperm vset-force-single-threaded-execution
             zset-max-listpack-entries zset-max-listpack-value zset-max-ziplist-entries zset-max-ziplist-value
             """

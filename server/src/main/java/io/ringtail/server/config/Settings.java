@@ -71,6 +71,13 @@ public final class Settings {
             "normal " + (256L << 20) + " 0 0 slave " + (256L << 20) + " " + (64L << 20) + " 60 pubsub " + (32L << 20)
                     + " " + (8L << 20) + " 60",
             "bytes of replies a client may leave unread, by class, before it is closed");
+    public static final Setting NOTIFY_KEYSPACE_EVENTS = changeable(
+            "notify-keyspace-events", new EventFlags(), "", "which events of keys are published, in Redis' letters");
+    public static final Setting TRACKING_TABLE_MAX_KEYS = changeable(
+            "tracking-table-max-keys",
+            SettingType.number(0, Integer.MAX_VALUE, "COUNT"),
+            "1000000",
+            "keys remembered for CLIENT TRACKING; 0 is as many as memory allows");
     public static final Setting IO_THREADS = fixedAtStart(
             "io-threads", SettingType.number(1, 128, "COUNT"), "1", "event loops that serve connections");
     public static final Setting WORKER_THREADS = fixedAtStart(

@@ -1,7 +1,6 @@
 package io.ringtail.server.conversation;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.protocol.BufferMemory;
@@ -12,12 +11,14 @@ import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestDecoder;
 import io.ringtail.server.command.path.CommandErrors;
 import io.ringtail.server.command.path.Outcome;
+import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.loop.RateLimitedLog;
 import io.ringtail.server.loop.SharedReceiveBuffer;
 import io.ringtail.server.session.Connection;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Tracker;
 import io.ringtail.server.session.Transaction;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +87,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     private final ReplyMemory replyMemory;
     private final ReplyWriter reply;
     private final AtomicInteger pushedBytes = new AtomicInteger();
+    private final PushedMessages pushed = new PushedMessages();
     private final Session session;
     private State state = State.SERVING;
     private @Nullable Request waiting;
@@ -110,6 +112,8 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     private boolean stalled;
     private boolean awaitsMemory;
     private int answeredInTurn;
+    /** The last command was answered by a push. The next one waits for the next turn, or its reply would go first. */
+    private boolean hasPushedAnswer;
     /** A protocol error was answered, which the client may see only after it has sent all it wanted to. */
     private boolean lingers;
 
@@ -137,6 +141,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         long id = context.services.sessions().nextId();
         session = new Session(id, this, wire.peer(), wire.local(), wire.isLoopback(), System.currentTimeMillis());
         session.authenticated(authenticated);
+        session.loopIndex(context.post.index());
         replyMemory = new ReplyMemory(context.clientMemory.forReplies(session), context.clientMemory.budget(), context.services.table());
         reply = new ReplyWriter(replyMemory);
         turnReads = new TurnReads(session);
@@ -162,6 +167,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         waiting = null;
         awaiting = null;
         held.drop();
+        pushed.drop();
         context.services.sessions().remove(session);
         context.remove(this);
         context.memory.add(-countedBytes);
@@ -171,6 +177,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         if (!workerHasIt) {
             reply.release();
             session.endTransaction();
+            context.services.messaging().forget(session);
         }
     }
 
@@ -271,12 +278,16 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         if (session.isAuthenticated() != authenticatedLimits || authenticatedLimits) {
             readLimits();
         }
+        if (pushed.bytes() > 0 && reply.size() == 0 && state == State.SERVING && !overOutputLimit()) {
+            // Ahead of the replies: after RESET or HELLO the client could not read them.
+            hold(new HeldReply(this, takePushed(), 0, null, null), null);
+        }
         moreToServe = false;
         context.dispatcher.startClock();
         try {
             // The first request is run at once; if more have come with it, their keys are fetched together.
             int previewed = 1;
-            while (state == State.SERVING && decoder.next(request)) {
+            while (state == State.SERVING && !hasPushedAnswer && decoder.next(request)) {
                 session.announced(false);
                 session.state().nextCommand();
                 String refusal = request.refusal();
@@ -293,6 +304,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
                     return;
                 }
             }
+            moreToServe = hasPushedAnswer;
             if (state == State.SERVING) {
                 context.dispatcher.forgetFetched(session);
             }
@@ -515,13 +527,20 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     }
 
     private long outputLimit() {
+        if (session.isSubscribed()) {
+            return context.limits.ofSubscribers().hardBytes();
+        }
         return session.isAuthenticated()
                 ? context.limits.outputBytes()
                 : Math.min(Limits.UNAUTHENTICATED_OUTPUT_BYTES, context.limits.outputBytes());
     }
 
+    private long unsentBytes() {
+        return pushed.bytes() + held.bytes() + wire.pendingBytes();
+    }
+
     private boolean overOutputLimit() {
-        return reply.size() + held.bytes() + wire.pendingBytes() > outputLimit();
+        return reply.size() + unsentBytes() > outputLimit();
     }
 
     /**
@@ -532,7 +551,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         if (state == State.CLOSED) {
             return;
         }
-        long output = held.bytes() + wire.pendingBytes();
+        long output = unsentBytes();
         outputBytes = output;
         long bytes = output + bytesOf(waiting) + bytesOf(working) + bytesOf(awaiting) + transactionBytes();
         long grown = bytes - countedBytes;
@@ -614,8 +633,12 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     public void endTurn(@Nullable HeldTurn turn) {
         atTurnEnd = false;
         int answered = answeredInTurn;
+        hasPushedAnswer = false;
         answeredInTurn = 0;
         if (state == State.CLOSED || state == State.ON_WORKER) {
+            if (pushed.bytes() > MAX_PUSHED_BYTES) {
+                wire.close();
+            }
             return;
         }
         session.wrote(false);
@@ -643,6 +666,9 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
             // Nobody is told of these writes.
             WriteGroup ignored = session.state().unsettled.takeGroup();
         }
+        if (pushed.bytes() > 0) {
+            sendPushed(turn);
+        }
         if (behind && held.isEmpty()) {
             if (out == null) {
                 goOnSoon();
@@ -665,6 +691,28 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         countMemory();
         if (context.clientMemory.budget().isTight()) {
             decoder.trim();
+        }
+    }
+
+    private ByteBuf takePushed() {
+        ByteBuf out = pushed.take(wire.allocator(), context.pushScratch);
+        session.sent(out.readableBytes());
+        context.dispatcher.threadMetrics().sent(out.readableBytes());
+        return out;
+    }
+
+    private void sendPushed(@Nullable HeldTurn turn) {
+        Tracker tracker = session.tracker();
+        boolean isReading = tracker != null && tracker.holdsBack && state != State.SERVING && state != State.ENDING;
+        if (isReading || behind) {
+            // A request that waits for all held output would wait for ever behind a stream of messages.
+            return;
+        }
+        ByteBuf out = takePushed();
+        if (turn == null && held.isEmpty()) {
+            send(out);
+        } else {
+            hold(new HeldReply(this, out, 0, null, null), turn);
         }
     }
 
@@ -751,7 +799,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     private void closeOverLimit() {
         context.services.metrics().outputLimitDisconnections.increment();
         WARNINGS.warn("closed {}: it left {} bytes of replies unread, client-output-buffer-limit allows {}", session.peer(),
-                reply.size() + held.bytes() + wire.pendingBytes(), outputLimit());
+                reply.size() + unsentBytes(), outputLimit());
         state = State.ENDING;
         wire.close();
     }
@@ -848,6 +896,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     private void workDone(Request work, Outcome outcome, long position) {
         if (state == State.CLOSED) {
             reply.release();
+            context.services.messaging().forget(session);
             return;
         }
         working = null;
@@ -905,21 +954,37 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
 
     @Override
     public void push(byte[] encoded) {
-        if (pushedBytes.addAndGet(encoded.length) > MAX_PUSHED_BYTES) {
+        if (context.loop.inEventLoop()) {
+            pushHere(encoded);
+        } else if (pushedBytes.addAndGet(encoded.length) > MAX_PUSHED_BYTES) {
             wire.close();
-            return;
+        } else {
+            EventLoopLoop.execute(context.loop, () -> {
+                pushedBytes.addAndGet(-encoded.length);
+                pushHere(encoded);
+            });
         }
-        context.loop.execute(() -> {
-            pushedBytes.addAndGet(-encoded.length);
-            if (state == State.CLOSED || state == State.ENDING) {
-                return;
-            }
-            if (wire.pendingBytes() + held.bytes() + encoded.length > context.limits.outputBytes()) {
-                closeOverLimit();
-                return;
-            }
-            send(Unpooled.wrappedBuffer(encoded));
-        });
+    }
+
+    private void pushHere(byte[] encoded) {
+        if (state != State.CLOSED && state != State.ENDING) {
+            pushed.add(encoded);
+            joinTurn();
+        }
+    }
+
+    @Override
+    public void answerByPush(byte[] encoded) {
+        pushHere(encoded);
+        hasPushedAnswer = true;
+        answeredInTurn -= session.replyMode() == ReplyMode.ON ? 1 : 0;
+    }
+
+    @Override
+    public Runnable holdOutput() {
+        HeldReply gate = HeldReply.toCome(this);
+        hold(gate, null);
+        return () -> EventLoopLoop.execute(context.loop, () -> gate.arrived(new byte[0]));
     }
 
     @Override
@@ -945,6 +1010,9 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     /** Gives back memory an idle connection does not need, and ends one that is idle for longer than it may. */
     void everySecond(long nowMillis) {
         countMemory();
+        if (session.isSubscribed() && pushed.isSlowFor(context.limits.ofSubscribers(), outputBytes, nowMillis)) {
+            closeOverLimit();
+        }
         long idleMillis = nowMillis - session.activeMillis();
         if (state != State.SERVING || idleMillis < 2000) {
             return;
@@ -953,7 +1021,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         reply.trim();
         countMemory();
         long limit = context.limits.idleMillis();
-        if (limit > 0 && idleMillis > limit && !session.isMonitor()) {
+        if (limit > 0 && idleMillis > limit && !session.isMonitor() && !session.isSubscribed()) {
             wire.close();
         }
     }

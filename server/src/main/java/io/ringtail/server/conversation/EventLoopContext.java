@@ -14,6 +14,7 @@ import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.loop.SharedReceiveBuffer;
+import io.ringtail.server.messaging.PostOffice;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -59,6 +60,8 @@ public final class EventLoopContext {
     /** What this loop's connections hold. */
     final MemoryShare memory;
     final Dispatcher dispatcher;
+    final PostOffice post;
+    final byte[] pushScratch = new byte[16 << 10];
     public final SharedReceiveBuffer receiveBuffer = new SharedReceiveBuffer();
 
     private final LoopData loopData;
@@ -95,6 +98,7 @@ public final class EventLoopContext {
         this.memory = new MemoryShare(clientMemory.budget());
         this.loopData = services.data().openLoop(loop, this::beginTurn, this::forwarded);
         this.data = loopData.execution();
+        this.post = services.messaging().openLoop(loop, this::beginTurn, loopData.links());
         this.busyNanos = services.metrics().newLoop();
         this.dispatcher = new Dispatcher(services, data);
     }
@@ -165,6 +169,7 @@ public final class EventLoopContext {
     }
 
     private void endTurn() {
+        post.endTurn();
         inTurn = false;
         long position = neededPosition;
         neededPosition = 0;

@@ -3,6 +3,7 @@ package io.ringtail.server.conversation;
 import io.ringtail.protocol.ProtocolLimits;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
+import java.util.List;
 
 /**
  * What one client may cost, kept up to date with the configuration. Safe for concurrent use: each number is one
@@ -12,6 +13,10 @@ public final class Limits {
     /** Bytes of replies a client may have pending before it has authenticated. */
     static final long UNAUTHENTICATED_OUTPUT_BYTES = 1 << 20;
 
+    /** Bytes that a subscriber may leave unread: at any moment, and for a while. */
+    record OfSubscribers(long hardBytes, long softBytes, long softMillis) {}
+
+    private volatile OfSubscribers ofSubscribers = new OfSubscribers(Long.MAX_VALUE, 0, 0);
     private volatile ProtocolLimits protocol = ProtocolLimits.DEFAULT;
     private volatile long outputBytes;
     private volatile int maxClients;
@@ -27,6 +32,7 @@ public final class Limits {
         configuration.whenChanged(Settings.CLIENT_QUERY_BUFFER_LIMIT, this::readProtocol);
         configuration.whenChanged(
                 Settings.CLIENT_OUTPUT_BUFFER_LIMIT, settings -> outputBytes = settings.outputLimitBytes("normal"));
+        configuration.whenChanged(Settings.CLIENT_OUTPUT_BUFFER_LIMIT, this::readSubscribers);
         configuration.whenChanged(Settings.MAXCLIENTS, settings -> maxClients = settings.integer(Settings.MAXCLIENTS));
         configuration.whenChanged(Settings.TIMEOUT, settings -> idleMillis = settings.number(Settings.TIMEOUT) * 1000);
         configuration.whenChanged(
@@ -44,6 +50,15 @@ public final class Limits {
                 valueBytesMax);
     }
 
+    private void readSubscribers(Configuration settings) {
+        List<String> words = settings.words(Settings.CLIENT_OUTPUT_BUFFER_LIMIT);
+        int at = words.indexOf("pubsub");
+        ofSubscribers = new OfSubscribers(
+                settings.outputLimitBytes("pubsub"),
+                Long.parseLong(words.get(at + 2)),
+                Long.parseLong(words.get(at + 3)) * 1000);
+    }
+
     private void readProtection(Configuration settings) {
         protectedMode = settings.isYes(Settings.PROTECTED_MODE)
                 && settings.text(Settings.REQUIREPASS).isEmpty();
@@ -57,6 +72,10 @@ public final class Limits {
     /** Bytes of replies a client may leave unread. */
     long outputBytes() {
         return outputBytes;
+    }
+
+    OfSubscribers ofSubscribers() {
+        return ofSubscribers;
     }
 
     public int maxClients() {

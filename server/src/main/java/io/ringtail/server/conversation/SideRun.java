@@ -68,6 +68,7 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
         this.task = task;
         this.session = new Session(0, this, peer, peer, false, context.turnMillis());
         session.authenticated(true);
+        session.loopIndex(context.post.index());
         session.database(database);
         session.protocolVersion(protocolVersion);
         reply = new ReplyWriter(context.clientMemory.forReplies(session));

@@ -23,6 +23,11 @@ final class ClusterLoopData implements LoopData {
     }
 
     @Override
+    public DataLoop links() {
+        return data;
+    }
+
+    @Override
     public boolean hasFewRequests() {
         return data.hasFewRequests();
     }

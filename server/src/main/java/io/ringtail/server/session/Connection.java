@@ -13,6 +13,18 @@ public interface Connection {
      */
     void push(byte[] encoded);
 
+    /** Answers the current command with pushed messages in place of a reply. On the connection's loop. */
+    default void answerByPush(byte[] encoded) {}
+
+    /**
+     * Keeps all that is not sent yet from being sent. On the connection's loop.
+     *
+     * @return lets it go, from any thread
+     */
+    default Runnable holdOutput() {
+        return () -> {};
+    }
+
     /** Looks again at a request that was postponed. */
     void resume();
 

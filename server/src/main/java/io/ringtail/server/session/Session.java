@@ -42,6 +42,9 @@ public final class Session {
     private List<WatchedKey> watched = List.of();
     private final ClientState state = new ClientState();
     private boolean isForwarded;
+    private int loopIndex;
+    private @Nullable Subscriptions subscriptions;
+    private @Nullable Tracker tracker;
 
     public Session(long id, Connection connection, String peer, String local, boolean loopback, long nowMillis) {
         this.id = id;
@@ -156,6 +159,42 @@ public final class Session {
 
     void monitor(boolean isSo) {
         monitor = isSo;
+    }
+
+    /** Which of the event loops serves it. */
+    public int loopIndex() {
+        return loopIndex;
+    }
+
+    public void loopIndex(int index) {
+        loopIndex = index;
+    }
+
+    public boolean isSubscribed() {
+        Subscriptions known = subscriptions;
+        return known != null && !known.isEmpty();
+    }
+
+    public int subscriptionCount(Topic.Kind kind) {
+        Subscriptions known = subscriptions;
+        return known == null ? 0 : known.count(kind);
+    }
+
+    /** Only for the thread that runs the client's command. */
+    public Subscriptions subscriptions() {
+        if (subscriptions == null) {
+            subscriptions = new Subscriptions();
+        }
+        return subscriptions;
+    }
+
+    /** Null while tracking is off. */
+    public @Nullable Tracker tracker() {
+        return tracker;
+    }
+
+    public void tracker(@Nullable Tracker asked) {
+        tracker = asked;
     }
 
     public boolean noEvict() {

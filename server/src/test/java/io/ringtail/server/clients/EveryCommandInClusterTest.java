@@ -242,6 +242,19 @@ class EveryCommandInClusterTest {
             CLUSTER SLAVES {id}
             CLUSTER SHARDS
             CLUSTER SLOTS
+            SUBSCRIBE c
+            PSUBSCRIBE c*
+            SSUBSCRIBE c
+            UNSUBSCRIBE
+            PUNSUBSCRIBE
+            SUNSUBSCRIBE
+            PUBLISH d m
+            SPUBLISH d m
+            PUBSUB CHANNELS
+            PUBSUB NUMSUB c
+            PUBSUB NUMPAT
+            PUBSUB SHARDCHANNELS
+            PUBSUB SHARDNUMSUB c
             RT.CONSISTENCY
             RT.OWNERS {t}a
             RT.RING
@@ -349,7 +362,8 @@ class EveryCommandInClusterTest {
                 .map(line -> line.replace("{port}", "" + cluster.port(0)).replace("{id}", cluster.id(0)))
                 .forEach(line -> {
                     String[] words = line.toLowerCase(Locale.ROOT).split(" ");
-                    boolean isSubcommand = List.of("object", "memory", "client", "command", "config", "module", "slowlog", "latency", "debug", "cluster")
+                    boolean isSubcommand = List.of("object", "memory", "client", "command", "config", "module", "slowlog", "latency", "debug", "cluster",
+                                    "pubsub", "script", "function")
                             .contains(words[0]) && words.length > 1;
                     requests.computeIfAbsent(isSubcommand ? words[0] + "|" + words[1] : words[0], each -> new ArrayList<>()).add(line);
                 });

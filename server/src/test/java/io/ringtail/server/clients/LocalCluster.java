@@ -144,7 +144,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Stops one; the others find out. */
-    void stop(int index) throws IOException {
+    public void stop(int index) throws IOException {
         servers.get(index).close();
     }
 

@@ -83,6 +83,10 @@ final class RealRedis implements AutoCloseable {
         return socket.askAll(requests);
     }
 
+    int port() {
+        return socket.port();
+    }
+
     @Override
     public void close() throws IOException {
         socket.close();

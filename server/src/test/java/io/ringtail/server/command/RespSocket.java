@@ -50,6 +50,20 @@ final class RespSocket implements AutoCloseable {
         return ask(List.of(line.split(" ", -1)));
     }
 
+    /** Sends an inline command without reading its reply. */
+    void send(String line) throws IOException {
+        socket.getOutputStream().write((line + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** The next reply or pushed message. */
+    String read() throws IOException {
+        return RespText.read(in);
+    }
+
+    int port() {
+        return socket.getPort();
+    }
+
     @Override
     public void close() throws IOException {
         socket.close();

@@ -21,6 +21,7 @@ final class RespText {
             case '-' -> line;
             case ':' -> line;
             case '_' -> "nil";
+            case '>' -> ">[" + String.join(" ", elements(in, Integer.parseInt(rest))) + "]";
             case ',', '#', '(' -> line;
             case '=' -> '"' + bulk(in, Integer.parseInt(rest)) + '"';
             case '$' -> rest.equals("-1") ? "nil" : '"' + bulk(in, Integer.parseInt(rest)) + '"';

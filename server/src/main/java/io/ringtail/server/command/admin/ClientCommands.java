@@ -6,7 +6,6 @@ import static io.ringtail.server.command.CommandFlag.LOADING;
 import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
 import static io.ringtail.server.command.CommandFlag.STALE;
 
-import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
@@ -17,6 +16,7 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Sessions;
+import io.ringtail.server.session.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -36,9 +36,7 @@ final class ClientCommands {
     static void register(CommandTable table, Services services) {
         ClientCommands commands = new ClientCommands(services);
         Command client = table.container("client").docs(GROUP, "2.4.0", "Depends on the subcommand", "About clients.", "");
-        add(client, "caching", 3, commands::caching, "6.0.0", "Accepted only with tracking, which there is not.", "YES|NO");
         add(client, "getname", 2, ClientCommands::getname, "2.6.9", "Answers the connection's name.", "");
-        add(client, "getredir", 2, call -> call.reply().integer(-1), "6.0.0", "Answers -1: nothing is redirected.", "");
         add(client, "id", 2, call -> call.reply().integer(call.session().id()), "5.0.0", "Answers the connection's id.", "");
         add(client, "info", 2, commands::info, "6.2.0", "Describes the connection.", "");
         add(client, "kill", -3, commands::kill, "2.4.0", "Closes connections.",
@@ -57,17 +55,16 @@ final class ClientCommands {
         add(client, "setinfo", 4, ClientCommands::setinfo, "7.2.0", "Tells the client library's name or version.",
                 "LIB-NAME libname|LIB-VER libver");
         add(client, "setname", 3, ClientCommands::setname, "2.6.9", "Names the connection.", "connection-name");
-        add(client, "tracking", -3, ClientCommands::tracking, "6.0.0", "Refused: keys are not tracked.", "ON|OFF");
-        add(client, "trackinginfo", 2, ClientCommands::trackinginfo, "6.2.0", "Says that keys are not tracked.", "");
         add(client, "unblock", -3, commands::unblock, "5.0.0", "Ends a blocked command, of which there are none.",
                         "client-id [TIMEOUT|ERROR]")
                 .flags(ADMIN);
         add(client, "unpause", 2, commands::unpause, "6.2.0", "Ends CLIENT PAUSE.", "")
                 .flags(ADMIN);
+        TrackingCommands.addTo(client, services);
         HelpText.addTo(client);
     }
 
-    private static Command add(
+    static Command add(
             Command client, String name, int arity, CommandHandler handler, String since, String summary, String syntax) {
         return client.subcommand(name, arity, handler)
                 .flags(NOSCRIPT, LOADING, STALE, CONNECTION)
@@ -128,30 +125,6 @@ final class ClientCommands {
         call.reply().ok();
     }
 
-    private void caching(Call call) {
-        throw new CommandException(
-                "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled");
-    }
-
-    private static void tracking(Call call) {
-        if (!call.is(2, "OFF")) {
-            throw new CommandException("ERR client side caching is not supported");
-        }
-        call.reply().ok();
-    }
-
-    private static void trackinginfo(Call call) {
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(3);
-        reply.bulk("flags");
-        reply.setHeader(1);
-        reply.bulk("off");
-        reply.bulk("redirect");
-        reply.integer(-1);
-        reply.bulk("prefixes");
-        reply.arrayHeader(0);
-    }
-
     private void unblock(Call call) {
         if (call.count() > 4) {
             throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + call.quoted(1) + "'. Try CLIENT HELP.");
@@ -202,10 +175,11 @@ final class ClientCommands {
     }
 
     private static Predicate<Session> ofType(Call call, int index) {
-        if (call.is(index, "NORMAL")) {
-            return session -> true;
+        if (call.is(index, "NORMAL") || call.is(index, "PUBSUB")) {
+            boolean isSubscribed = call.is(index, "PUBSUB");
+            return session -> session.isSubscribed() == isSubscribed;
         }
-        if (call.is(index, "MASTER") || call.is(index, "REPLICA") || call.is(index, "SLAVE") || call.is(index, "PUBSUB")) {
+        if (call.is(index, "MASTER") || call.is(index, "REPLICA") || call.is(index, "SLAVE")) {
             return session -> false;
         }
         throw new CommandException("ERR Unknown client type '" + call.text(index) + "'");
@@ -219,20 +193,25 @@ final class ClientCommands {
         int capacity = connection.queryCapacityBytes();
         int queried = connection.queryBytes();
         long output = connection.outputBytes();
-        String flags = (session.isMonitor() ? "O" : "")
+        String flags = (session.isMonitor() ? "O" : "") + (session.isSubscribed() ? "P" : "")
                 + (transaction != null ? "x" : "")
                 + (session.isPostponed() ? "b" : "")
+                + TrackingCommands.flags(session)
                 + (session.isClosing() ? "c" : "")
                 + (session.noEvict() ? "e" : "")
                 + (session.noTouch() ? "T" : "");
         return "id=" + session.id() + " addr=" + session.peer() + " laddr=" + session.local() + " fd=" + session.id()
                 + " name=" + session.name() + " age=" + (now - session.createdMillis()) / 1000 + " idle="
                 + Math.max(0, now - session.activeMillis()) / 1000 + " flags=" + (flags.isEmpty() ? "N" : flags) + " db="
-                + session.database() + " sub=0 psub=0 ssub=0 multi="
+                + session.database() + " sub=" + session.subscriptionCount(Topic.Kind.CHANNEL)
+                + " psub=" + session.subscriptionCount(Topic.Kind.PATTERN)
+                + " ssub=" + session.subscriptionCount(Topic.Kind.SHARD_CHANNEL)
+                + " multi="
                 + (transaction == null ? -1 : transaction.queue().size()) + " qbuf=" + queried + " qbuf-free="
                 + Math.max(0, capacity - queried) + " argv-mem=0 multi-mem=" + multiBytes + " rbs=0 rbp=0 obl=0 oll=0 omem="
                 + output + " tot-mem=" + (capacity + output + multiBytes) + " events=r cmd=" + session.lastCommand()
-                + " user=default redir=-1 resp=" + session.protocolVersion() + " lib-name=" + session.libraryName()
+                + " user=default redir=" + TrackingCommands.redirect(session)
+                + " resp=" + session.protocolVersion() + " lib-name=" + session.libraryName()
                 + " lib-ver=" + session.libraryVersion();
     }
 

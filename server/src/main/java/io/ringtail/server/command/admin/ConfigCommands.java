@@ -96,6 +96,9 @@ final class ConfigCommands {
         }
         try {
             services.configuration().change(changes);
+            if (changes.containsKey(Settings.NOTIFY_KEYSPACE_EVENTS.name())) {
+                services.messaging().replyWhenAnnounced(call);
+            }
         } catch (ConfigurationException e) {
             throw new CommandException(String.valueOf(e.getMessage()));
         }

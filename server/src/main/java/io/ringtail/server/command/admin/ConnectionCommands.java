@@ -7,6 +7,7 @@ import static io.ringtail.server.command.CommandFlag.LOADING;
 import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
 import static io.ringtail.server.command.CommandFlag.NO_AUTH;
 import static io.ringtail.server.command.CommandFlag.STALE;
+import static io.ringtail.server.command.CommandFlag.WHILE_SUBSCRIBED;
 
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
@@ -40,7 +41,7 @@ final class ConnectionCommands {
     static void register(CommandTable table, Services services) {
         ConnectionCommands commands = new ConnectionCommands(services);
         table.add("ping", -1, ConnectionCommands::ping)
-                .flags(FAST, STALE)
+                .flags(FAST, STALE, WHILE_SUBSCRIBED)
                 .docs(GROUP, "1.0.0", "O(1)", "Answers PONG, or the message.", "[message]");
         table.add("echo", 2, call -> call.reply().bulk(call.request().array(), call.request().offset(1), call.request().size(1)))
                 .flags(FAST, LOADING, STALE)
@@ -53,11 +54,11 @@ final class ConnectionCommands {
                 .docs(GROUP, "6.0.0", "O(1)", "Agrees on the protocol, and says who the server is.",
                         "[protover [AUTH username password] [SETNAME clientname]]");
         table.add("quit", -1, ConnectionCommands::quit)
-                .flags(ALLOW_BUSY, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH)
+                .flags(ALLOW_BUSY, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, WHILE_SUBSCRIBED)
                 .neverQueued()
                 .docs(GROUP, "1.0.0", "O(1)", "Closes the connection.", "");
         table.add("reset", 1, commands::reset)
-                .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
+                .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY, WHILE_SUBSCRIBED)
                 .neverQueued()
                 .docs(GROUP, "6.2.0", "O(1)", "Makes the connection as it was when new.", "");
         table.add("select", 2, commands::select)
@@ -74,7 +75,11 @@ final class ConnectionCommands {
         if (call.count() > 2) {
             throw new CommandException("ERR wrong number of arguments for 'ping' command");
         }
-        if (call.count() == 2) {
+        if (call.session().isSubscribed() && call.session().protocolVersion() == 2) {
+            call.reply().arrayHeader(2);
+            call.reply().bulk("pong");
+            call.reply().bulk(call.count() == 2 ? call.bytes(1) : new byte[0]);
+        } else if (call.count() == 2) {
             call.reply().bulk(call.request().array(), call.request().offset(1), call.request().size(1));
         } else {
             call.reply().pong();
@@ -198,6 +203,7 @@ final class ConnectionCommands {
         session.state().readLevel(null);
         session.state().writeLevel(null);
         services.sessions().stopMonitor(session);
+        services.messaging().forget(session);
         session.database(0);
         session.name("");
         session.noEvict(false);

@@ -16,6 +16,7 @@ public final class ControlCommands {
         ConnectionCommands.register(table, services);
         ClientCommands.register(table, services);
         TransactionCommands.register(table);
+        PubSubCommands.register(table, services);
         CommandCommands.register(table);
         ConfigCommands.register(table, services);
         InfoCommand.register(table, services);

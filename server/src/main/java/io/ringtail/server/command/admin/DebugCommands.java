@@ -42,11 +42,15 @@ final class DebugCommands {
         add(debug, "reload", -2, call -> reload(services, call), "Writes what is in memory to tables.", "[option ...]")
                 .flags(WORKER, NO_MULTI);
         for (String ignored : new String[] {
-            "set-active-expire", "quicklist-packed-threshold", "listpack-entries", "set-disable-deny-scripts",
+            "quicklist-packed-threshold", "listpack-entries", "set-disable-deny-scripts",
             "pause-cron", "dict-resizing"
         }) {
             add(debug, ignored, -2, call -> call.reply().ok(), "Accepted and of no effect.", "[argument ...]");
         }
+        add(debug, "set-active-expire", 3, call -> {
+            services.messaging().expireActively(call.integer(2) != 0);
+            call.reply().ok();
+        }, "Holds back the reports of expired keys, or lets them go.", "flag");
         PeerFaultCommands.addTo(debug, services);
         HelpText.addTo(debug);
     }

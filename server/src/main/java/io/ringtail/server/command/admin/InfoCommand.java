@@ -22,11 +22,13 @@ import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataStatistics;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.LatencyHistogram;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.NodeUse;
 import io.ringtail.server.peer.PeerMetrics;
 import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Topic;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -41,7 +43,7 @@ import java.util.function.BiConsumer;
 
 /**
  * {@code INFO}: one method a section, each line a number that was counted or measured. What Redis has and Ringtail has
- * not (replicas, scripts, publish/subscribe) is left out, or stands as the zero it is. Safe for concurrent use.
+ * not (replicas, eviction) is left out, or stands as the zero it is. Safe for concurrent use.
  */
 final class InfoCommand {
     /** What a section writes its lines with. */
@@ -167,6 +169,8 @@ final class InfoCommand {
                 .add("client_recent_max_output_buffer", maxOutput)
                 .add("blocked_clients", paused)
                 .add("clients_in_transaction", inTransaction)
+                .add("pubsub_clients", services.sessions().all().stream().filter(Session::isSubscribed).count())
+                .add("tracking_clients", services.messaging().tracking().clientCount())
                 .add("monitor_clients", services.sessions().monitors().size());
     }
 
@@ -251,6 +255,7 @@ final class InfoCommand {
     private void stats(Lines lines, Call call) {
         Metrics metrics = services.metrics();
         DataStatistics data = services.data().statistics();
+        Messaging messaging = services.messaging();
         long errors = metrics.errors().values().stream().mapToLong(Long::longValue).sum();
         lines.add("total_connections_received", metrics.connectionsReceived.sum())
                 .add("total_commands_processed", totalCalls())
@@ -272,8 +277,14 @@ final class InfoCommand {
                 .add("protocol_errors", metrics.protocolErrors.sum())
                 .add("client_query_buffer_limit_disconnections", metrics.queryLimitDisconnections.sum())
                 .add("client_output_buffer_limit_disconnections", metrics.outputLimitDisconnections.sum())
-                .add("pubsub_channels", 0)
-                .add("pubsub_patterns", 0)
+                .add("pubsub_channels", messaging.subscribed(Topic.Kind.CHANNEL, false).count())
+                .add("pubsub_patterns", messaging.subscribed(Topic.Kind.PATTERN, false).count())
+                .add("pubsubshard_channels", messaging.subscribed(Topic.Kind.SHARD_CHANNEL, false).count())
+                .add("pubsub_messages_from_nodes", messaging.receivedCount())
+                .add("pubsub_messages_dropped", messaging.droppedCount())
+                .add("tracking_total_keys", messaging.tracking().keyCount())
+                .add("tracking_total_items", messaging.tracking().itemCount())
+                .add("tracking_total_prefixes", messaging.tracking().prefixCount())
                 .add("total_reads_processed", data.readHits() + data.readMisses())
                 .add("slowlog_entries", services.slowLog().size());
     }

@@ -16,6 +16,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.data.ExpireTime;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
@@ -150,6 +151,7 @@ public final class SiblingCommands {
             }
         }
         call.data().write(key, call.request().array(), call.request().offset(2), call.request().size(2), expireAtMillis, seen);
+        call.changed(KeyEvent.SET, 1);
         call.reply().ok();
     }
 
@@ -164,6 +166,7 @@ public final class SiblingCommands {
         boolean found = call.data().read(key, record);
         if (found) {
             call.data().delete(key, seen);
+            call.changed(KeyEvent.DEL, 1);
         }
         call.reply().integer(found ? 1 : 0);
     }

@@ -16,6 +16,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Numbers;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -130,6 +131,7 @@ final class BitmapCommands {
         boolean set = digit == '1';
         if (index >= before || was != set) {
             call.change(key, found ? record : null, index, set ? old | mask : old & ~mask);
+            call.changed(KeyEvent.SETBIT, 1);
         }
         call.reply().integer(was ? 1 : 0);
     }
@@ -323,8 +325,10 @@ final class BitmapCommands {
         Key key = call.key(2);
         if (result.length > 0) {
             call.data().write(key, result, 0, result.length, 0);
+            call.changed(KeyEvent.SET, 2);
         } else if (call.data().exists(key)) {
             call.data().delete(key);
+            call.changed(KeyEvent.DEL, 2);
         }
         call.reply().integer(result.length);
     }

@@ -10,6 +10,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Numbers;
 import java.nio.charset.StandardCharsets;
 
@@ -83,6 +84,7 @@ final class CounterCommands {
         if (((value ^ sum) & (increment ^ sum)) < 0) {
             throw OVERFLOW;
         }
+        call.changed(KeyEvent.INCRBY, 1);
         if (call.data().keepsSiblings(key)) {
             call.data().increment(key, increment, record);
             call.reply().integer(sum);
@@ -112,6 +114,7 @@ final class CounterCommands {
         }
         byte[] text = sum.toText().getBytes(StandardCharsets.US_ASCII);
         call.data().write(key, text, 0, text.length, expireAtMillis);
+        call.changed(KeyEvent.INCRBYFLOAT, 1);
         call.reply().bulk(text);
     }
 }

@@ -11,6 +11,7 @@ import io.ringtail.engine.record.ValuePart;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 
 /**
  * When keys end: set, asked and taken away. Stateless; each handler is confined to the thread that runs its call.
@@ -86,8 +87,10 @@ final class ExpiryCommands {
         if (found) {
             if (expireAtMillis <= data.nowMillis()) {
                 data.deleteFound(key, record);
+                call.changed(KeyEvent.DEL, 1);
             } else {
                 data.expire(key, expireAtMillis);
+                call.changed(KeyEvent.EXPIRE, 1);
             }
         }
         call.reply().integer(found ? 1 : 0);
@@ -149,6 +152,7 @@ final class ExpiryCommands {
         boolean expires = call.data().read(key, record, ValuePart.NONE) && record.expireAtMillis() != 0;
         if (expires) {
             call.data().expire(key, 0);
+            call.changed(KeyEvent.PERSIST, 1);
         }
         call.reply().integer(expires ? 1 : 0);
     }

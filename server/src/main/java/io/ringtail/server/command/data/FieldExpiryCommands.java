@@ -12,6 +12,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 import java.util.function.IntToLongFunction;
 
 /**
@@ -96,13 +97,24 @@ final class FieldExpiryCommands {
     }
 
     /** Answers a number for each field, {@link #NO_FIELD} where there is none, and makes the changes. */
-    private static void forEachField(Call call, int first, IntToLongFunction answer) {
+    private static void forEachField(Call call, int first, long endMillis, IntToLongFunction answer) {
         boolean found = call.open(HASH);
         call.reply().arrayHeader(call.count() - first);
         for (int i = first; i < call.count(); i++) {
             call.reply().integer(found && call.finds(i) ? answer.applyAsLong(i) : NO_FIELD);
         }
-        call.collection().commit();
+        commit(call, endMillis);
+    }
+
+    /** Makes the changes, which have given fields an end, and names their event. */
+    private static void commit(Call call, long endMillis) {
+        OpenCollection hash = call.collection();
+        hash.commit();
+        if (hash.removed() > 0) {
+            call.removed(KeyEvent.HDEL, 1);
+        } else if (hash.hasChanges() && endMillis != Ends.UNCHANGED) {
+            call.changed(endMillis == 0 ? KeyEvent.HPERSIST : KeyEvent.HEXPIRE, 1);
+        }
     }
 
     /** Has the field that was found last end at a time; removes it when that has come. */
@@ -125,7 +137,7 @@ final class FieldExpiryCommands {
         long endMillis = ExpireTime.ofCommand(call, 2, seconds, relative, command);
         int options = ExpiryCommands.option(call, 3);
         int first = firstField(call, options == 0 ? 3 : 4, 1);
-        forEachField(call, first, field -> {
+        forEachField(call, first, endMillis, field -> {
             if (!ExpiryCommands.allows(options, call.collection().endMillis(), endMillis)) {
                 return 0;
             }
@@ -137,7 +149,7 @@ final class FieldExpiryCommands {
 
     private static void remaining(Call call, boolean seconds, boolean relative) {
         int first = firstField(call, 2, 1);
-        forEachField(call, first, field -> {
+        forEachField(call, first, 0, field -> {
             long endMillis = call.collection().endMillis();
             if (endMillis == 0) {
                 return NO_END;
@@ -149,7 +161,7 @@ final class FieldExpiryCommands {
 
     private static void persist(Call call) {
         int first = firstField(call, 2, 1);
-        forEachField(call, first, field -> {
+        forEachField(call, first, 0, field -> {
             if (call.collection().endMillis() == 0) {
                 return NO_END;
             }
@@ -219,7 +231,7 @@ final class FieldExpiryCommands {
                 end(call, i, ends.endMillis);
             }
         }
-        call.collection().commit();
+        commit(call, ends.endMillis);
     }
 
     private static void setAndExpire(Call call) {
@@ -244,7 +256,8 @@ final class FieldExpiryCommands {
                 hash.remove(request.array(), request.offset(i), request.size(i));
             }
         }
-        hash.commit();
+        call.changed(KeyEvent.HSET, 1);
+        commit(call, ends.endMillis == 0 ? Ends.UNCHANGED : ends.endMillis);
         call.reply().integer(1);
     }
 
@@ -260,6 +273,6 @@ final class FieldExpiryCommands {
                 call.collection().remove(request.array(), request.offset(i), request.size(i));
             }
         }
-        call.collection().commit();
+        commit(call, Ends.UNCHANGED);
     }
 }

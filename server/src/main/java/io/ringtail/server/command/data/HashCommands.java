@@ -16,6 +16,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Numbers;
 import io.ringtail.server.command.RandomElements;
 import java.nio.charset.StandardCharsets;
@@ -139,6 +140,7 @@ final class HashCommands {
             put(call, i, request.array(), request.offset(i + 1), request.size(i + 1), 0, found && call.finds(i));
         }
         call.collection().commit();
+        call.changed(KeyEvent.HSET, 1);
         return call.collection().added();
     }
 
@@ -161,6 +163,9 @@ final class HashCommands {
             }
         }
         call.collection().commit();
+        if (call.collection().removed() > 0) {
+            call.removed(KeyEvent.HDEL, 1);
+        }
         call.reply().integer(call.collection().removed());
     }
 
@@ -183,6 +188,7 @@ final class HashCommands {
         Call.checkElement(call.key(1), request.size(2));
         hash.add(request.array(), request.offset(2), request.size(2), increment, found);
         hash.commit();
+        call.changed(KeyEvent.HINCRBY, 1);
         call.reply().integer(sum);
     }
 
@@ -206,6 +212,7 @@ final class HashCommands {
         byte[] text = sum.toText().getBytes(StandardCharsets.US_ASCII);
         put(call, 2, text, 0, text.length, found ? hash.endMillis() : 0, found);
         hash.commit();
+        call.changed(KeyEvent.HINCRBYFLOAT, 1);
         call.reply().bulk(text);
     }
 

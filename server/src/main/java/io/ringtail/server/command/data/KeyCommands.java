@@ -16,6 +16,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 import java.util.Arrays;
 
 /**
@@ -103,6 +104,7 @@ final class KeyCommands {
             Key key = call.key(i);
             if (call.data().read(key, call.record(), ValuePart.NONE)) {
                 call.data().deleteFound(key, call.record());
+                call.changed(KeyEvent.DEL, i);
                 deleted++;
             }
         }
@@ -143,6 +145,8 @@ final class KeyCommands {
         if (!sameKey(call)) {
             Key to = call.key(2, call.otherKey());
             transfer(call, to);
+            call.changed(KeyEvent.RENAME_FROM, 1);
+            call.changed(KeyEvent.RENAME_TO, to);
             call.data().deleteFound(call.key(1), call.record());
         }
         call.reply().ok();
@@ -158,6 +162,8 @@ final class KeyCommands {
             return;
         }
         transfer(call, to);
+        call.changed(KeyEvent.RENAME_FROM, 1);
+        call.changed(KeyEvent.RENAME_TO, to);
         call.data().deleteFound(call.key(1), call.record());
         call.reply().integer(1);
     }
@@ -184,6 +190,7 @@ final class KeyCommands {
             return;
         }
         transfer(call, to);
+        call.changed(KeyEvent.COPY_TO, to);
         call.reply().integer(1);
     }
 
@@ -198,12 +205,17 @@ final class KeyCommands {
             return;
         }
         transfer(call, to);
+        call.changed(KeyEvent.MOVE_FROM, 1);
+        call.changed(KeyEvent.MOVE_TO, to);
         call.data().deleteFound(call.key(1), call.record());
         call.reply().integer(1);
     }
 
     /** Writes what was read into the call's record, expiry and all, under another key. */
     private static void transfer(Call call, Key to) {
+        if (to.database() != call.database() && call.messages().wants(KeyEvent.NEW) && !call.data().exists(to)) {
+            call.changed(KeyEvent.NEW, to);
+        }
         Record record = call.record();
         if (record.showsCollection()) {
             CopiedCollection.read(call, call.key(1)).write(call.data(), to);

@@ -12,6 +12,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.RdbWriter;
 
@@ -113,8 +114,10 @@ final class SerializationCommands {
             } else {
                 CopiedCollection.write(data, key, elements, expireAtMillis);
             }
+            call.changed(KeyEvent.RESTORE, 1);
         } else if (found) {
             data.delete(key);
+            call.changed(KeyEvent.DEL, 1);
         }
         call.reply().ok();
     }

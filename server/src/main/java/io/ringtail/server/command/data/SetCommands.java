@@ -16,6 +16,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.NamedElements;
 import io.ringtail.server.command.Numbers;
 import io.ringtail.server.command.RandomElements;
@@ -82,6 +83,9 @@ final class SetCommands {
             put(call, set, i, found && call.finds(i));
         }
         set.commit();
+        if (set.added() > 0) {
+            call.changed(KeyEvent.SADD, 1);
+        }
         call.reply().integer(set.added());
     }
 
@@ -94,6 +98,9 @@ final class SetCommands {
             }
         }
         set.commit();
+        if (set.removed() > 0) {
+            call.removed(KeyEvent.SREM, 1);
+        }
         call.reply().integer(set.removed());
     }
 
@@ -134,6 +141,10 @@ final class SetCommands {
             from.remove(request.array(), request.offset(3), request.size(3));
             from.commit();
             to.commit();
+            call.removed(KeyEvent.SREM, 1);
+            if (to.added() > 0) {
+                call.changed(KeyEvent.SADD, 2);
+            }
         }
         call.reply().integer(there ? 1 : 0);
     }
@@ -162,6 +173,9 @@ final class SetCommands {
             set.remove(member, 0, member.length);
         }
         set.commit();
+        if (!taken.isEmpty()) {
+            call.removed(KeyEvent.SPOP, 1);
+        }
     }
 
     private static long positive(Call call, int argument) {

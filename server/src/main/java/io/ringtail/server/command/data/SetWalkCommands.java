@@ -20,6 +20,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.NamedElements;
 import io.ringtail.server.command.Numbers;
 import io.ringtail.server.command.RandomElements;
@@ -94,15 +95,15 @@ final class SetWalkCommands {
                     }
                 })
                 .docs("set", "7.0.0", "O(N), N members", "Counts what is in all of several sets.", "numkeys key [key ...] [LIMIT limit]");
-        table.add("sinterstore", -3, call -> store(call, SetJoin.intersection(gathered(call))))
+        table.add("sinterstore", -3, call -> store(call, SetJoin.intersection(gathered(call)), KeyEvent.SINTERSTORE))
                 .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, READS_FIRST)
                 .keys(1, -1, 1)
                 .docs("set", "1.0.0", "O(N), N members", "Stores what is in all of several sets.", "destination key [key ...]");
-        table.add("sunionstore", -3, call -> store(call, SetJoin.union(gathered(call))))
+        table.add("sunionstore", -3, call -> store(call, SetJoin.union(gathered(call)), KeyEvent.SUNIONSTORE))
                 .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, READS_FIRST)
                 .keys(1, -1, 1)
                 .docs("set", "1.0.0", "O(N), N members", "Stores what is in any of several sets.", "destination key [key ...]");
-        table.add("sdiffstore", -3, call -> store(call, SetJoin.difference(gathered(call))))
+        table.add("sdiffstore", -3, call -> store(call, SetJoin.difference(gathered(call)), KeyEvent.SDIFFSTORE))
                 .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, READS_FIRST)
                 .keys(1, -1, 1)
                 .docs("set", "1.0.0", "O(N), N members", "Stores what is in the first of several sets and in no other.", "destination key [key ...]");
@@ -184,7 +185,7 @@ final class SetWalkCommands {
         batch.writeSetTo(call.reply());
     }
 
-    private static void store(Call call, SetJoin join) {
+    private static void store(Call call, SetJoin join, KeyEvent event) {
         KeyBatch batch = new KeyBatch(INSTEAD);
         try (join) {
             while (join.next()) {
@@ -207,8 +208,10 @@ final class SetWalkCommands {
                 members.put(array, offset, size, NO_VALUE, 0, 0, 0, false);
             });
             data.changeElements(key, null, members, true);
+            call.changed(event, 1);
         } else if (found) {
             data.deleteFound(key, before);
+            call.changed(KeyEvent.DEL, 1);
         }
         call.reply().integer(count);
     }

@@ -19,6 +19,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 
 /**
  * Strings read, written and cut: {@code GET}, {@code SET} and their relatives.
@@ -192,8 +193,12 @@ final class StringCommands {
         }
         if ((options & ANY_EXPIRY) != 0 && expireAtMillis <= data.nowMillis()) {
             data.delete(key);
+            call.changed(KeyEvent.DEL, 1);
         } else {
             store(call, key, 2, expireAtMillis);
+            if ((options & ANY_EXPIRY) != 0) {
+                call.changed(KeyEvent.EXPIRE, 1);
+            }
         }
         if (!get) {
             reply.ok();
@@ -213,6 +218,7 @@ final class StringCommands {
     private static void setWithTime(Call call, boolean seconds, String command) {
         long expireAtMillis = ExpireTime.ofOption(call, 2, seconds, true, command);
         store(call, call.key(1), 3, expireAtMillis);
+        call.changed(KeyEvent.EXPIRE, 1);
         call.reply().ok();
     }
 
@@ -230,6 +236,7 @@ final class StringCommands {
         bulkOrNull(call.reply(), record, found);
         if (found) {
             call.data().delete(key);
+            call.changed(KeyEvent.DEL, 1);
         }
     }
 
@@ -247,11 +254,14 @@ final class StringCommands {
         if ((options & ANY_EXPIRY) != 0) {
             if (expireAtMillis <= data.nowMillis()) {
                 data.delete(key);
+                call.changed(KeyEvent.DEL, 1);
             } else {
                 data.expire(key, expireAtMillis);
+                call.changed(KeyEvent.EXPIRE, 1);
             }
         } else if ((options & PERSIST) != 0 && record.expireAtMillis() != 0) {
             data.expire(key, 0);
+            call.changed(KeyEvent.PERSIST, 1);
         }
     }
 
@@ -301,8 +311,9 @@ final class StringCommands {
         Key key = call.key(1);
         Record record = call.record();
         int added = request.size(2);
+        call.changed(KeyEvent.APPEND, 1);
         if (!call.readToChange(key, record)) {
-            store(call, key, 2, 0);
+            call.data().write(key, request.array(), request.offset(2), added, 0);
             call.reply().integer(added);
             return;
         }
@@ -352,6 +363,7 @@ final class StringCommands {
         }
         int end = checkedSize(call, at > call.maxValueSize() ? at : at + added);
         call.change(key, found ? record : null, (int) at, request.array(), request.offset(3), added);
+        call.changed(KeyEvent.SETRANGE, 1);
         call.reply().integer(Math.max(before, end));
     }
 
@@ -359,6 +371,7 @@ final class StringCommands {
     private static void store(Call call, Key key, int index, long expireAtMillis) {
         Request request = call.request();
         call.data().write(key, request.array(), request.offset(index), request.size(index), expireAtMillis);
+        call.changed(KeyEvent.SET, key);
     }
 
     private static void bulkOrNull(ReplyWriter reply, Record record, boolean found) {

@@ -57,4 +57,9 @@ public final class CommandErrors {
                 .replace('\r', ' ')
                 .replace('\n', ' ');
     }
+
+    static String whileSubscribed(Command command) {
+        return "ERR Can't execute '" + command.fullName()
+                + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context";
+    }
 }

@@ -16,6 +16,7 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.metrics.ThreadMetrics;
 import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Tracker;
 import io.ringtail.server.session.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -78,6 +79,13 @@ public final class Dispatcher {
         if (!session.isAuthenticated() && !command.has(CommandFlag.NO_AUTH)) {
             return reject(session, reply, command, "NOAUTH Authentication required.");
         }
+        if (session.isSubscribed() && session.protocolVersion() == 2 && !command.has(CommandFlag.WHILE_SUBSCRIBED)) {
+            return reject(session, reply, command, CommandErrors.whileSubscribed(command));
+        }
+        Tracker tracker = session.tracker();
+        if (tracker != null && !tracker.isKnown) {
+            return Outcome.POSTPONED;
+        }
         boolean isDistributed = false;
         try {
             isDistributed = execution.begin(session.state());
@@ -115,6 +123,14 @@ public final class Dispatcher {
                 return reject(session, reply, command, error);
             }
             return queue(session, transaction, command, request, reply);
+        }
+        if (command.has(CommandFlag.PUBLISHES)) {
+            if (session.state().unsettled.hasWrites()) {
+                return Outcome.BEHIND;
+            }
+            if (services.pause().holds(true) || services.messaging().isCongested(session)) {
+                return Outcome.POSTPONED;
+            }
         }
         if (command.has(CommandFlag.TRACES)) {
             return trace(session, command, request, reply);
@@ -171,7 +187,8 @@ public final class Dispatcher {
 
     /** Has the keys of the reads among the next requests fetched together with those of the command that waits. */
     public void fetchAhead(RequestDecoder decoder, Session session) {
-        if (session.transaction() == null && session.state().isFetching()) {
+        // A tracked key has to be remembered before it is read.
+        if (session.transaction() == null && session.tracker() == null && session.state().isFetching()) {
             decoder.preview(fetchPreview);
             placement.fetchAhead(fetchPreview, session);
         }
@@ -239,6 +256,10 @@ public final class Dispatcher {
         }
         session.announced(true);
         session.began(command.fullName());
+        Tracker tracker = session.tracker();
+        if (tracker != null) {
+            TrackedReads.begin(services, tracker, command, request, execution.isDistributed());
+        }
         if (TransactionRun.of(command, session) == null) {
             MonitorFeed.send(services, session, request);
         }

@@ -11,8 +11,10 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.ThreadMetrics;
 import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Tracker;
 import io.ringtail.server.session.Transaction;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +34,14 @@ final class Runner {
     final ThreadMetrics threadMetrics;
 
     private final Services services;
+    private final Messaging messaging;
     private final Call call;
     private final Execution execution;
     private long lastUnreadableNanos = System.nanoTime() - UNREADABLE_LOG_INTERVAL_NANOS - 1;
 
     Runner(Services services, Call call) {
         this.services = services;
+        this.messaging = services.messaging();
         this.call = call;
         this.execution = call.execution();
         this.threadMetrics = services.metrics().newThread(services.table().indexed().size());
@@ -89,12 +93,14 @@ final class Runner {
     private boolean attempt(Command command, @Nullable Transaction transaction, Request request, ReplyWriter reply) {
         Session session = call.session();
         call.begin(command, request, reply, session.database());
+        call.messages().begin(messaging.eventFlags());
         boolean writes = command.has(CommandFlag.WRITE) || transaction != null;
         if (!writes && !command.has(CommandFlag.EXCLUSIVE)) {
             if (command.has(CommandFlag.READONLY)) {
                 execution.awaitExclusive();
             }
-            command.handler().run(call);
+            call.run(command);
+            publish(session);
             return true;
         }
         TransactionRun queue = transaction == null ? null : new TransactionRun(services, this, call, transaction);
@@ -102,22 +108,30 @@ final class Runner {
             Preparation.prepare(services.table(), call, command, transaction);
         }
         boolean hasEntered = execution.enter();
+        Tracker tracker = session.tracker();
+        long afterHlc = tracker != null && tracker.noLoop && writes ? messaging.tracking().writes(tracker) : -1;
         try {
             if (writes) {
-                execution.admit(command.has(CommandFlag.READS_FIRST));
+                execution.admit(command.has(CommandFlag.READS_FIRST) && !call.messages().wantsEvents());
             }
             if (queue == null) {
-                command.handler().run(call);
+                call.run(command);
             } else {
                 queue.stage();
             }
             execution.commit();
+            if (tracker != null && transaction != null) {
+                TrackedReads.committed(services, tracker, transaction);
+            }
         } catch (Restart e) {
             if (e.reason() == Restart.Reason.LONG_WORK) {
                 return false;
             }
             throw e;
         } finally {
+            if (tracker != null && afterHlc >= 0) {
+                messaging.tracking().wrote(tracker, afterHlc);
+            }
             if (hasEntered && execution.exit()) {
                 session.wrote(true);
             }
@@ -126,10 +140,17 @@ final class Runner {
             // Even if it has changed nothing: its reply may tell of a write that the log has yet to take.
             session.wrote(true);
         }
+        publish(session);
         if (queue != null) {
             queue.finish();
         }
         return true;
+    }
+
+    private void publish(Session session) {
+        if (call.messages().count() > 0) {
+            messaging.publish(session, call.messages().take());
+        }
     }
 
     /** The error reply for what a handler has thrown. Logs what is not the client's own fault. */

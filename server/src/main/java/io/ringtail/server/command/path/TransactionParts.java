@@ -114,6 +114,10 @@ final class TransactionParts implements Parts {
     }
 
     private static boolean isAlone(Command command, Request request, Set<Integer> slots) {
+        if (command.has(CommandFlag.PUBLISHES)) {
+            // Subscribers are to find what the commands before it have written.
+            return true;
+        }
         return slots.isEmpty()
                 ? command.has(CommandFlag.WRITE)
                 : slots.size() > 1 || Preparation.elementsWanted(command, request) > 1;

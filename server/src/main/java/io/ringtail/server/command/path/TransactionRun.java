@@ -11,6 +11,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.Message;
 import io.ringtail.server.command.Numbers;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.session.Session;
@@ -99,6 +100,7 @@ final class TransactionRun {
 
     private static boolean isDeferred(Command command) {
         return !command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WRITE)
+                && !command.has(CommandFlag.PUBLISHES)
                 && !IN_TURN.contains(command.fullName());
     }
 
@@ -136,10 +138,11 @@ final class TransactionRun {
             return new Step(database, protocol, 0, null, NOTHING);
         }
         int mark = out.mark();
+        int published = call.messages().count();
         long startNanos = call.clockNanos();
         String error = null;
         try {
-            command.handler().run(call.begin(command, request, out, database));
+            call.begin(command, request, out, database).run(command);
             call.execution().keep();
         } catch (Restart e) {
             if (session.state().awaitsElements()) {
@@ -154,6 +157,7 @@ final class TransactionRun {
             out.rollback(mark);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             call.execution().rollBack();
+            List<Message> ignored = call.messages().takeFrom(published);
             error = runner.errorOf(command, e);
             out.rollback(mark);
             out.error(error);

@@ -1,6 +1,7 @@
 package io.ringtail.server.command.service;
 
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.transport.ReplyPath;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  */
 public interface LoopData {
     Execution execution();
+
+    /** The loop's way to other nodes, for messages and scripts; null when they stay on this node. */
+    default @Nullable DataLoop links() {
+        return null;
+    }
 
     /** Whether this turn has something for other nodes, but so little that it is worth a moment to gather more. */
     default boolean hasFewRequests() {

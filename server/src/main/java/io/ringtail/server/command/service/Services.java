@@ -2,6 +2,7 @@ package io.ringtail.server.command.service;
 
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.config.Configuration;
+import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.SlowLog;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
 public record Services(
         Configuration configuration,
         Sessions sessions,
+        Messaging messaging,
         Pause pause,
         Metrics metrics,
         SlowLog slowLog,

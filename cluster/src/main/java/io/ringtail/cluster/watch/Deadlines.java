@@ -1,0 +1,106 @@
+package io.ringtail.cluster.watch;
+
+import io.ringtail.engine.record.Key;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When keys expire next, as far as a bound on memory allows: the earliest deadlines are kept. Guarded by its
+ * {@link KeyWatch}.
+ *
+ * <p>Invariant: no deadline before the {@linkplain #horizon horizon} has been dropped.
+ */
+final class Deadlines {
+    private static final int ENTRY_BYTES = 200;
+
+    /** When an encoded key expires, as a whole or in part. Ordered by time, then by key. */
+    record Deadline(long millis, ByteBuffer key, boolean isWhole) implements Comparable<Deadline> {
+        static final Deadline NEVER = new Deadline(Long.MAX_VALUE, ByteBuffer.allocate(0), false);
+
+        static Deadline of(long millis, Key key, boolean isWhole) {
+            return new Deadline(millis, ByteBuffer.wrap(Arrays.copyOf(key.bytes(), key.size())), isWhole);
+        }
+
+        Key decoded() {
+            byte[] encoded = new byte[key.limit()];
+            key.get(0, encoded);
+            return new Key().setEncoded(encoded, 0, encoded.length);
+        }
+
+        @Override
+        public int compareTo(Deadline other) {
+            return millis != other.millis ? Long.compare(millis, other.millis) : key.compareTo(other.key);
+        }
+    }
+
+    private final long bytesMax;
+    private final Map<ByteBuffer, Deadline> byKey = new HashMap<>();
+    private final TreeSet<Deadline> byTime = new TreeSet<>();
+    private Deadline horizon = Deadline.NEVER;
+    private long bytes;
+
+    Deadlines(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /** Of two deadlines of one key the earlier stays. */
+    void add(Deadline deadline) {
+        Deadline known = byKey.get(deadline.key);
+        if (deadline.compareTo(known == null ? horizon : known) >= 0) {
+            return;
+        }
+        if (known != null) {
+            remove(known);
+        }
+        byKey.put(deadline.key, deadline);
+        byTime.add(deadline);
+        bytes += ENTRY_BYTES + deadline.key.limit();
+        while (bytes > bytesMax) {
+            horizon = byTime.last();
+            remove(horizon);
+        }
+    }
+
+    @Nullable Deadline find(Key key) {
+        return byKey.isEmpty() ? null : byKey.get(ByteBuffer.wrap(key.bytes(), 0, key.size()));
+    }
+
+    /** Returns whether it was there. */
+    boolean remove(Deadline deadline) {
+        boolean wasThere = byKey.remove(deadline.key, deadline);
+        if (wasThere) {
+            byTime.remove(deadline);
+            bytes -= ENTRY_BYTES + deadline.key.limit();
+        }
+        return wasThere;
+    }
+
+    Deadline first() {
+        return byTime.isEmpty() ? Deadline.NEVER : byTime.first();
+    }
+
+    /** The earliest deadline that was dropped. */
+    Deadline horizon() {
+        return horizon;
+    }
+
+    boolean hasRoom() {
+        return bytes < bytesMax / 2;
+    }
+
+    /** Takes later deadlines again: the caller goes on to look for those that were dropped. */
+    void liftHorizon() {
+        horizon = Deadline.NEVER;
+    }
+
+    void clear(int database) {
+        byTime.stream()
+                .filter(each -> (each.key.get(Key.DATABASE_OFFSET) & 0xFF) == database)
+                .toList()
+                .forEach(this::remove);
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Watches this node's store for keys that change or expire, while some client wants to know.
+ *
+ * <p>May use the engine, {@code clock} and {@code transport}. Start at {@link io.ringtail.cluster.watch.KeyWatch}.
+ */
+@NullMarked
+package io.ringtail.cluster.watch;
+
+import org.jspecify.annotations.NullMarked;

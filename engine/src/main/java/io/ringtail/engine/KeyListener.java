@@ -1,0 +1,15 @@
+package io.ringtail.engine;
+
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+
+/**
+ * Hears which keys of a store change, whoever changes them. Unlike a {@link MergeListener} it is there only while
+ * somebody asks. Called under the store's write lock: it must not block.
+ */
+public interface KeyListener {
+    /** A record was merged into a key or an element. Both are valid until this returns; the value may be missing. */
+    void changed(Key key, Record written);
+
+    void cleared(int database);
+}

@@ -1,0 +1,30 @@
+package io.ringtail.server.config;
+
+/** The letters of {@code notify-keyspace-events}. Pure. */
+public final class EventFlags implements SettingType {
+    /** What {@code A} stands for. */
+    private static final String ALL = "g$lshzxetd";
+
+    private static final String ORDER = ALL + "nKEm";
+
+    /** Each letter once, and {@code A} spelt out. Other characters are left out. */
+    public static String spelt(String flags) {
+        String given = flags.replace("A", ALL);
+        StringBuilder spelt = new StringBuilder();
+        ORDER.chars().filter(letter -> given.indexOf(letter) >= 0).forEach(spelt::appendCodePoint);
+        return spelt.toString();
+    }
+
+    @Override
+    public String canonical(String text) {
+        if (!text.chars().allMatch(letter -> letter == 'A' || ORDER.indexOf(letter) >= 0)) {
+            throw new IllegalArgumentException("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+        }
+        return spelt(text).replace(ALL, "A");
+    }
+
+    @Override
+    public String placeholder() {
+        return "LETTERS";
+    }
+}
