@@ -20,6 +20,7 @@
     <module>protocol</module>
     <module>engine</module>
     <module>cluster</module>
+    <module>lua</module>
     <module>server</module>
     <module>simulation</module>
     <module>bench</module>
@@ -38,6 +39,8 @@
     <zero-allocation-hashing.version>2026.0</zero-allocation-hashing.version>
     <lz4.version>1.13.0</lz4.version>
     <zstd.version>1.5.7-28</zstd.version>
+    <!-- The last version that compiles Lua 5.1; version 3 compiles Lua 5.2. -->
+    <luaj.version>2.0.3</luaj.version>
     <jctools.version>4.0.7</jctools.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
@@ -86,6 +89,7 @@
         <scope>import</scope>
       </dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-protocol</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-lua</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-server</artifactId><version>${project.version}</version></dependency>
@@ -107,6 +111,7 @@
       <dependency><groupId>net.openhft</groupId><artifactId>zero-allocation-hashing</artifactId><version>${zero-allocation-hashing.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
+      <dependency><groupId>org.luaj</groupId><artifactId>luaj-jse</artifactId><version>${luaj.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

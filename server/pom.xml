@@ -16,6 +16,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-protocol</artifactId></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-lua</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-cluster</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>

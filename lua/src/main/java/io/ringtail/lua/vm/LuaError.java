@@ -1,0 +1,40 @@
+package io.ringtail.lua.vm;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An error that a script can catch. The frames stay as they are while it is thrown, so {@link Machine#valueOf} can add
+ * the script's line where the error is caught.
+ */
+public final class LuaError extends RuntimeException {
+    private final @Nullable Object value;
+
+    /** How many calls below the current one the error is blamed on; negative for none. */
+    final int level;
+
+    private LuaError(@Nullable Object value, int level) {
+        super(null, null, false, false);
+        this.value = value;
+        this.level = level;
+    }
+
+    /** An error with exactly this value. */
+    public static LuaError of(@Nullable Object value) {
+        return new LuaError(value, -1);
+    }
+
+    /** An operation of the language has failed. */
+    public static LuaError runtime(String message) {
+        return new LuaError(message, 0);
+    }
+
+    /** A builtin blames its caller. */
+    public static LuaError library(String message) {
+        return new LuaError(message, 1);
+    }
+
+    /** The value, without a line. */
+    public @Nullable Object value() {
+        return value;
+    }
+}
