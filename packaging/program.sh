@@ -28,6 +28,7 @@ make_program() {
   jvm_flags
   printf '%s\n' "$reply" > "$program/lib/jvm.flags"
   install -m 644 "$home/LICENSE" "$program/LICENSE"
+  install -m 644 "$packaging/luaj.LICENSE" "$program/lib/luaj.LICENSE"
   install -m 644 "$packaging/ringtail.conf" "$program/ringtail.conf"
   chmod -R u=rwX,go=rX "$program"
   # The JVM uses its cache of classes only with files of the time and size that they had when the cache was made.
@@ -40,9 +41,11 @@ make_program() {
 # Makes the Java that the program runs on. It has the modules that the jars $@ refer to, and jcmd for operators.
 make_runtime() {
   local modules
+  # LuaJ refers to java.scripting for a part that Ringtail does not use.
   # A class of Chronicle that Ringtail does not use refers to java.desktop, which is larger than the others together.
   modules=$("$java_home/bin/jdeps" --multi-release "$min_java" --ignore-missing-deps --list-deps "$@" \
-    | sed -n 's:^ *\(\(java\|jdk\)\.[a-z.]*\).*:\1:p' | grep -vx java.desktop | sort -u | paste -s -d ,)
+    | sed -n 's:^ *\(\(java\|jdk\)\.[a-z.]*\).*:\1:p' | grep -vx -e java.desktop -e java.scripting \
+    | sort -u | paste -s -d ,)
   "$java_home/bin/jlink" --add-modules "$modules,jdk.jcmd" --output "$program/runtime" \
     --strip-java-debug-attributes --no-header-files --no-man-pages --compress zip-6
 }

@@ -107,6 +107,9 @@ public final class Operators {
 
     @Nullable Object arithmetic(
             int operation, @Nullable Object left, @Nullable Object right, int leftRegister, int rightRegister) {
+        if (operation == Lua.OP_POW && ConstantGuard.MARK.equals(right)) {
+            return left;
+        }
         Double x = Values.asNumber(left, budget);
         Double y = Values.asNumber(right, budget);
         if (x != null && y != null) {

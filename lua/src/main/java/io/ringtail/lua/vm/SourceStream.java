@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Feeds source text to LuaJ, one token after the other. It charges the budget for the compiler's work, and remembers
- * the token for a syntax error. It also reads numerals and refuses control characters, where LuaJ differs from Lua.
+ * the token for a syntax error. It also rewrites or refuses the tokens that LuaJ would treat otherwise than Redis.
  */
 @SuppressWarnings("InputStreamSlowMultibyteRead") // LuaJ reads single bytes
 final class SourceStream extends InputStream {
@@ -19,12 +19,17 @@ final class SourceStream extends InputStream {
     private final String name;
     private final Budget budget;
     private final Workspace workspace;
+    private final ConstantGuard guard = new ConstantGuard();
 
     /** Where the next piece begins. A piece is a token, a comment or one character of white space. */
     private int next;
 
     private String previous = "";
+    private String written = "";
+
+    /** What the compiler gets for the piece that the script has {@link #written}. */
     private String piece = "";
+
     private int delivered;
     private boolean hasEnded;
 
@@ -69,7 +74,7 @@ final class SourceStream extends InputStream {
 
     /** The token that the compiler has read last. The compiler is one character ahead. */
     String lastToken() {
-        String token = delivered > 1 ? piece : previous;
+        String token = delivered > 1 ? written : previous;
         return hasEnded ? "<eof>" : token.substring(0, Math.min(token.length(), MAX_QUOTED_BYTES));
     }
 
@@ -78,13 +83,14 @@ final class SourceStream extends InputStream {
     }
 
     private void advance() {
-        previous = piece;
+        previous = written;
         delivered = 0;
         int from = next;
         int c = Strings.at(text, from);
         if (c < 0 || c == ' ') {
             // A space behind the text tells an error at the last token from an error at the end.
-            piece = " ";
+            written = " ";
+            piece = written;
             next++;
             return;
         }
@@ -96,7 +102,25 @@ final class SourceStream extends InputStream {
         long size = Strings.isSpace(c) ? 0 : TOKEN_BYTES + 4L * (next - from);
         budget.allocate(size);
         workspace.size += size;
-        piece = isNumeral ? decimal(text.substring(from, next)) : text.substring(from, next);
+        written = text.substring(from, next);
+        piece = isNumeral ? decimal(written) : allowNesting(written);
+        if (!Strings.isSpace(c) && !written.startsWith("--")) {
+            piece = guard.before(written, isNumeral).concat(piece);
+        }
+    }
+
+    /** LuaJ refuses {@code [[} inside {@code [[ … ]]}. So such a string or comment gets longer brackets. */
+    private String allowNesting(String token) {
+        int start = token.startsWith("--") ? 2 : 0;
+        if (!token.startsWith("[[", start) || !token.endsWith("]]") || token.indexOf("[[", start + 2) < 0) {
+            return token;
+        }
+        String level = "=";
+        while (token.contains("]" + level)) {
+            budget.scan(token.length());
+            level += level;
+        }
+        return token.substring(0, start + 1) + level + token.substring(start + 1, token.length() - 1) + level + "]";
     }
 
     private String decimal(String numeral) {

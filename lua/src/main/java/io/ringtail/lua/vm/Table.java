@@ -100,7 +100,7 @@ public final class Table extends HeapObject {
         return this;
     }
 
-    void checkWritable() {
+    private void checkWritable() {
         if (isFrozen) {
             throw LuaError.runtime("Attempt to modify a readonly table");
         }
