@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes what a script returns as one reply. Calls no metamethods. Confined to one thread. */
 final class ResultWriter {
     /** A table may contain itself. At this depth an error takes its place. */
-    private static final int MAX_DEPTH = 1000;
+    private static final int MAX_DEPTH = 250;
 
     private final Budget budget;
     private final long limitBytes;

@@ -87,6 +87,7 @@ class LimitsTest {
         "local function f() assert(pcall(f)) end f()",
         "local function f() coroutine.wrap(f)() end f()",
         "local function f() pcall(cjson.decode, ('['):rep(2e3)) string.gsub('a', 'a', f) end f()",
+        "local t = {} t[1] = t local function f() pcall(cjson.encode, t) table.sort({1, 2}, f) end f()",
         "return setmetatable({}, {__index = function(t) return t.x end}).x",
         "string.find(('a'):rep(1e5), ('a?'):rep(1e5))",
         "cjson.decode_max_depth(1e9) cjson.decode(('['):rep(1e5))",

@@ -8,7 +8,9 @@ import io.ringtail.lua.vm.LuaError;
 import io.ringtail.lua.vm.Numbers;
 import io.ringtail.lua.vm.Strings;
 import io.ringtail.lua.vm.Table;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 
 /** One call of {@code cjson.decode}. A zero byte ends the text, as in Redis. */
 final class JsonDecoder {
@@ -17,10 +19,23 @@ final class JsonDecoder {
         T_OBJ_BEGIN, T_OBJ_END, T_ARR_BEGIN, T_ARR_END, T_STRING, T_NUMBER, T_BOOLEAN, T_NULL, T_COLON, T_COMMA, T_END
     }
 
+    /** An object or an array that has begun. Recursion would take a megabyte of stack for 1,000 of them. */
+    private static final class Container {
+        final Table table;
+        final boolean isObject;
+        int count;
+
+        Container(Table table, boolean isObject) {
+            this.table = table;
+            this.isObject = isObject;
+        }
+    }
+
     private final Budget budget;
     private final JsonLibrary settings;
     private final String text;
     private final Buffer unescaped;
+    private final List<Container> open = new ArrayList<>();
     private int at;
 
     // The latest token: where it begins, what should be there, and its value if it has one.
@@ -40,50 +55,46 @@ final class JsonDecoder {
             throw LuaError.library("JSON parser does not support UTF-16 or UTF-32");
         }
         budget.step(text.length() / 4);
-        Object value = value(next("value"), 1);
+        Object root = begin(next("value"));
+        while (!open.isEmpty()) {
+            readMember(open.getLast());
+        }
         require(next("the end"), Token.T_END);
-        return value;
+        return root;
     }
 
-    private Object value(Token token, int depth) {
+    /** A scalar, or a table that is still empty. */
+    private Object begin(Token token) {
         return switch (token) {
             case T_STRING, T_NUMBER, T_BOOLEAN, T_NULL -> scalar;
-            case T_OBJ_BEGIN -> object(depth);
-            case T_ARR_BEGIN -> array(depth);
+            case T_OBJ_BEGIN, T_ARR_BEGIN -> {
+                open.add(new Container(newTable(open.size() + 1), token == Token.T_OBJ_BEGIN));
+                yield open.getLast().table;
+            }
             default -> throw unexpected(token.name(), start);
         };
     }
 
-    private Table object(int depth) {
-        Table table = newTable(depth);
-        Token token = next("object key string");
-        if (token == Token.T_OBJ_END) {
-            return table;
+    /** Begins the next member of a container, or closes the container. */
+    private void readMember(Container container) {
+        String member = container.isObject ? "object key string" : "value";
+        String separator = container.isObject ? "comma or object end" : "comma or array end";
+        Token token = next(container.count == 0 ? member : separator);
+        if (token == (container.isObject ? Token.T_OBJ_END : Token.T_ARR_END)) {
+            open.removeLast();
+            return;
         }
-        while (true) {
+        if (container.count++ > 0) {
+            require(token, Token.T_COMMA);
+            token = next(member);
+        }
+        if (container.isObject) {
             require(token, Token.T_STRING);
             Object key = scalar;
             require(next("colon"), Token.T_COLON);
-            table.set(key, value(next("value"), depth + 1));
-            if (ends(next("comma or object end"), Token.T_OBJ_END)) {
-                return table;
-            }
-            token = next("object key string");
-        }
-    }
-
-    private Table array(int depth) {
-        Table table = newTable(depth);
-        Token token = next("value");
-        if (token == Token.T_ARR_END) {
-            return table;
-        }
-        for (int index = 1; ; index++) {
-            table.set(index, value(token, depth + 1));
-            if (ends(next("comma or array end"), Token.T_ARR_END)) {
-                return table;
-            }
-            token = next("value");
+            container.table.set(key, begin(next("value")));
+        } else {
+            container.table.set(container.count, begin(token));
         }
     }
 
@@ -92,13 +103,6 @@ final class JsonDecoder {
             throw LuaError.library("Found too many nested data structures (" + depth + ") at character " + at);
         }
         return budget.hold(new Table(budget));
-    }
-
-    private boolean ends(Token token, Token end) {
-        if (token != end) {
-            require(token, Token.T_COMMA);
-        }
-        return token == end;
     }
 
     private void require(Token token, Token wanted) {

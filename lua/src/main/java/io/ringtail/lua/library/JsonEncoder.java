@@ -28,7 +28,11 @@ final class JsonEncoder {
     }
 
     String encode(@Nullable Object value) {
-        value(value, 1);
+        try {
+            value(value, 1);
+        } catch (StackOverflowError e) {
+            throw LuaError.outOfStack();
+        }
         return out.finish();
     }
 

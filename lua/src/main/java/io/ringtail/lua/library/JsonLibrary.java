@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** The table {@code cjson}, and the settings that a script makes through it. */
 final class JsonLibrary {
-    /** The depth that no setting raises: the encoder and the decoder recurse. */
+    /** The depth that no setting raises. */
     private static final int MAX_DEPTH = 1000;
 
     private static final List<String> SWITCH = List.of("off", "on", "null");

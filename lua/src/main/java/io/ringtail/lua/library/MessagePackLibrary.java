@@ -53,7 +53,11 @@ final class MessagePackLibrary {
                 throw LuaError.library(
                         "stack overflow (too many return values at once; use unpack_one or unpack_limit instead.)");
             }
-            values.add(decoder.value(0));
+            try {
+                values.add(decoder.value(0));
+            } catch (StackOverflowError e) {
+                throw LuaError.outOfStack();
+            }
         }
         if (!takesAll) {
             values.addFirst(decoder.offset() == data.length() ? -1.0 : decoder.offset());

@@ -52,7 +52,11 @@ final class PatternMatcher {
         for (start = from; start <= (isAnchored ? from : text.length()); start++) {
             captureCount = 0;
             unfinished = 0;
-            end = match(start, isAnchored ? 1 : 0, 0);
+            try {
+                end = match(start, isAnchored ? 1 : 0, 0);
+            } catch (StackOverflowError e) {
+                throw LuaError.outOfStack();
+            }
             if (end != FAILED) {
                 return true;
             }

@@ -33,6 +33,14 @@ public final class LuaError extends RuntimeException {
         return new LuaError(message, 1);
     }
 
+    /**
+     * A builtin's recursion has used up the thread's stack before reaching its own limit. That may happen deep inside
+     * nested calls, because the size of a frame depends on how far the JVM has compiled its method.
+     */
+    public static LuaError outOfStack() {
+        return library("C stack overflow");
+    }
+
     /** The value, without a line. */
     public @Nullable Object value() {
         return value;

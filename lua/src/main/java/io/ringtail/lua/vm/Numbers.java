@@ -82,6 +82,10 @@ public final class Numbers {
 
     /** The number that a string spells between white space, or null. */
     public static @Nullable Double parse(String text) {
+        long integer = plainDigits(text, 0, text.length());
+        if (integer >= 0) {
+            return (double) integer;
+        }
         int from = skipSpace(text, 0);
         int to = end(text, from);
         return to == from || Strings.at(text, skipSpace(text, to)) > 0 ? null : parse(text, from, to);
@@ -90,13 +94,19 @@ public final class Numbers {
     /** The value of the numeral {@code [from, to)}, which {@link #end} has found. */
     public static double parse(String text, int from, int to) {
         int start = skipSign(text, from);
-        long integer = 0;
-        int at = start;
-        while (at < to && at - start < EXACT_DIGITS && Strings.isDigit(text.charAt(at))) {
-            integer = integer * 10 + text.charAt(at++) - '0';
-        }
-        double value = at == to ? (double) integer : unsigned(text.substring(start, to).toLowerCase(Locale.ROOT));
+        long integer = plainDigits(text, start, to);
+        double value = integer >= 0 ? (double) integer : unsigned(text.substring(start, to).toLowerCase(Locale.ROOT));
         return text.charAt(from) == '-' ? -value : value;
+    }
+
+    /** The value of a short run of decimal digits; -1 for all other text. */
+    private static long plainDigits(String text, int from, int to) {
+        long value = from == to || to - from > EXACT_DIGITS ? -1 : 0;
+        for (int at = from; at < to && value >= 0; at++) {
+            char c = text.charAt(at);
+            value = Strings.isDigit(c) ? value * 10 + c - '0' : -1;
+        }
+        return value;
     }
 
     private static double unsigned(String numeral) {
