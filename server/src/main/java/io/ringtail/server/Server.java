@@ -14,6 +14,7 @@ import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.SlowLog;
 import io.ringtail.server.net.Listener;
+import io.ringtail.server.script.Scripts;
 import io.ringtail.server.session.Pause;
 import io.ringtail.server.session.Sessions;
 import java.io.IOException;
@@ -65,6 +66,7 @@ public final class Server implements AutoCloseable {
                 configuration,
                 sessions,
                 new Messaging(configuration, sessions),
+                new Scripts(configuration, data.functions()),
                 new Pause(),
                 new Metrics(),
                 new SlowLog(),
@@ -116,6 +118,7 @@ public final class Server implements AutoCloseable {
      * @throws IOException naming the address that cannot be listened on
      */
     public int open() throws IOException {
+        services.scripts().open();
         int port = listener.reserve();
         ClusterView cluster = data.cluster();
         if (cluster != null) {
@@ -171,6 +174,7 @@ public final class Server implements AutoCloseable {
         }
         services.messaging().close();
         try {
+            services.scripts().threads().close();
             listener.close();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -42,6 +42,9 @@ class ArchitectureTest {
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
             Map.entry("protocol", List.of()),
             Map.entry("protocol.client", List.of("protocol")),
+            Map.entry("lua", List.of("protocol", "lua.vm", "lua.library")),
+            Map.entry("lua.library", List.of("protocol", "lua.vm")),
+            Map.entry("lua.vm", List.of("protocol")),
             Map.entry("engine.record", List.of()),
             Map.entry("engine.io", List.of()),
             Map.entry("engine.commitlog", List.of("engine.io", "engine.record")),
@@ -93,6 +96,11 @@ class ArchitectureTest {
                             "cluster.node", "cluster.quorum", "cluster.replica", "cluster.ring", "cluster.topology",
                             "cluster.transport", "cluster.watch", "server.command", "server.config", "server.loop",
                             "server.session")),
+            Map.entry(
+                    "server.script",
+                    List.of("protocol", "lua", "cluster.clock", "cluster.execution", "cluster.gossip",
+                            "cluster.message", "cluster.node", "cluster.quorum", "cluster.ring", "cluster.topology",
+                            "cluster.transport", "server.command", "server.config", "server.session")),
             Map.entry("server.config", List.of()),
             Map.entry("server.metrics", List.of()),
             Map.entry("server.session", List.of("protocol", "engine.record", "cluster.execution", "cluster.message")),
@@ -106,7 +114,7 @@ class ArchitectureTest {
                     "server.command.path",
                     List.of("protocol", "protocol.client", "engine.record", "cluster.execution", "cluster.memory",
                             "cluster.message", "cluster.quorum", "cluster.topology", "server.command",
-                            "server.command.service", "server.config", "server.messaging", "server.metrics", "server.session")),
+                            "server.command.service", "server.config", "lua", "server.messaging", "server.metrics", "server.script", "server.session")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
                     "server.peer",
@@ -124,7 +132,8 @@ class ArchitectureTest {
             "protocol", Set.of(),
             "engine", Set.of(),
             "cluster", Set.of("engine"),
-            "server", Set.of("protocol", "cluster", "engine"));
+            "lua", Set.of("protocol"),
+            "server", Set.of("protocol", "cluster", "engine", "lua"));
 
     @Test
     void everyModuleIsLookedAt() {

@@ -1,6 +1,10 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.ValuePart;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is remembered of a client's current command from one attempt to the next. Reused for each command; confined to
@@ -28,14 +32,36 @@ public final class Attempt {
     /** How much of large values has to be fetched: all, none, or none if this node has them in memory. */
     public ValuePart wanted = ValuePart.ALL;
 
+    /** How much longer than other commands it may take at another node. */
+    public long extraMillis;
+
     boolean isPlaced;
     int retries;
     private int memoryRetries;
+    private @Nullable ScriptAttempts scripts;
 
     public void nextCommand() {
         needsReplica = false;
         retries = 0;
         memoryRetries = 0;
+        scripts = null;
+        extraMillis = 0;
+    }
+
+    public ScriptAttempts scripts() {
+        if (scripts == null) {
+            scripts = new ScriptAttempts();
+        }
+        return scripts;
+    }
+
+    /** See {@link ScriptAttempts#isLong}. */
+    public boolean isLong() {
+        return scripts != null && scripts.isLong;
+    }
+
+    public Collection<Key> undeclaredKeys() {
+        return scripts == null ? List.of() : scripts.undeclared.values();
     }
 
     /** Whether it is settled that the command runs here, and its records have been asked for. */

@@ -65,6 +65,7 @@ final class Changes {
     private int count;
     private int kept;
     private long bytes;
+    private long borrowedBytes;
 
     int count() {
         return count;
@@ -73,6 +74,11 @@ final class Changes {
     /** About what they have taken of the heap. */
     long bytes() {
         return bytes;
+    }
+
+    /** Of large values, which stay in arrays of their callers. */
+    long borrowedBytes() {
+        return borrowedBytes;
     }
 
     // ---- staging
@@ -87,6 +93,7 @@ final class Changes {
             bytes += record.encode(change.encoded, 0);
         } else if (record.valueSize() > COPIED_BYTES_MAX) {
             change.register.merge(record);
+            borrowedBytes += record.valueSize();
         } else {
             bytes += change.register.copyOf(record).size();
             if (!record.hasValue()) {
@@ -187,6 +194,14 @@ final class Changes {
                 .map(each -> Arrays.copyOfRange(each.bytes(), MemberKeys.memberOffset(each), each.size()));
     }
 
+    /** The keys of a database that changes may have left alive; a key may come several times. */
+    Stream<Key> writtenKeys(int database) {
+        return changes.subList(0, count).stream()
+                .filter(change -> !change.register.isTombstone())
+                .map(change -> change.key)
+                .filter(key -> key.database() == database && !key.hasSubkey());
+    }
+
     /** The latest change of a key that is more than an expiry. */
     private @Nullable Change findValue(Key key) {
         Change found = find(key);
@@ -280,6 +295,7 @@ final class Changes {
             decoded = bytes > COPIED_BYTES_MAX ? new Record() : decoded;
             kept = 0;
             bytes = 0;
+            borrowedBytes = 0;
         }
     }
 

@@ -23,6 +23,7 @@ public final class ClientState {
     KnownSynced synced = new KnownSynced();
     long writtenHlc;
     boolean staysOnLoop;
+    @Nullable Suspension suspension;
 
     private @Nullable ConsistencyLevel readLevel;
     private @Nullable ConsistencyLevel writeLevel;
@@ -117,6 +118,20 @@ public final class ClientState {
         attempt.nextCommand();
         if (fetched.count > 0 && --fetched.ahead < 0) {
             fetched.clear();
+        }
+    }
+
+    /** Of the current command; null nearly always. */
+    public @Nullable Suspension suspension() {
+        return suspension;
+    }
+
+    /** The command has ended, or starts from its beginning. */
+    public void endSuspension() {
+        Suspension ended = suspension;
+        if (ended != null) {
+            suspension = null;
+            ended.end();
         }
     }
 

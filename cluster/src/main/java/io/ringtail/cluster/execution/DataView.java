@@ -146,7 +146,7 @@ public final class DataView {
      */
     public void copy(Key from, Record read, Key to) {
         boolean isLarge = read.wholeValueSize() > COPIED_AT_ONCE_MAX && !read.isCausal() && !keepsSiblings(to);
-        if (isLarge && overlay.isAlone && !overlay.changes.touch(from) && store.prepareCopy(from, read, to)) {
+        if (isLarge && overlay.mayCommitEarly() && !overlay.changes.touch(from) && store.prepareCopy(from, read, to)) {
             outgoing.setValue(version(to), actor, read.expireAtMillis(), NOTHING, 0, 0);
             overlay.commitEarly();
             overlay.pin();
@@ -255,7 +255,7 @@ public final class DataView {
     }
 
     private void writeState(Key key, Record made) {
-        overlay.write(key, made, siblings.isWhole());
+        overlay.write(key, made, siblings.isWhole() && (overlay.guard == null || !overlay.isAlone));
         if (!siblings.isWhole() && overlay.isAlone) {
             // The store keeps what was pruned from the context, and the next state has to be made of that.
             overlay.commitEarly();
@@ -323,7 +323,9 @@ public final class DataView {
      */
     public PausingCursor scan(int database, long fromToken, long throughToken) {
         overlay.commitEarly();
-        return overlay.source.scan(database, fromToken, throughToken);
+        return overlay.guard == null
+                ? overlay.source.scan(database, fromToken, throughToken)
+                : new StagedScan(this, overlay, database, fromToken, throughToken);
     }
 
     /** Which keys are asked for. Filters that are equal take the same keys. */
@@ -335,19 +337,23 @@ public final class DataView {
     /** Hands over each live key of a database that a filter takes, in ring order. The next key overwrites it. */
     public void eachKey(int database, KeyFilter filter, Consumer<Key> taker) {
         overlay.commitEarly();
-        overlay.source.eachKey(database, filter, taker);
+        if (overlay.changes.count() == 0) {
+            overlay.source.eachKey(database, filter, taker);
+        } else {
+            Source.eachKey(scan(database, 0, -1), filter, taker);
+        }
     }
 
     public long countKeys(int database) {
         overlay.commitEarly();
-        return overlay.source.countKeys(database);
+        return overlay.changes.count() == 0 ? overlay.source.countKeys(database) : scan(database, 0, -1).countRest();
     }
 
     /** Finds a live key of a database where most keys are deleted or expired; null if there is none. */
     public @Nullable Key someKey(int database) {
         overlay.commitEarly();
         Key held = node.someKey(database);
-        if (overlay.isAlone || (held != null && exists(held))) {
+        if (overlay.mayCommitEarly() || (held != null && exists(held))) {
             return held;
         }
         try (RecordCursor cursor = scan(database, 0, -1)) {

@@ -8,6 +8,7 @@ import io.ringtail.engine.record.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -32,7 +33,7 @@ public final class Execution implements AutoCloseable {
     final StoreCommit storeCommit;
     ClientState client = new ClientState();
 
-    private final Overlay overlay;
+    final Overlay overlay;
     private final DataView view;
     /** Clients that have changed something in this turn. */
     private final List<KnownSynced> changed = new ArrayList<>();
@@ -187,6 +188,9 @@ public final class Execution implements AutoCloseable {
         if (peers != null && (peers.ringView().isFrozen() || peers.ringView().ring() != ring)) {
             throw Restart.Reason.LATER.restart();
         }
+        if (!node.claims.isEmpty() && overlay.guard == null && !isDistributed) {
+            overlay.guard = node.claims;
+        }
         overlay.commitsAtOnce(readsFirst);
     }
 
@@ -232,9 +236,42 @@ public final class Execution implements AutoCloseable {
 
     /** Lets go of what is fetched and locked for a client that is gone. */
     public void abandon(ClientState gone) {
+        gone.endSuspension();
         gone.endWait();
         if (fetcher != null) {
             fetcher.release(gone);
+        }
+    }
+
+    // ---- scripts
+
+    /** Says that the command runs scripts, which may touch any key. Between {@link #enter} and {@link #admit}. */
+    public void guardKeys() {
+        overlay.guard = isDistributed ? fetcher().scriptLocks : node.claims;
+        if (client.attempt.isLong()) {
+            if (client.suspension == null) {
+                Set<Long> touched = client.attempt.scripts().touched;
+                client.suspension = new Suspension(node, touched, section.nowMillis(), isDistributed);
+            }
+            attach(client.suspension);
+        }
+    }
+
+    /** Goes on with the changes of a suspended command, until {@link #exit} or {@link #detach}. */
+    public void attach(Suspension suspension) {
+        if (suspension.isDistributed() != isDistributed) {
+            throw Restart.Reason.LATER.restart();
+        }
+        overlay.attach(suspension);
+        overlay.guard = isDistributed && fetcher != null ? fetcher.scriptLocks : suspension;
+    }
+
+    /** A script's thread has run a command. Threads that wait for the exclusive section go first. */
+    public void detach() {
+        overlay.detach();
+        store.release();
+        while (node.exclusive().hasQueuedThreads() && !node.exclusive().isLocked()) {
+            Thread.yield();
         }
     }
 

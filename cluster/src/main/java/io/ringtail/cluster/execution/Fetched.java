@@ -58,6 +58,7 @@ final class Fetched {
     /** How many later commands may use the records: those that had come when the reads began. */
     int ahead;
     int lockedSlot = -1;
+    ScriptLocks.@Nullable Held scriptLocks;
     /** Whether this node's store shows all that the command has written. */
     boolean isHeldHere = true;
     @Nullable Entry toCompare;
@@ -68,7 +69,11 @@ final class Fetched {
     private @Nullable Map<ByteBuffer, Entry> index;
 
     boolean isLocked() {
-        return lockedSlot >= 0;
+        return lockedSlot >= 0 || (scriptLocks != null && !scriptLocks.slots.isEmpty());
+    }
+
+    boolean holds(int slot) {
+        return lockedSlot == slot || (scriptLocks != null && scriptLocks.slots.get(slot));
     }
 
     /** The entry of a key, a new one if it has none. */

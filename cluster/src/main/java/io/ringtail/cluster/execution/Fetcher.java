@@ -12,6 +12,10 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,11 @@ public final class Fetcher {
     /** Smaller values are fetched even if the command looks at a part of them only. */
     private static final int LEFT_BYTES_MIN = 4096;
 
+    final ScriptLocks scriptLocks;
+
+    /** Writes whose slot was let go of before they had their quorums, the oldest first. */
+    private final ArrayDeque<WriteGroup> releasedEarly = new ArrayDeque<>();
+
     private final Execution execution;
     private final Peers peers;
     private final long selfId;
@@ -39,6 +48,7 @@ public final class Fetcher {
     Fetcher(Execution execution, Peers peers) {
         this.execution = execution;
         this.peers = peers;
+        this.scriptLocks = new ScriptLocks(execution, peers);
         this.selfId = peers.selfId();
         this.quorums = peers.quorums();
         this.locks = peers.locks();
@@ -69,6 +79,40 @@ public final class Fetcher {
             of.add(keys[i]);
         }
         return (slot < 0 || lock(client, slot)) && ask(client);
+    }
+
+    /** {@link #fetch} for a script, under the locks of all its keys' slots. There is always something to wait for. */
+    public void fetchLocked(ClientState client, Key[] keys, int count, Runnable resume) {
+        Fetched of = client.fetched;
+        of.clear();
+        memory.addKeys(of, count);
+        client.attempt.isPlaced = true;
+        of.resume = resume;
+        TreeMap<Integer, Key> bySlot = new TreeMap<>();
+        for (int i = 0; i < count; i++) {
+            bySlot.putIfAbsent(keys[i].slot(), of.add(keys[i]).key);
+        }
+        scriptLocks.lock(client, bySlot.values().iterator(), true, () -> {
+            if (ask(client)) {
+                resume.run();
+            }
+        });
+    }
+
+    /** Calls back when a quorum read at any node finds what this loop has written under slot locks so far. */
+    public void whenLockedWritesEnd(Runnable then) {
+        whenDone(List.copyOf(releasedEarly).iterator(), then);
+    }
+
+    private static void whenDone(Iterator<WriteGroup> groups, Runnable then) {
+        while (groups.hasNext()) {
+            WriteGroup group = groups.next();
+            if (!group.isDone()) {
+                group.whenDone(() -> whenDone(groups, then));
+                return;
+            }
+        }
+        then.run();
     }
 
     /** Returns whether the client has the lock now. If not, its keys are asked for when it gets the lock. */
@@ -106,6 +150,9 @@ public final class Fetcher {
     /** Brings what the last attempt at a placed command has missed; whether there is nothing to wait for. */
     public boolean fetchMissing(ClientState client) {
         Fetched of = client.fetched;
+        if (scriptLocks.tryMissing(client)) {
+            return false;
+        }
         MemberGathering gathering = of.pendingGathering();
         int number = of.number;
         if (gathering != null) {
@@ -327,17 +374,25 @@ public final class Fetcher {
         int slot = of.lockedSlot;
         WriteGroup writes = client.unsettled.group;
         if (slot >= 0 && (of.isHeldHere || writes == null || writes.isDone())) {
+            if (writes != null && releasedEarly.peekLast() != writes) {
+                releasedEarly.add(writes);
+            }
             // The next command of the slot finds in this node's store what this one has written.
             locks.release(slot);
         } else if (slot >= 0 && writes != null) {
             writes.whenDone(() -> locks.release(slot));
         }
+        ScriptLocks.release(of, writes);
+        client.endSuspension();
         of.lockedSlot = -1;
         of.clear();
         client.attempt.isPlaced = false;
     }
 
     void endTurn() {
+        while (!releasedEarly.isEmpty() && releasedEarly.getFirst().isDone()) {
+            releasedEarly.remove();
+        }
         memory.release();
     }
 }

@@ -78,8 +78,7 @@ public final class Forwarder {
             listener.replied(reply, at, size);
         };
         long name = client.copies.clientName;
-        int offset = command.arrayOffset() + command.position();
-        if (!peers.forwarding().forward(memberId, name, command.array(), offset, command.remaining(), counting)) {
+        if (!peers.forwarding().forward(memberId, name, command, client.attempt.extraMillis, counting)) {
             throw new QuorumException("NOREPLICAS the node that carries out commands on this key cannot be reached");
         }
     }

@@ -1,6 +1,8 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.quorum.MemberSet;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * Takes a client's command to the member that carries it out, and asks members what became of it. Confined to the loop.
@@ -11,10 +13,19 @@ public interface Forwarding {
 
     /**
      * @param client whose command it is
+     * @param extraMillis see {@link Attempt#extraMillis}
      * @param listener told how it ended, not from within this call
      * @return false when it was not sent
      */
-    boolean forward(long memberId, long client, byte[] bytes, int offset, int size, ForwardListener listener);
+    boolean forward(long memberId, long client, ByteBuffer command, long extraMillis, ForwardListener listener);
+
+    /**
+     * Asks for the lock of a slot at a member; 0 is this node.
+     *
+     * @param told once, and not from within this call, whether it is granted
+     * @return gives the lock back, or stops waiting for it. It has to be called in any case
+     */
+    Runnable lock(long memberId, int slot, boolean waits, Consumer<Boolean> told);
 
     /**
      * Asks a member, which may be this one, how many nodes have what it has written for a client.

@@ -37,6 +37,8 @@ public final class LocalCoordinator {
         }
     }
 
+    final Claims claims = new Claims();
+
     private final Store store;
     private final WallClock wallClock;
     private final ReentrantLock exclusive;

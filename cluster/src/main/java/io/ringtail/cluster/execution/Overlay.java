@@ -1,9 +1,11 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records that one command sees: its own {@link Changes} over a {@link Source}. Confined to its thread.
@@ -12,7 +14,15 @@ import io.ringtail.engine.record.ValuePatch;
  * the log takes all of it in one frame. The command is {@linkplain Section#pin pinned} from then on.
  */
 final class Overlay {
-    final Changes changes = new Changes();
+    private static final long GUARDED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+    private final Changes own = new Changes();
+
+    /** This thread's own, or those of a suspension. */
+    Changes changes = own;
+
+    @Nullable KeyGuard guard;
+    @Nullable Suspension suspension;
     Source source;
     Commit commit;
     boolean isAlone = true;
@@ -34,11 +44,44 @@ final class Overlay {
     }
 
     void commitsAtOnce(boolean may) {
-        commitsAtOnce = may && isAlone;
+        commitsAtOnce = may && mayCommitEarly();
     }
 
     boolean commitsAtOnce() {
         return commitsAtOnce;
+    }
+
+    boolean mayCommitEarly() {
+        return isAlone && guard == null;
+    }
+
+    void attach(Suspension of) {
+        suspension = of;
+        changes = of.changes;
+        section.freeze(of.nowMillis);
+    }
+
+    /** Leaves a suspension with the changes of the commands that have ended well. */
+    void detach() {
+        guard = null;
+        if (suspension != null) {
+            changes.rollBack();
+            changes = own;
+            suspension = null;
+            section.freeze(0);
+        }
+    }
+
+    void guardRead(Key key) {
+        if (guard != null) {
+            guard.reads(key);
+        }
+    }
+
+    private void guardWrite(@Nullable Key key) {
+        if (guard != null) {
+            guard.writes(key);
+        }
     }
 
     boolean isUnchanged() {
@@ -46,6 +89,7 @@ final class Overlay {
     }
 
     void read(Key key, Record into, ValuePart part) {
+        guardRead(key);
         if (changes.count() == 0) {
             source.read(key, into, part);
         } else {
@@ -55,10 +99,12 @@ final class Overlay {
 
     /** See {@link Source#expect}. */
     boolean expect(Key key) {
+        guardRead(key);
         return changes.touch(key) || source.expect(key);
     }
 
     void write(Key key, Record record, boolean isWhole) {
+        guardWrite(key);
         if (commitsAtOnce) {
             pin();
             commit.write(key, record, isWhole);
@@ -69,6 +115,7 @@ final class Overlay {
     }
 
     void patch(Key key, ValuePatch patch, int sizeAfter) {
+        guardWrite(key);
         if (commitsAtOnce) {
             pin();
             commit.patch(key, patch);
@@ -79,19 +126,27 @@ final class Overlay {
     }
 
     void clear(int database, long hlc) {
+        guardWrite(null);
         changes.addClear(database, hlc);
         checkRoom();
     }
 
     private void checkRoom() {
+        if (guard != null && changes.bytes() + changes.borrowedBytes() > GUARDED_BYTES_MAX) {
+            throw new QuorumException("OOM the changes of a script, or of a command beside a long script, may take "
+                    + GUARDED_BYTES_MAX + " bytes (see memory-limit)");
+        }
         if (commitsAtOnce || !commit.hasRoom(changes.count(), changes.bytes())) {
             commitEarly();
         }
     }
 
-    /** Has the source show the staged changes. Only a worker does that: a pinned command may wait for the disk. */
+    /**
+     * Has the source show the staged changes, unless there is a guard. Only a worker does that: a pinned command may
+     * wait for the disk.
+     */
     void commitEarly() {
-        if (changes.count() > 0) {
+        if (changes.count() > 0 && guard == null) {
             section.checkMayWait();
             pin();
             changes.commit(commit);
@@ -113,6 +168,7 @@ final class Overlay {
     /** The attempt has ended; whether it has committed anything. */
     boolean end() {
         boolean committed = hasCommitted;
+        detach();
         hasCommitted = false;
         commitsAtOnce = false;
         changes.clear();

@@ -47,7 +47,8 @@ final class ReplicaCommit implements Commit {
     @Override
     public void checkState(Key key) {
         Fetched fetched = execution.client.fetched;
-        if (fetched.lockedSlot != key.slot()) {
+        execution.overlay.guardRead(key);
+        if (!fetched.holds(key.slot())) {
             throw (fetched.isLocked() ? Restart.Reason.PARTS : Restart.Reason.LOCK).restart();
         }
         check(key);

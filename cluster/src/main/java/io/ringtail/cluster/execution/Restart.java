@@ -23,7 +23,11 @@ public final class Restart extends RuntimeException {
         /** The ring is changing, or what it has read has changed: a moment later will do. */
         LATER,
         /** It waits for something that will call it back. */
-        CALLBACK;
+        CALLBACK,
+        /** A long script has a key or a thread that it needs. It is tried again until the script has ended. */
+        BUSY,
+        /** Another thread is to go on with it. Its locks and its {@link Suspension} stay. */
+        SUSPENDED;
 
         @SuppressWarnings("ImmutableEnumChecker") // it has no stack trace, cause or suppressed exceptions
         private final Restart restart = new Restart(this);

@@ -30,6 +30,7 @@ final class Section {
     private boolean isHeld;
     private boolean isPinned;
     private long nowMillis;
+    private long frozenMillis;
     private int timesRepeated;
     private @Nullable Runnable work;
 
@@ -46,6 +47,12 @@ final class Section {
         return nowMillis;
     }
 
+    /** Stops the clock at a time; 0 lets it go. */
+    void freeze(long millis) {
+        frozenMillis = millis;
+        nowMillis = millis;
+    }
+
     void endTurn() {
         nowMillis = 0;
     }
@@ -57,7 +64,7 @@ final class Section {
         node.exclusiveHeld(true);
         if (mayBlock) {
             // What was read ahead may have taken long.
-            nowMillis = 0;
+            nowMillis = frozenMillis;
         }
     }
 

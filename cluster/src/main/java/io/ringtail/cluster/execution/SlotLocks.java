@@ -62,6 +62,15 @@ public final class SlotLocks {
         }
     }
 
+    /** Takes the lock if nobody has it. */
+    public boolean tryAcquire(int slot) {
+        synchronized (stripes[slot & (STRIPES - 1)]) {
+            boolean isFree = !held[slot];
+            held[slot] = true;
+            return isFree;
+        }
+    }
+
     /** Hands the lock on to who has waited longest. */
     public void release(int slot) {
         Waiter next;

@@ -49,7 +49,12 @@ public interface Source {
     }
 
     default void eachKey(int database, DataView.KeyFilter filter, Consumer<Key> taker) {
-        try (RecordCursor cursor = scan(database, 0, -1)) {
+        eachKey(scan(database, 0, -1), filter, taker);
+    }
+
+    /** Closes the cursor. */
+    static void eachKey(RecordCursor cursor, DataView.KeyFilter filter, Consumer<Key> taker) {
+        try (cursor) {
             while (cursor.next()) {
                 Key key = cursor.key();
                 if (filter.takes(key.bytes(), key.userKeyOffset(), key.userKeySize())) {

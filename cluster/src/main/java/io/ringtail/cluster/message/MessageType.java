@@ -67,7 +67,10 @@ public enum MessageType {
     PUBLISH_REPLY(47),
     /** Scripts and function libraries. */
     SCRIPTS(48),
-    SCRIPTS_REPLY(49);
+    SCRIPTS_REPLY(49),
+    /** The lock of a slot, for a script that runs at another node. */
+    LOCK(50),
+    LOCK_REPLY(51);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[64];
 

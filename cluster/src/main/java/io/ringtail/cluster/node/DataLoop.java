@@ -29,6 +29,7 @@ import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.Transport;
 import io.ringtail.cluster.transport.TransportListener;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -56,6 +57,7 @@ public final class DataLoop implements TransportListener, Forwarding {
     private final Quorums quorums;
     private final Replica replica;
     private final Relay relay;
+    private final LentLocks lentLocks;
     private final RepairServer repairs;
     private final Reachability reachability;
     private final Peers peers;
@@ -107,6 +109,7 @@ public final class DataLoop implements TransportListener, Forwarding {
         peers = new Peers(
                 node.selfId(), loop, quorums, node, reachability, node.locks(), this, node::refusal, this::needs);
         execution = Execution.onLoop(node.local(), peers);
+        lentLocks = new LentLocks(this, node, forwardTimeoutMillis);
     }
 
     public Calls calls() {
@@ -321,11 +324,14 @@ public final class DataLoop implements TransportListener, Forwarding {
     }
 
     @Override
-    public boolean forward(long memberId, long client, byte[] bytes, int offset, int size, ForwardListener listener) {
+    public boolean forward(long memberId, long client, ByteBuffer command, long extraMillis, ForwardListener listener) {
         // What the client wrote before comes before: the command reads it there.
         quorums.endTurn();
-        Calls.begin(forwarded, MessageType.FORWARD).writeLong(client).writeRaw(bytes, offset, size);
-        return calls.send(memberId, forwarded, forwardTimeoutMillis, new Calls.Callback() {
+        Calls.begin(forwarded, MessageType.FORWARD)
+                .writeLong(client)
+                .writeRaw(command.array(), command.arrayOffset() + command.position(), command.remaining());
+        long timeoutMillis = forwardTimeoutMillis + extraMillis;
+        return calls.send(memberId, forwarded, timeoutMillis, new Calls.Callback() {
             @Override
             public void replied(long member, MessageType type, MessageReader body) {
                 // What this node's clients write next comes after what the command wrote.
@@ -338,10 +344,15 @@ public final class DataLoop implements TransportListener, Forwarding {
             @Override
             public void failed(long member, boolean timedOut) {
                 String error = "-TIMEOUT the outcome of this command is unknown: the node that carries it out "
-                        + (timedOut ? "did not answer within " + forwardTimeoutMillis + " ms" : "was lost") + "\r\n";
+                        + (timedOut ? "did not answer within " + timeoutMillis + " ms" : "was lost") + "\r\n";
                 listener.replied(error.getBytes(StandardCharsets.US_ASCII), 0, error.length());
             }
         });
+    }
+
+    @Override
+    public Runnable lock(long memberId, int slot, boolean waits, Consumer<Boolean> told) {
+        return lentLocks.borrow(memberId, slot, waits, told);
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.ringtail.cluster.transport;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ public final class Calls {
     private static final long MEBIBYTE_MILLIS = 100;
     private static final int ID_OFFSET = 1;
     private static final int HEADER_SIZE = 9;
+    private static final int SPARSE = 16;
 
     /** Told how a request ended. Called on the loop, never from within {@link #send}. */
     public interface Callback {
@@ -59,6 +62,9 @@ public final class Calls {
     private final Loop loop;
     private final MessageReader reader = new MessageReader();
     private @Nullable Pending[] table = new Pending[256];
+    /** Requests that are much older than the others, such as long scripts: the table would have to span them. */
+    private final Map<Long, Pending> lasting = new HashMap<>();
+
     private long nextId = 1;
     private int pendingCount;
     private boolean sweepScheduled;
@@ -112,12 +118,21 @@ public final class Calls {
 
     /** Takes back what was {@linkplain #expect expected}: the request was not sent. The callback is not called. */
     public void cancel(long id) {
-        int slot = (int) id & (table.length - 1);
-        Pending pending = table[slot];
-        if (pending != null && pending.id == id) {
-            table[slot] = null;
-            pendingCount--;
+        if (find(id) != null) {
+            remove(id);
         }
+    }
+
+    private @Nullable Pending find(long id) {
+        Pending pending = table[(int) id & (table.length - 1)];
+        return pending != null && pending.id == id ? pending : lasting.get(id);
+    }
+
+    private void remove(long id) {
+        if (lasting.isEmpty() || lasting.remove(id) == null) {
+            table[(int) id & (table.length - 1)] = null;
+        }
+        pendingCount--;
     }
 
     private void await(long id, long memberId, long timeoutMillis, Callback callback) {
@@ -160,13 +175,11 @@ public final class Calls {
     public void reply(long memberId, byte[] message, int offset, int size) {
         MessageType type = reader.begin(message, offset, size);
         long id = reader.readLong();
-        int slot = (int) id & (table.length - 1);
-        Pending pending = table[slot];
-        if (pending == null || pending.id != id || pending.memberId != memberId) {
+        Pending pending = find(id);
+        if (pending == null || pending.memberId != memberId) {
             return;
         }
-        table[slot] = null;
-        pendingCount--;
+        remove(id);
         // A callback may ask again, and this reader be needed: it reads on in one of its own.
         MessageReader body = new MessageReader().wrap(message, offset + HEADER_SIZE, size - HEADER_SIZE);
         try {
@@ -199,6 +212,10 @@ public final class Calls {
             return;
         }
         java.util.List<Pending> failed = new java.util.ArrayList<>();
+        if (!lasting.isEmpty()) {
+            lasting.values().stream().filter(condition).forEach(failed::add);
+            failed.forEach(pending -> remove(pending.id));
+        }
         for (int i = 0; i < table.length; i++) {
             Pending pending = table[i];
             if (pending != null && condition.test(pending)) {
@@ -231,6 +248,11 @@ public final class Calls {
 
     private void put(Pending pending) {
         int slot = (int) pending.id & (table.length - 1);
+        Pending older = table[slot];
+        if (older != null && pendingCount < table.length / SPARSE) {
+            lasting.put(older.id, older);
+            table[slot] = null;
+        }
         while (table[slot] != null) {
             grow();
             slot = (int) pending.id & (table.length - 1);

@@ -7,6 +7,11 @@ public interface ReplyPath {
     /** The member that asks. */
     long memberId();
 
+    /** Whether the link is still there. */
+    default boolean isOpen() {
+        return true;
+    }
+
     /** The version of the protocol that the two speak on the link. */
     default int version() {
         return ProtocolVersion.NEWEST;

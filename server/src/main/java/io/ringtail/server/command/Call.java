@@ -58,7 +58,7 @@ public final class Call {
     private int database;
     private @Nullable Session session;
     private long clockNanos;
-    private boolean inScript;
+    private long scriptBytes;
     private @Nullable NamedElements named;
 
     public Call(Execution execution) {
@@ -122,11 +122,19 @@ public final class Call {
 
     /** Whether a script has called the command. It must not wait then. */
     public boolean inScript() {
-        return inScript;
+        return scriptBytes > 0;
     }
 
-    public void inScript(boolean isSo) {
-        inScript = isSo;
+    /** Says how much memory the calling script has; 0 when no script calls. */
+    public void inScript(long memoryBytes) {
+        scriptBytes = memoryBytes;
+    }
+
+    /** Throws if a script has called the command, and cannot take a reply that needs so much memory. */
+    public void checkReplySize(long bytes) {
+        if (inScript() && bytes > scriptBytes) {
+            throw new CommandException("ERR the reply is too large: a script may use " + scriptBytes + " bytes");
+        }
     }
 
     /** Names what the command has done to the key in argument {@code index}, for keyspace notifications. */
@@ -149,6 +157,11 @@ public final class Call {
         if (messages.wants(KeyEvent.DEL) && !data.exists(key(index, new Key()))) {
             changed(KeyEvent.DEL, index);
         }
+    }
+
+    /** Has messages staged elsewhere: with the others of a suspended command. */
+    public void messages(StagedMessages staged) {
+        messages = staged;
     }
 
     public StagedMessages messages() {

@@ -179,6 +179,7 @@ public final class Command {
     /** Whether it reads or writes the keys that it names and does nothing else, so that any session can run it. */
     public boolean usesNamedKeysOnly() {
         return (has(CommandFlag.READONLY) || has(CommandFlag.WRITE)) && !has(CommandFlag.WORKER)
+                && !has(CommandFlag.SCRIPT)
                 && !has(CommandFlag.NO_MULTI);
     }
 

@@ -52,7 +52,7 @@ final class RedisDirectives {
             aof-disable-auto-gc aof-load-truncated aof-load-corrupt-tail-max-size aof-rewrite-cpulist aof_rewrite_cpulist
             aof-rewrite-incremental-fsync aof-timestamp-enabled aof-use-rdb-preamble appenddirname appendfilename
             auto-aof-rewrite-min-size auto-aof-rewrite-percentage availability-zone bgsave-cpulist bgsave_cpulist
-            bind-source-addr bio-cpulist bio_cpulist busy-reply-threshold
+            bind-source-addr bio-cpulist bio_cpulist
             cluster-allow-pubsubshard-when-down cluster-allow-reads-when-down cluster-allow-replica-migration
             cluster-announce-bus-port cluster-announce-client-ipv4 cluster-announce-client-ipv6
             cluster-announce-client-port cluster-announce-client-tls-port cluster-announce-hostname
@@ -74,7 +74,7 @@ final class RedisDirectives {
             lazyfree-lazy-user-del lazyfree-lazy-user-flush lfu-decay-time lfu-log-factor
             list-compress-depth list-max-listpack-size list-max-ziplist-entries list-max-ziplist-size list-max-ziplist-value
             loadmodule locale-collate log-format log-timestamp-format lookahead
-            lua-enable-deprecated-api lua-enable-insecure-api lua-replicate-commands lua-time-limit
+            lua-enable-deprecated-api lua-enable-insecure-api lua-replicate-commands
             max-new-connections-per-cycle max-new-tls-connections-per-cycle
             maxmemory-clients maxmemory-eviction-tenacity maxmemory-samples
             min-replicas-max-lag min-replicas-to-write min-slaves-max-lag min-slaves-to-write mptcp

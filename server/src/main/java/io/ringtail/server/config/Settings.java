@@ -78,6 +78,21 @@ public final class Settings {
             SettingType.number(0, Integer.MAX_VALUE, "COUNT"),
             "1000000",
             "keys remembered for CLIENT TRACKING; 0 is as many as memory allows");
+    public static final Setting SCRIPT_TIME_LIMIT = changeable(
+            "script-time-limit",
+            SettingType.number(1, 300_000, "MILLISECONDS"),
+            "60000",
+            "a script that runs for longer ends without any effect");
+    public static final Setting SCRIPT_MEMORY_LIMIT = fixedAtStart(
+            "script-memory-limit",
+            SettingType.bytes(1 << 20, 1L << 30),
+            Long.toString(64L << 20),
+            "bytes of the values of one script");
+    public static final Setting BUSY_REPLY_THRESHOLD = changeable(
+            "busy-reply-threshold",
+            SettingType.number(0, Integer.MAX_VALUE, "MILLISECONDS"),
+            "0",
+            "other commands are answered BUSY while a script runs for longer; 0 is never");
     public static final Setting IO_THREADS = fixedAtStart(
             "io-threads", SettingType.number(1, 128, "COUNT"), "1", "event loops that serve connections");
     public static final Setting WORKER_THREADS = fixedAtStart(
@@ -296,11 +311,15 @@ public final class Settings {
     public static final Setting CLUSTER_ENABLED = compatible("cluster-enabled", "yes", "told to clients that have come by cluster-client-port; others are told no");
     public static final Setting REPLICA_READ_ONLY = compatible("replica-read-only", "yes", "there are no replicas");
 
+    /** Redis' older name of {@link #BUSY_REPLY_THRESHOLD}. */
+    public static final String LUA_TIME_LIMIT = "lua-time-limit";
+
     private Settings() {}
 
     /** The setting of that name, in any case; null when there is none. */
     public static @Nullable Setting find(String name) {
-        return BY_NAME.get(name.toLowerCase(Locale.ROOT));
+        String lower = name.toLowerCase(Locale.ROOT);
+        return lower.equals(LUA_TIME_LIMIT) ? BUSY_REPLY_THRESHOLD : BY_NAME.get(lower);
     }
 
     /** All of them, in the order of the help. */

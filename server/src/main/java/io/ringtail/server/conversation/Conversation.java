@@ -299,7 +299,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
                 if (--previewed <= 0 && state == State.SERVING && decoder.bufferedBytes() > 0) {
                     previewed = context.dispatcher.lookAhead(decoder, session);
                 }
-                if (reply.size() >= TURN_REPLY_BYTES || overOutputLimit()) {
+                if (reply.size() >= TURN_REPLY_BYTES || overOutputLimit() || context.dispatcher.hasRunScriptsLong()) {
                     moreToServe = true;
                     return;
                 }
@@ -435,6 +435,11 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
             behind = false;
             runAgain();
         }
+    }
+
+    @Override
+    public void runAgainSoon() {
+        EventLoopLoop.execute(context.loop, this::runAgain);
     }
 
     @Override
@@ -896,6 +901,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     private void workDone(Request work, Outcome outcome, long position) {
         if (state == State.CLOSED) {
             reply.release();
+            context.dispatcher.abandon(session);
             context.services.messaging().forget(session);
             return;
         }

@@ -99,6 +99,7 @@ public final class EventLoopContext {
         this.loopData = services.data().openLoop(loop, this::beginTurn, this::forwarded);
         this.data = loopData.execution();
         this.post = services.messaging().openLoop(loop, this::beginTurn, loopData.links());
+        services.scripts().openLoop(loopData.links());
         this.busyNanos = services.metrics().newLoop();
         this.dispatcher = new Dispatcher(services, data);
     }

@@ -8,6 +8,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.path.CommandErrors;
 import io.ringtail.server.command.path.Outcome;
+import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.session.Connection;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
@@ -58,6 +59,7 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
     private final ReplyWriter reply;
     private @Nullable HeldReply held;
     private boolean answered;
+    private int holds;
 
     /**
      * @param peer who asks, for people
@@ -153,6 +155,11 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
     }
 
     @Override
+    public void runAgainSoon() {
+        EventLoopLoop.execute(context.loop, this::runAgain);
+    }
+
+    @Override
     public void runAgain() {
         begin();
     }
@@ -200,7 +207,7 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
     @Override
     public void sendReady() {
         HeldReply ready = held;
-        if (ready == null || !ready.isReady()) {
+        if (ready == null || !ready.isReady() || holds > 0) {
             return;
         }
         ByteBuf out = ready.take(UnpooledByteBufAllocator.DEFAULT);
@@ -249,6 +256,15 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
     @Override
     public void runParts(Parts parts) {
         PartedCommand.run(context, session, parts);
+    }
+
+    @Override
+    public Runnable holdOutput() {
+        holds++;
+        return () -> EventLoopLoop.execute(context.loop, () -> {
+            holds--;
+            heldChanged();
+        });
     }
 
     @Override

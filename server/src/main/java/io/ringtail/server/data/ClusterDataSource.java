@@ -41,6 +41,7 @@ import io.ringtail.server.peer.PeerFaults;
 import io.ringtail.server.peer.PeerMetrics;
 import io.ringtail.server.peer.PeerNetwork;
 import io.ringtail.server.peer.PeerOptions;
+import io.ringtail.server.script.FunctionStorage;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -97,6 +98,7 @@ public final class ClusterDataSource implements DataSource {
     private volatile long missesBefore;
     private final MemoryBudget memory;
     private final LoadReport load;
+    private final FunctionFile functions;
 
     private ClusterDataSource(
             Configuration configuration,
@@ -114,6 +116,7 @@ public final class ClusterDataSource implements DataSource {
         this.events = events;
         this.hintEvents = hintEvents;
         load = new LoadReport(options.directory());
+        functions = new FunctionFile(options.fileSystem(), options.directory(), store.nodeId());
         memory = MemoryBudget.of(
                 Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory(), options.blockCacheBytes());
         Sockets sockets = Sockets.best();
@@ -404,6 +407,11 @@ public final class ClusterDataSource implements DataSource {
 
     private static SyncPolicy policy(String name) {
         return SyncPolicy.valueOf(name.toUpperCase(Locale.ROOT));
+    }
+
+    @Override
+    public FunctionStorage functions() {
+        return functions;
     }
 
     @Override

@@ -34,6 +34,11 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
         return version;
     }
 
+    @Override
+    public boolean isOpen() {
+        return socket.channel().isOpen();
+    }
+
     PeerSocket socket() {
         return socket;
     }

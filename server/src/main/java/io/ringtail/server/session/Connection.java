@@ -31,6 +31,9 @@ public interface Connection {
     /** What a command has waited for, of other nodes, is here: it is run again. On the connection's loop. */
     void runAgain();
 
+    /** The same from any thread. */
+    void runAgainSoon();
+
     /** The reply to a command that another node has carried out, valid until this returns. On the connection's loop. */
     void answerForwarded(byte[] array, int offset, int size);
 

@@ -3,6 +3,7 @@ package io.ringtail.server.session;
 import io.ringtail.cluster.execution.ClientState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ public final class Session {
     private final ClientState state = new ClientState();
     private boolean isForwarded;
     private int loopIndex;
+    private final AtomicInteger unannouncedScripts = new AtomicInteger();
     private @Nullable Subscriptions subscriptions;
     private @Nullable Tracker tracker;
 
@@ -168,6 +170,11 @@ public final class Session {
 
     public void loopIndex(int index) {
         loopIndex = index;
+    }
+
+    /** Scripts that it has loaded and that other nodes may lack. Counted down by another thread. */
+    public AtomicInteger unannouncedScripts() {
+        return unannouncedScripts;
     }
 
     public boolean isSubscribed() {

@@ -240,6 +240,7 @@ class EveryCommandInClusterTest {
             CLUSTER NODES
             CLUSTER REPLICAS {id}
             CLUSTER SLAVES {id}
+            CLUSTER RESET
             CLUSTER SHARDS
             CLUSTER SLOTS
             SUBSCRIBE c
@@ -255,6 +256,25 @@ class EveryCommandInClusterTest {
             PUBSUB NUMPAT
             PUBSUB SHARDCHANNELS
             PUBSUB SHARDNUMSUB c
+            EVAL return(redis.call(ARGV[1],KEYS[1])) 1 {t}a GET
+            EVAL_RO return(redis.call(ARGV[1],ARGV[2])) 0 KEYS *
+            EVALSHA none 0
+            EVALSHA_RO none 0
+            FCALL none 0
+            FCALL_RO none 0
+            SCRIPT LOAD return
+            SCRIPT EXISTS none
+            SCRIPT SHOW none
+            SCRIPT FLUSH
+            SCRIPT KILL
+            FUNCTION LOAD none
+            FUNCTION DELETE none
+            FUNCTION LIST
+            FUNCTION DUMP
+            FUNCTION RESTORE none
+            FUNCTION FLUSH
+            FUNCTION STATS
+            FUNCTION KILL
             RT.CONSISTENCY
             RT.OWNERS {t}a
             RT.RING

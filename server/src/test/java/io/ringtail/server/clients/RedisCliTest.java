@@ -272,7 +272,7 @@ class RedisCliTest {
     }
 
     @Test
-    void whatIsNotThereIsRefusedClearly(@TempDir Path directory) throws Exception {
+    void evalRunsAFile(@TempDir Path directory) throws Exception {
         Path dump = directory.resolve("dump.rdb");
         Program.Result rdb = cli("--rdb", dump.toString());
         assertThat(rdb.exitCode()).isEqualTo(1);
@@ -283,11 +283,14 @@ class RedisCliTest {
         assertThat(functions.output()).contains("ERR unknown command 'REPLCONF'");
         Path script = Files.writeString(directory.resolve("script.lua"), "return 1");
         assertThat(cli("--eval", script.toString(), "key", ",", "argument").output())
-                .startsWith("ERR unknown command 'EVAL', with args beginning with: 'return 1' '1' 'key' 'argument'");
+                .isEqualTo("1\n");
+    }
+
+    @Test
+    void whatIsNotThereIsRefusedClearly() throws Exception {
         ask("set", "hot", "v");
         Program.Result hot = cli("--hotkeys");
         assertThat(hot.exitCode()).isEqualTo(1);
         assertThat(hot.output()).contains("ERR An LFU maxmemory policy is not selected");
-        assertThat(ask("subscribe", "channel")).startsWith("ERR unknown command 'subscribe'");
     }
 }

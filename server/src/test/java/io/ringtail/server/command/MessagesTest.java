@@ -86,24 +86,24 @@ class MessagesTest {
     }
 
     @Test
-    void everyListenerHasEveryMessageOnceWhileANodeJoinsAndLeaves() throws Exception {
-        try (LocalCluster changing = LocalCluster.start(directory.resolve("changing"), 2, SETTINGS)) {
+    void everyListenerHasEveryMessageOnceWhileANodeLeavesAndAnotherJoins() throws Exception {
+        try (LocalCluster changing = LocalCluster.start(directory.resolve("changing"), 3, SETTINGS)) {
             List<RespSocket> listeners = new ArrayList<>();
             List<RespSocket> publishers = new ArrayList<>();
             for (int node = 0; node < 2; node++) {
                 listeners.add(clients.open(changing.port(node), "SUBSCRIBE all"));
                 publishers.add(clients.open(changing.port(node)));
             }
-            changing.add(SETTINGS);
-            RespSocket newcomer = clients.open(changing.port(2));
-            publishers.add(newcomer);
-            publishUntil(publishers, listeners, () -> changing.node(2).isMember());
-            listeners.add(clients.open(changing.port(2), "SUBSCRIBE all"));
-            publishUntil(publishers, listeners, () -> true);
-            RespSocket leaving = listeners.removeLast();
+            publishers.add(clients.open(changing.port(2)));
+            RespSocket leaving = clients.open(changing.port(2), "SUBSCRIBE other");
             clients.open(changing.port(2)).send("RT.LEAVE");
             publishUntil(publishers, listeners, () -> !changing.node(2).isMember());
-            assertThatIOException().isThrownBy(() -> readUntil(leaving, "never")).withMessageContaining("cut short");
+            assertThatIOException().isThrownBy(leaving::read).withMessageContaining("cut short");
+            changing.add(SETTINGS);
+            publishers.set(2, clients.open(changing.port(3)));
+            publishUntil(publishers, listeners, () -> changing.node(3).isMember());
+            listeners.add(clients.open(changing.port(3), "SUBSCRIBE all"));
+            publishUntil(publishers, listeners, () -> true);
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** {@code CONFIG}. Safe for concurrent use. */
 final class ConfigCommands {
@@ -71,7 +72,12 @@ final class ConfigCommands {
                 }
             }
         }
-        call.reply().mapHeader(found.size());
+        boolean asksByOldName = IntStream.range(2, call.count()).anyMatch(i -> call.is(i, "LUA-TIME-LIMIT"));
+        call.reply().mapHeader(found.size() + (asksByOldName ? 1 : 0));
+        if (asksByOldName) {
+            call.reply().bulk(Settings.LUA_TIME_LIMIT);
+            call.reply().bulk(services.configuration().text(Settings.BUSY_REPLY_THRESHOLD));
+        }
         for (Setting setting : found) {
             call.reply().bulk(setting.name());
             if (setting == Settings.CLUSTER_ENABLED) {

@@ -17,6 +17,8 @@ public final class ControlCommands {
         ClientCommands.register(table, services);
         TransactionCommands.register(table);
         PubSubCommands.register(table, services);
+        ScriptCommands.register(table, services.scripts());
+        FunctionCommands.register(table, services.scripts());
         CommandCommands.register(table);
         ConfigCommands.register(table, services);
         InfoCommand.register(table, services);

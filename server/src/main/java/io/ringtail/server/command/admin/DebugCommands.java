@@ -30,7 +30,7 @@ final class DebugCommands {
 
     static void register(CommandTable table, Services services) {
         Command debug = table.container("debug").docs(GROUP, "1.0.0", "Depends on the subcommand", "For testing.", "");
-        add(debug, "sleep", 3, DebugCommands::sleep, "Answers after a while.", "seconds").flags(WORKER, NO_MULTI);
+        add(debug, "sleep", 3, DebugCommands::sleep, "Answers after a while.", "seconds").flags(WORKER);
         add(debug, "object", 3, DebugCommands::object, "Describes a value.", "key")
                 .flags(READONLY)
                 .keys(2, 2, 1);
@@ -42,7 +42,7 @@ final class DebugCommands {
         add(debug, "reload", -2, call -> reload(services, call), "Writes what is in memory to tables.", "[option ...]")
                 .flags(WORKER, NO_MULTI);
         for (String ignored : new String[] {
-            "quicklist-packed-threshold", "listpack-entries", "set-disable-deny-scripts",
+            "quicklist-packed-threshold", "listpack-entries",
             "pause-cron", "dict-resizing"
         }) {
             add(debug, ignored, -2, call -> call.reply().ok(), "Accepted and of no effect.", "[argument ...]");
@@ -51,6 +51,10 @@ final class DebugCommands {
             services.messaging().expireActively(call.integer(2) != 0);
             call.reply().ok();
         }, "Holds back the reports of expired keys, or lets them go.", "flag");
+        add(debug, "set-disable-deny-scripts", 3, call -> {
+            services.scripts().allowDebug(call.integer(2) != 0);
+            call.reply().ok();
+        }, "Lets scripts call DEBUG PROTOCOL, SLEEP and OBJECT, and CLIENT LIST.", "flag");
         PeerFaultCommands.addTo(debug, services);
         HelpText.addTo(debug);
     }

@@ -171,6 +171,7 @@ final class InfoCommand {
                 .add("clients_in_transaction", inTransaction)
                 .add("pubsub_clients", services.sessions().all().stream().filter(Session::isSubscribed).count())
                 .add("tracking_clients", services.messaging().tracking().clientCount())
+                .add("long_scripts", services.scripts().threads().count())
                 .add("monitor_clients", services.sessions().monitors().size());
     }
 
@@ -193,6 +194,10 @@ final class InfoCommand {
                 .add("memtable_bytes", data.memtableBytes())
                 .add("block_cache_bytes", data.cacheBytes())
                 .add("index_bytes", data.indexBytes())
+                .add("used_memory_scripts", services.scripts().cache().bytes())
+                .add("number_of_cached_scripts", services.scripts().cache().count())
+                .add("number_of_functions", services.scripts().libraries().functionCount())
+                .add("number_of_libraries", services.scripts().libraries().all().size())
                 .add("memory_limit", services.configuration().text(Settings.MEMORY_LIMIT))
                 .add("total_system_memory", systemMemory())
                 .add("total_system_memory_human", human(systemMemory()))

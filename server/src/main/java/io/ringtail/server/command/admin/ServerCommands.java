@@ -59,7 +59,6 @@ final class ServerCommands {
                 .flags(ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY)
                 .docs(GROUP, "1.0.0", "O(1)", "Stops the server.", "[NOSAVE|SAVE] [NOW] [FORCE] [ABORT]");
         table.add("wait", 3, ServerCommands::waitForReplicas)
-                .flags(NOSCRIPT)
                 .docs("generic", "3.0.0", "O(1)", "Waits until so many other nodes have what this connection has written, and says how many do.", "numreplicas timeout");
         table.add("waitaof", 4, ServerCommands::waitForLog)
                 .flags(NOSCRIPT)
@@ -155,8 +154,8 @@ final class ServerCommands {
     private static void waitForReplicas(Call call) {
         long replicas = call.integer(1);
         long timeoutMillis = timeout(call, 2);
-        // Nothing waits within a transaction.
-        long patienceMillis = call.session().transaction() == null ? timeoutMillis : -1;
+        // Nothing waits within a transaction or a script.
+        long patienceMillis = call.session().transaction() == null && !call.inScript() ? timeoutMillis : -1;
         call.reply().integer(
                 call.execution().awaitReplicas(replicas, patienceMillis, call.session().connection()::runAgain));
     }

@@ -61,6 +61,9 @@ public final class ClusterCommands {
             add(cluster, byHand, -3, ClusterCommands::slotsByHand, "Is refused: nodes share the slots by themselves.", "argument [argument ...]")
                     .flags(ADMIN, NOSCRIPT);
         }
+        add(cluster, "reset", -2, _ -> {
+            throw new CommandException("ERR a node is not reset: use RT.LEAVE, and start it with an empty data-dir");
+        }, "Is refused: a node leaves with RT.LEAVE.", "[HARD|SOFT]").flags(ADMIN, NOSCRIPT);
         add(cluster, "count-failure-reports", 3, commands::failureReports, "Counts the nodes that suspect a node.", "node-id");
         add(cluster, "countkeysinslot", 3, ClusterCommands::countKeys, "Counts the keys of a slot.", "slot").flags(WORKER);
         add(cluster, "forget", 3, commands::forget, "Removes a node that owns nothing from the cluster.", "node-id")

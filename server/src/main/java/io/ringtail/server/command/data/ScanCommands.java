@@ -46,6 +46,9 @@ final class ScanCommands {
     /** Random places at which RANDOMKEY looks before it asks where there are keys at all. */
     private static final int PLACES_TRIED = 8;
 
+    /** What a string in a table of Lua takes beside its bytes. */
+    private static final long SCRIPT_BYTES_PER_KEY = 60;
+
     private static final long LAST_TOKEN = -1L;
 
     private ScanCommands() {}
@@ -194,6 +197,7 @@ final class ScanCommands {
             while (cursor.next()) {
                 Key key = cursor.key();
                 if (pattern.matches(key.bytes(), key.userKeyOffset(), key.userKeySize())) {
+                    call.checkReplySize(batch.size() + SCRIPT_BYTES_PER_KEY * batch.count());
                     batch.add(key.bytes(), key.userKeyOffset(), key.userKeySize());
                 }
             }

@@ -59,6 +59,11 @@ final class RdbReader {
         return size;
     }
 
+    /** Where the next read begins. */
+    int position() {
+        return at;
+    }
+
     private void need(long count) {
         if (count > end - at) {
             throw BAD_FORMAT;

@@ -15,6 +15,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.metrics.ThreadMetrics;
+import io.ringtail.server.script.ScriptThreads;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
 import io.ringtail.server.session.Transaction;
@@ -45,12 +46,15 @@ public final class Dispatcher {
     private final RequestPreview fetchPreview = new RequestPreview(FETCHED_AHEAD_MAX);
     private final RequestPreview preview = new RequestPreview(Execution.PREFETCH_MAX);
     private final RequestPreview nextPreview = new RequestPreview(1);
+    private final ScriptThreads scriptThreads;
+    private long startNanos;
 
     /** @param execution this thread's, which the caller closes */
     public Dispatcher(Services services, Execution execution) {
         this.services = services;
         this.execution = execution;
         table = services.table();
+        scriptThreads = services.scripts().threads();
         call = new Call(execution);
         runner = new Runner(services, call);
         placement = new Placement(table, call, runner, new Delegation(table, call));
@@ -85,6 +89,10 @@ public final class Dispatcher {
         Tracker tracker = session.tracker();
         if (tracker != null && !tracker.isKnown) {
             return Outcome.POSTPONED;
+        }
+        String busy = scriptThreads.busyError();
+        if (busy != null && !session.isAnnounced() && session.id() != 0 && !command.has(CommandFlag.ALLOW_BUSY)) {
+            return reject(session, reply, command, busy);
         }
         boolean isDistributed = false;
         try {
@@ -203,6 +211,15 @@ public final class Dispatcher {
         return placement.slotToRunBeside(command, session, request);
     }
 
+    Runner runner() {
+        return runner;
+    }
+
+    /** Whether scripts have taken so long since {@link #startClock} that other clients should go first. */
+    public boolean hasRunScriptsLong() {
+        return runner.scripts.isLateAfter(startNanos);
+    }
+
     public ThreadMetrics threadMetrics() {
         return runner.threadMetrics;
     }
@@ -210,6 +227,7 @@ public final class Dispatcher {
     /** Notes that the commands that follow begin now, and that what was looked ahead at before is no longer there. */
     public void startClock() {
         call.startClock();
+        startNanos = call.clockNanos();
         call.expectNothing();
     }
 

@@ -25,15 +25,22 @@ final class MonitorFeed {
         Command command =
                 services.sessions().isMonitored() && session.id() != 0 ? services.table().resolve(request) : null;
         if (command != null && !command.has(CommandFlag.SKIP_MONITOR) && !command.has(CommandFlag.ADMIN)) {
-            send(services.sessions(), session, request);
+            send(services.sessions(), session.database(), session.peer(), request);
         }
     }
 
-    private static void send(Sessions sessions, Session from, Request request) {
+    /** Shows a command that a script has called, at the node that runs the script. */
+    static void sendOfScript(Services services, int database, Request request) {
+        if (services.sessions().isMonitored()) {
+            send(services.sessions(), database, "lua", request);
+        }
+    }
+
+    private static void send(Sessions sessions, int database, String peer, Request request) {
         long micros = System.currentTimeMillis() * 1000;
         StringBuilder line = new StringBuilder(128);
         line.append(String.format(Locale.ROOT, "+%d.%06d [%d %s]", micros / 1_000_000, micros % 1_000_000,
-                from.database(), from.peer()));
+                database, peer));
         BitSet secrets = SecretArguments.of(request);
         for (int i = 0; i < request.count(); i++) {
             if (secrets.get(i)) {

@@ -20,6 +20,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Transaction;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,14 +56,28 @@ final class Placement {
     }
 
     private Outcome await(Restart.Reason reason, Command command, Session session, ReplyWriter reply) {
+        if (reason == Restart.Reason.BUSY || reason == Restart.Reason.LATER) {
+            session.state().endSuspension();
+        }
         return switch (reason) {
             case WORKER -> Outcome.NEEDS_WORKER;
+            case BUSY -> Outcome.POSTPONED;
+            case SUSPENDED -> leave(session);
             case CALLBACK -> Outcome.AWAITED;
             case LATER -> session.state().attempt.retries()
                     ? Outcome.POSTPONED
                     : runner.fail(command, session, reply, RING_CHANGES);
             case FETCH, LOCK, PARTS, LONG_WORK -> throw new IllegalStateException(command.fullName() + ": " + reason);
         };
+    }
+
+    /** Starts the thread that a suspended command waits for. A worker leaves that to the client's loop. */
+    private Outcome leave(Session session) {
+        if (execution.mayBlock()) {
+            return Outcome.POSTPONED;
+        }
+        Objects.requireNonNull(session.state().suspension()).leave(session.connection()::runAgainSoon);
+        return Outcome.AWAITED;
     }
 
     /** Runs a command on an event loop of a cluster, as far as it gets without waiting. */
@@ -87,6 +102,15 @@ final class Placement {
         Attempt attempt = session.state().attempt;
         Transaction transaction = TransactionRun.of(command, session);
         attempt.writes = command.has(CommandFlag.WRITE) || transaction != null;
+        if (transaction == null ? command.has(CommandFlag.SCRIPT) : plan.hasScripts(transaction)) {
+            runner.services.messaging().checkAllUpgraded("a script");
+            if (session.unannouncedScripts().get() > 0) {
+                return Outcome.POSTPONED;
+            }
+            attempt.writes = true;
+            attempt.needsReplica = true;
+            attempt.extraMillis = runner.services.scripts().timeLimitMillis();
+        }
         attempt.showsReads &= command.has(CommandFlag.READONLY) && !command.has(CommandFlag.NO_MULTI);
         if (!attempt.writes || (transaction != null && transaction.failed())) {
             return null;
@@ -128,6 +152,9 @@ final class Placement {
             }
             return Outcome.ANSWERED;
         }
+        if (reason == Restart.Reason.SUSPENDED) {
+            return leave(session);
+        }
         client.unsettled.unshow(shownBefore);
         if (reason == Restart.Reason.FETCH && attempt.isPlaced()) {
             return fetcher.fetchMissing(client) ? null : Outcome.AWAITED;
@@ -137,13 +164,13 @@ final class Placement {
             case FETCH -> place(command, session, request, reply);
             case LOCK -> placeAtReplica(command, session, request, reply);
             case PARTS -> delegation.runInParts(command, session, request, reply);
-            case WORKER, CALLBACK, LATER, LONG_WORK -> await(reason, command, session, reply);
+            case WORKER, CALLBACK, LATER, LONG_WORK, BUSY, SUSPENDED -> await(reason, command, session, reply);
         };
     }
 
     private @Nullable Outcome placeAtReplica(Command command, Session session, Request request, ReplyWriter reply) {
         Attempt attempt = session.state().attempt;
-        if (attempt.needsReplica && plan.count() == 0) {
+        if (attempt.needsReplica && plan.count() == 0 && attempt.undeclaredKeys().isEmpty()) {
             throw new IllegalStateException(command.fullName() + " changes a collection and names no key");
         }
         attempt.needsReplica = true;
@@ -163,6 +190,9 @@ final class Placement {
         } else {
             plan.clear().addTransaction(session, transaction);
         }
+        for (Key key : attempt.undeclaredKeys()) {
+            plan.addKey(key.database(), key.bytes(), key.userKeyOffset(), key.userKeySize());
+        }
         if (!unsettled.isEmpty() && plan.find(key -> unsettled.hasWrite(key) || unsettled.hasRead(key)) != null) {
             return Outcome.BEHIND;
         }
@@ -172,6 +202,10 @@ final class Placement {
                 && (!command.has(CommandFlag.KEYWISE) || attempt.needsReplica || plan.withSiblings() != null);
         if (!locks) {
             return fetch(session, -1);
+        }
+        if (!attempt.undeclaredKeys().isEmpty()
+                || (command.has(CommandFlag.SCRIPT) && plan.slot() == Plan.SEVERAL_SLOTS)) {
+            return placeScript(session, request, reply);
         }
         Key leading = plan.leadingKey(command);
         if (leading == null) {
@@ -185,6 +219,17 @@ final class Placement {
         return primary == 0
                 ? fetch(session, leading.slot())
                 : delegation.forward(primary, leading, session, request, reply);
+    }
+
+    /** A script with keys of several slots runs at the primary of its first key, which borrows the other locks. */
+    private Outcome placeScript(Session session, Request request, ReplyWriter reply) {
+        Key first = plan.keys()[0];
+        long primary = session.isForwarded() ? 0 : execution.forwarder().primary(session.state(), first);
+        if (primary != 0) {
+            return delegation.forward(primary, first, session, request, reply);
+        }
+        execution.fetcher().fetchLocked(session.state(), plan.keys(), plan.count(), session.connection()::runAgain);
+        return Outcome.AWAITED;
     }
 
     private @Nullable Outcome fetch(Session session, int slot) {

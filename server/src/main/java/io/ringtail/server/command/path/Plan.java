@@ -111,6 +111,10 @@ final class Plan {
         return transaction.queue().stream().anyMatch(queued -> clears(table.require(queued)));
     }
 
+    boolean hasScripts(Transaction transaction) {
+        return transaction.queue().stream().anyMatch(queued -> table.require(queued).has(CommandFlag.SCRIPT));
+    }
+
     private Key nextKey() {
         if (count == keys.length) {
             keys = Arrays.copyOf(keys, Math.max(16, 2 * count));

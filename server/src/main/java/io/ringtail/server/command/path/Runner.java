@@ -2,6 +2,7 @@ package io.ringtail.server.command.path;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.execution.Suspension;
 import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.protocol.ReplyWriter;
@@ -10,6 +11,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.ThreadMetrics;
@@ -33,9 +35,10 @@ final class Runner {
 
     final ThreadMetrics threadMetrics;
 
-    private final Services services;
+    final Services services;
     private final Messaging messaging;
-    private final Call call;
+    final Call call;
+    final ScriptRuns scripts;
     private final Execution execution;
     private long lastUnreadableNanos = System.nanoTime() - UNREADABLE_LOG_INTERVAL_NANOS - 1;
 
@@ -45,10 +48,15 @@ final class Runner {
         this.call = call;
         this.execution = call.execution();
         this.threadMetrics = services.metrics().newThread(services.table().indexed().size());
+        this.scripts = new ScriptRuns(this, call, services.scripts());
     }
 
     /** Returns null when one reply was written; otherwise why the command has to start again, with nothing done. */
     Restart.@Nullable Reason run(Command command, Session session, Request request, ReplyWriter reply) {
+        Suspension suspension = session.state().suspension();
+        if (suspension != null && suspension.isAway()) {
+            return Restart.Reason.SUSPENDED;
+        }
         Transaction transaction = TransactionRun.of(command, session);
         int mark = reply.mark();
         long startNanos = call.clockNanos();
@@ -80,6 +88,7 @@ final class Runner {
                 byte[] ignored = call.record().clear().ownArray(0);
             }
         }
+        session.state().endSuspension();
         call.startClock();
         count(command, request, call.clockNanos() - startNanos, error);
         if (transaction != null) {
@@ -94,28 +103,33 @@ final class Runner {
         Session session = call.session();
         call.begin(command, request, reply, session.database());
         call.messages().begin(messaging.eventFlags());
-        boolean writes = command.has(CommandFlag.WRITE) || transaction != null;
+        boolean writes = command.has(CommandFlag.WRITE) || transaction != null || command.has(CommandFlag.SCRIPT);
         if (!writes && !command.has(CommandFlag.EXCLUSIVE)) {
             if (command.has(CommandFlag.READONLY)) {
                 execution.awaitExclusive();
             }
             call.run(command);
-            publish(session);
+            publish(session, call.messages());
             return true;
         }
         TransactionRun queue = transaction == null ? null : new TransactionRun(services, this, call, transaction);
         if (execution.worksAhead()) {
             Preparation.prepare(services.table(), call, command, transaction);
         }
+        boolean hasScripts = queue == null ? command.has(CommandFlag.SCRIPT) : queue.hasScripts();
+        StagedMessages messages;
         boolean hasEntered = execution.enter();
         Tracker tracker = session.tracker();
         long afterHlc = tracker != null && tracker.noLoop && writes ? messaging.tracking().writes(tracker) : -1;
         try {
+            if (hasScripts) {
+                scripts.beginAttempt();
+            }
             if (writes) {
                 execution.admit(command.has(CommandFlag.READS_FIRST) && !call.messages().wantsEvents());
             }
             if (queue == null) {
-                call.run(command);
+                handle(command);
             } else {
                 queue.stage();
             }
@@ -129,6 +143,7 @@ final class Runner {
             }
             throw e;
         } finally {
+            messages = hasScripts ? scripts.endAttempt() : call.messages();
             if (tracker != null && afterHlc >= 0) {
                 messaging.tracking().wrote(tracker, afterHlc);
             }
@@ -140,16 +155,25 @@ final class Runner {
             // Even if it has changed nothing: its reply may tell of a write that the log has yet to take.
             session.wrote(true);
         }
-        publish(session);
+        publish(session, messages);
         if (queue != null) {
             queue.finish();
         }
         return true;
     }
 
-    private void publish(Session session) {
-        if (call.messages().count() > 0) {
-            messaging.publish(session, call.messages().take());
+    /** Runs the handler of the command that has begun in the exclusive section. */
+    void handle(Command command) {
+        if (command.has(CommandFlag.SCRIPT)) {
+            scripts.run(command);
+        } else {
+            call.run(command);
+        }
+    }
+
+    private void publish(Session session, StagedMessages messages) {
+        if (messages.count() > 0) {
+            messaging.publish(session, messages.take());
         }
     }
 
@@ -157,7 +181,7 @@ final class Runner {
     String errorOf(Command command, Throwable thrown) {
         String client = call.session().peer();
         return switch (thrown) {
-            case CommandException _, QuorumException _ -> String.valueOf(thrown.getMessage());
+            case CommandException _, QuorumException _, ScriptAbort _ -> String.valueOf(thrown.getMessage());
             case WriteRefusedException e -> CommandErrors.writeRefused(e);
             case UncheckedIOException e -> {
                 String reason = (e.getCause() == null ? e : e.getCause()).getMessage();
@@ -180,7 +204,8 @@ final class Runner {
     }
 
     /** Counts a command that was answered, with an error or without. */
-    void count(Command command, Request request, long nanos, @Nullable String error) {
+    void count(Command command, Request request, long nanosHere, @Nullable String error) {
+        long nanos = command.has(CommandFlag.SCRIPT) ? nanosHere + scripts.takeElsewhereNanos() : nanosHere;
         threadMetrics.called(command.index(), nanos);
         if (error != null) {
             services.metrics().error(error);
@@ -194,14 +219,19 @@ final class Runner {
 
     /** Answers a command that cannot be run. If it is {@code EXEC}, the transaction is over. */
     Outcome fail(@Nullable Command command, Session session, ReplyWriter reply, String error) {
-        if (command != null) {
-            threadMetrics.rejected(command.index());
-            if (TransactionRun.of(command, session) != null) {
-                session.endTransaction();
-            }
+        if (command != null && TransactionRun.of(command, session) != null) {
+            session.endTransaction();
         }
-        services.metrics().error(error);
+        session.state().endSuspension();
+        countRejected(command, error);
         reply.error(error);
         return Outcome.ANSWERED;
+    }
+
+    void countRejected(@Nullable Command command, String error) {
+        if (command != null) {
+            threadMetrics.rejected(command.index());
+        }
+        services.metrics().error(error);
     }
 }

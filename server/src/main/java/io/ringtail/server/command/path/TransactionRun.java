@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.execution.Suspension;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
@@ -11,6 +12,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.Message;
 import io.ringtail.server.command.Numbers;
 import io.ringtail.server.command.service.Services;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionRun {
     /** Commands without data that run in their turn: they have no effect, or later commands depend on it. */
-    private static final Set<String> IN_TURN = Set.of("select", "hello", "ping", "echo");
+    private static final Set<String> IN_TURN = Set.of("select", "hello", "ping", "echo", "script|load");
     private static final byte[] NOTHING = {};
 
     /**
@@ -45,6 +48,19 @@ final class TransactionRun {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Step(int database, int protocol, long nanos, @Nullable String error, byte[] reply) {}
 
+    /** How far it has come. A suspended transaction goes on from there. */
+    private static final class Progress {
+        final List<Step> steps = new ArrayList<>();
+        Command[] commands = {};
+        boolean defers;
+        boolean hasScripts;
+        boolean needsWorker;
+        boolean hasBegun;
+        int database;
+        int protocol;
+        long keptBytes;
+    }
+
     private final Services services;
     private final Runner runner;
     private final Call call;
@@ -52,11 +68,13 @@ final class TransactionRun {
     private final ReplyWriter reply;
     private final List<Request> queue;
     private final Command[] commands;
-    private final List<Step> steps = new ArrayList<>();
-    private boolean defers;
+    private final Progress progress;
+    private final List<Step> steps;
+
+    /** Whether replies are kept with their steps. */
+    private final boolean defers;
     /** Whether a command has missed a record. The others still run, so that all missing records are fetched at once. */
     private boolean misses;
-    private long keptBytes;
 
     TransactionRun(Services services, Runner runner, Call call, Transaction transaction) {
         if (transaction.failed()) {
@@ -68,14 +86,32 @@ final class TransactionRun {
         session = call.session();
         reply = call.reply();
         queue = transaction.queue();
-        commands = new Command[queue.size()];
-        for (int i = 0; i < commands.length; i++) {
-            commands[i] = services.table().require(queue.get(i));
-            defers |= isDeferred(commands[i]);
-            if (commands[i].has(CommandFlag.WORKER) && !call.execution().mayBlock()) {
-                throw Restart.Reason.WORKER.restart();
-            }
+        Suspension suspension = session.state().suspension();
+        Supplier<Progress> first = () -> plan(services.table(), transaction.queue());
+        progress = suspension == null ? first.get() : suspension.part(Progress.class, first);
+        commands = progress.commands;
+        steps = progress.steps;
+        defers = progress.defers || session.state().attempt.isLong();
+        if (progress.needsWorker && !call.execution().mayBlock()) {
+            throw Restart.Reason.WORKER.restart();
         }
+    }
+
+    private static Progress plan(CommandTable table, List<Request> queue) {
+        Progress planned = new Progress();
+        planned.commands = new Command[queue.size()];
+        for (int i = 0; i < queue.size(); i++) {
+            Command command = table.require(queue.get(i));
+            planned.commands[i] = command;
+            planned.defers |= isDeferred(command);
+            planned.hasScripts |= command.has(CommandFlag.SCRIPT);
+            planned.needsWorker |= command.has(CommandFlag.WORKER);
+        }
+        return planned;
+    }
+
+    boolean hasScripts() {
+        return progress.hasScripts;
     }
 
     /** The transaction that a command runs; null unless it is {@code EXEC} behind {@code MULTI}. */
@@ -106,7 +142,11 @@ final class TransactionRun {
 
     /** Runs the commands on data, unless a watched key has changed. */
     void stage() {
-        for (WatchedKey watched : session.watched()) {
+        Suspension suspension = session.state().suspension();
+        if (suspension != null) {
+            Progress ignored = suspension.part(Progress.class, () -> progress);
+        }
+        for (WatchedKey watched : progress.hasBegun ? List.<WatchedKey>of() : session.watched()) {
             if (!watched.isUnchanged(call.data(), call.record())) {
                 reply.nullArray();
                 return;
@@ -115,16 +155,22 @@ final class TransactionRun {
         int database = session.database();
         int protocol = reply.protocolVersion();
         ReplyWriter out = defers ? new ReplyWriter() : reply;
-        out.protocolVersion(protocol);
+        if (progress.hasBegun) {
+            select(progress.database, progress.protocol);
+        }
+        out.protocolVersion(reply.protocolVersion());
         reply.arrayHeader(commands.length);
         try {
-            for (int i = 0; i < commands.length; i++) {
+            for (int i = steps.size(); i < commands.length; i++) {
                 steps.add(stage(commands[i], queue.get(i), out));
             }
             if (misses) {
                 throw Restart.Reason.FETCH.restart();
             }
-        } catch (Restart e) {
+        } catch (Restart | ScriptAbort e) {
+            progress.hasBegun = true;
+            progress.database = session.database();
+            progress.protocol = out.protocolVersion();
             select(database, protocol);
             throw e;
         }
@@ -142,14 +188,20 @@ final class TransactionRun {
         long startNanos = call.clockNanos();
         String error = null;
         try {
-            call.begin(command, request, out, database).run(command);
+            call.begin(command, request, out, database);
+            runner.handle(command);
             call.execution().keep();
+        } catch (ScriptAbort e) {
+            throw e;
         } catch (Restart e) {
+            if (!command.has(CommandFlag.SCRIPT)) {
+                List<Message> ignored = call.messages().takeFrom(published);
+            }
             if (session.state().awaitsElements()) {
                 // They may be too many for an event loop. As a part of its own, the command can go to a worker.
                 throw Preparation.elementsWanted(command, request) > 1 ? Restart.Reason.PARTS.restart() : e;
             }
-            if (e.reason() != Restart.Reason.FETCH) {
+            if (e.reason() != Restart.Reason.FETCH || progress.hasScripts) {
                 throw e;
             }
             misses = true;
@@ -171,11 +223,11 @@ final class TransactionRun {
         ByteBuf bytes = Objects.requireNonNull(out.drain(UnpooledByteBufAllocator.DEFAULT));
         try {
             MemoryBudget memory = services.data().memory();
-            long wanted = keptBytes + bytes.readableBytes();
+            long wanted = progress.keptBytes + bytes.readableBytes();
             if (!memory.hasRoomFor(wanted)) {
                 return ("-" + memory.refusal(wanted) + "\r\n").getBytes(StandardCharsets.UTF_8);
             }
-            keptBytes = wanted;
+            progress.keptBytes = wanted;
             return ByteBufUtil.getBytes(bytes);
         } finally {
             bytes.release();

@@ -5,6 +5,7 @@ import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ForwardHandler;
 import io.ringtail.server.metrics.Metrics;
+import io.ringtail.server.script.FunctionStorage;
 import java.io.IOException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,10 @@ public interface DataSource extends AutoCloseable {
 
     /** What one worker runs commands with. The caller closes it. */
     Execution workerExecution();
+
+    default FunctionStorage functions() {
+        return FunctionStorage.NONE;
+    }
 
     /**
      * What one event loop has of the data. Called once for each, before anything else of the loop's.

@@ -6,6 +6,7 @@ import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.SlowLog;
+import io.ringtail.server.script.Scripts;
 import io.ringtail.server.session.Pause;
 import io.ringtail.server.session.Sessions;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,6 +26,7 @@ public record Services(
         Configuration configuration,
         Sessions sessions,
         Messaging messaging,
+        Scripts scripts,
         Pause pause,
         Metrics metrics,
         SlowLog slowLog,

@@ -1,0 +1,215 @@
+package io.ringtail.server.command.admin;
+
+import static io.ringtail.server.command.CommandFlag.ALLOW_BUSY;
+import static io.ringtail.server.command.CommandFlag.WORKER;
+import static io.ringtail.server.command.admin.ScriptCommands.add;
+
+import io.ringtail.lua.Library;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.GlobPattern;
+import io.ringtail.server.command.HelpText;
+import io.ringtail.server.command.dump.FunctionPayload;
+import io.ringtail.server.command.dump.RdbWriter;
+import io.ringtail.server.script.Libraries;
+import io.ringtail.server.script.ScriptThreads;
+import io.ringtail.server.script.Scripts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** {@code FUNCTION}. Safe for concurrent use. */
+final class FunctionCommands {
+    private static final int LIBRARY_BYTES_MIN = 64;
+
+    private interface Change {
+        void make() throws IOException;
+    }
+
+    private final Scripts scripts;
+    private final Libraries libraries;
+
+    private FunctionCommands(Scripts scripts) {
+        this.scripts = scripts;
+        this.libraries = scripts.libraries();
+    }
+
+    static void register(CommandTable table, Scripts scripts) {
+        FunctionCommands commands = new FunctionCommands(scripts);
+        Command function = table.container("function")
+                .docs(ScriptCommands.GROUP, "7.0.0", "Depends on the subcommand", "About function libraries.", "");
+        add(function, "delete", 3, commands::delete, "Deletes a library.", "library-name").flags(WORKER);
+        add(function, "dump", 2, commands::dump, "Serializes all libraries.", "").flags(WORKER);
+        add(function, "flush", -2, commands::flush, "Deletes all libraries.", "[ASYNC|SYNC]").flags(WORKER);
+        add(function, "kill", 2, call -> ScriptCommands.kill(scripts, call, true), "Ends long functions.", "")
+                .flags(WORKER, ALLOW_BUSY);
+        add(function, "list", -2, commands::list, "Describes libraries.", "[LIBRARYNAME pattern] [WITHCODE]");
+        add(function, "load", -3, commands::load, "Adds a library.", "[REPLACE] function-code").flags(WORKER);
+        add(function, "restore", -3, commands::restore, "Adds serialized libraries.", "payload [FLUSH|APPEND|REPLACE]")
+                .flags(WORKER);
+        add(function, "stats", 2, commands::stats, "Describes the function that runs.", "").flags(ALLOW_BUSY);
+        HelpText.addTo(function);
+    }
+
+    private void change(Call call, Change change) {
+        try {
+            change.make();
+        } catch (IOException e) {
+            throw new CommandException("MISCONF the functions cannot be written: " + e.getMessage());
+        }
+        scripts.replyWhenAnnounced(call);
+    }
+
+    private void load(Call call) {
+        int last = call.count() - 1;
+        for (int i = 2; i < last; i++) {
+            if (!call.is(i, "REPLACE")) {
+                throw new CommandException("ERR Unknown option given: " + call.quoted(i));
+            }
+        }
+        Scripts.checkCodeSize(call.request().size(last));
+        byte[] code = call.bytes(last);
+        addAll(call, List.of(code), last > 2 ? Libraries.Policy.REPLACE : Libraries.Policy.APPEND);
+        call.reply().bulk(Library.nameOf(code));
+    }
+
+    /** A client that knows clusters sends a change to every node. All but the first have it already. */
+    private static boolean repeatsChanges(Call call) {
+        return call.execution().isDistributed() && call.session().state().answeredTokens() != null;
+    }
+
+    private void addAll(Call call, List<byte[]> codes, Libraries.Policy policy) {
+        boolean mayRepeat = policy == Libraries.Policy.APPEND && repeatsChanges(call);
+        String quote = call.is(1, "LOAD") ? "'" : "";
+        change(call, () -> libraries.add(codes, mayRepeat ? Libraries.Policy.APPEND_OR_SAME : policy, quote));
+    }
+
+    private void delete(Call call) {
+        change(call, () -> libraries.delete(call.text(2), repeatsChanges(call)));
+        call.reply().ok();
+    }
+
+    private void flush(Call call) {
+        checkCount(call, 3);
+        if (call.count() == 3 && !call.is(2, "SYNC") && !call.is(2, "ASYNC")) {
+            throw new CommandException("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
+        }
+        addAll(call, List.of(), Libraries.Policy.FLUSH);
+        call.reply().ok();
+    }
+
+    private static void checkCount(Call call, int most) {
+        if (call.count() > most) {
+            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + call.quoted(1)
+                    + "'. Try FUNCTION HELP.");
+        }
+    }
+
+    private void dump(Call call) {
+        RdbWriter payload = FunctionPayload.of(libraries.all().stream().map(Library::code).toList());
+        call.reply().bulk(payload.array(), 0, payload.size());
+    }
+
+    private void restore(Call call) {
+        checkCount(call, 4);
+        Libraries.Policy policy = Stream.of(Libraries.Policy.APPEND, Libraries.Policy.REPLACE, Libraries.Policy.FLUSH)
+                .filter(each -> call.count() == 3 || call.is(3, each.name()))
+                .findFirst()
+                .orElseThrow(() -> new CommandException(
+                        "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE."));
+        Libraries.checkTotal(call.request().size(2));
+        AtomicLong total = new AtomicLong();
+        addAll(call, FunctionPayload.parse(call.bytes(2), size -> {
+            Scripts.checkCodeSize(size);
+            Libraries.checkTotal(total.addAndGet(Math.max(size, LIBRARY_BYTES_MIN)));
+        }), policy);
+        call.reply().ok();
+    }
+
+    private void list(Call call) {
+        boolean withCode = false;
+        GlobPattern pattern = null;
+        for (int i = 2; i < call.count(); i++) {
+            if (!withCode && call.is(i, "WITHCODE")) {
+                withCode = true;
+            } else if (pattern != null || !call.is(i, "LIBRARYNAME")) {
+                throw new CommandException("ERR Unknown argument " + call.quoted(i));
+            } else if (++i == call.count()) {
+                throw new CommandException("ERR library name argument was not given");
+            } else {
+                pattern = new GlobPattern(lowerCase(call.text(i)));
+            }
+        }
+        List<Library> listed = new ArrayList<>();
+        for (Library library : libraries.all()) {
+            if (pattern == null || pattern.matches(lowerCase(library.name()), 0, library.name().length())) {
+                listed.add(library);
+            }
+        }
+        call.reply().arrayHeader(listed.size());
+        for (Library library : listed) {
+            describe(call.reply(), library, withCode);
+        }
+    }
+
+    private static byte[] lowerCase(String text) {
+        return text.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void describe(ReplyWriter reply, Library library, boolean withCode) {
+        reply.mapHeader(withCode ? 4 : 3);
+        Stream.of("library_name", library.name(), "engine", "LUA", "functions").forEach(reply::bulk);
+        reply.arrayHeader(library.functions().size());
+        for (Library.Function function : library.functions()) {
+            reply.mapHeader(3);
+            Stream.of("name", function.name(), "description").forEach(reply::bulk);
+            Optional.ofNullable(function.description()).ifPresentOrElse(reply::bulk, reply::nullBulk);
+            reply.bulk("flags");
+            reply.setHeader(function.flags().size());
+            function.flags().stream().sorted().forEach(flag -> reply.simpleString(flag.text()));
+        }
+        if (withCode) {
+            reply.bulk("library_code");
+            reply.bulk(library.code());
+        }
+    }
+
+    private void stats(Call call) {
+        ReplyWriter reply = call.reply();
+        reply.mapHeader(2);
+        reply.bulk("running_script");
+        scripts.threads().oldest()
+                .filter(ScriptThreads.Running::isFunction)
+                .ifPresentOrElse(running -> describeRun(reply, running), reply::nullBulk);
+        reply.bulk("engines");
+        reply.mapHeader(1);
+        reply.bulk("LUA");
+        reply.mapHeader(2);
+        reply.bulk("libraries_count");
+        reply.integer(libraries.all().size());
+        reply.bulk("functions_count");
+        reply.integer(libraries.functionCount());
+    }
+
+    private static void describeRun(ReplyWriter reply, ScriptThreads.Running running) {
+        Request request = running.request();
+        reply.mapHeader(3);
+        reply.bulk("name");
+        reply.bulk(request.bytes(1));
+        reply.bulk("command");
+        reply.arrayHeader(request.count());
+        IntStream.range(0, request.count()).forEach(index -> reply.bulk(request.bytes(index)));
+        reply.bulk("duration_ms");
+        reply.integer(running.elapsedMillis());
+    }
+}

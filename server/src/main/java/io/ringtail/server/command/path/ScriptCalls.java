@@ -1,0 +1,157 @@
+package io.ringtail.server.command.path;
+
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.Message;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.script.LoggingHost;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Tracker;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands that one run of a script calls. Each is checked, and its handler stages changes beside those of the
+ * commands before it. Subclasses say on which thread. Used by one thread at a time.
+ */
+abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, LongScript {
+    /** A command that is counted when it is sure not to be run again. A refused one has negative nanoseconds. */
+    private record Called(
+            @Nullable Command command, Request request, int database, long nanos, @Nullable String error) {}
+
+    final Services services;
+    final Invocation invocation;
+    final Session client;
+    final Request request;
+    final @Nullable Tracker tracker;
+
+    private final Command outer;
+    private final List<Called> uncounted = new ArrayList<>();
+    private int database;
+    private boolean hasRead;
+    private @Nullable String lastError;
+
+    ScriptCalls(Runner runner, Command outer, Invocation invocation, Request request) {
+        this.services = runner.services;
+        this.outer = outer;
+        this.invocation = invocation;
+        this.request = request;
+        client = runner.call.session();
+        tracker = client.tracker();
+        database = runner.call.database();
+    }
+
+    /** Has a command that the script may call carried out by {@link #stage}. */
+    abstract byte[] carryOut(Command command, Request called, int protocolVersion);
+
+    @Override
+    public ByteBuffer call(Request called, int protocolVersion) {
+        Command command = services.table().resolve(called);
+        String refusal = refusal(command, called);
+        if (command == null || refusal != null) {
+            uncounted.add(new Called(command, called, database, -1, refusal));
+            return ByteBuffer.wrap(("-" + refusal + "\r\n").getBytes(StandardCharsets.US_ASCII));
+        }
+        if (tracker != null && tracker.remembers && command.has(CommandFlag.READONLY)) {
+            if (!hasRead) {
+                hasRead = true;
+                services.messaging().tracking().remember(tracker, outer, request);
+            }
+            services.messaging().tracking().remember(tracker, command, called);
+        }
+        return ByteBuffer.wrap(carryOut(command, called, protocolVersion));
+    }
+
+    private @Nullable String refusal(@Nullable Command command, Request called) {
+        if (command == null || (command.subcommandIndex() != null && called.count() > 1)) {
+            return "ERR Unknown Redis command called from script";
+        }
+        if (!command.takes(called.count())) {
+            return "ERR Wrong number of args calling Redis command from script";
+        }
+        if (!services.scripts().mayCall(command)) {
+            return "ERR This Redis command is not allowed from script";
+        }
+        return invocation.isReadOnly() && (command.has(CommandFlag.WRITE) || command.has(CommandFlag.PUBLISHES))
+                ? "ERR Write commands are not allowed from read-only scripts."
+                : null;
+    }
+
+    @Override
+    public Permission permission(Request called) {
+        return services.table().resolve(called) == null ? Permission.UNKNOWN_COMMAND : Permission.ALLOWED;
+    }
+
+    int database() {
+        return database;
+    }
+
+    /**
+     * Runs a handler on this thread, and returns its reply. The script hears of errors that Redis would have, too. All
+     * others, such as a missing quorum, are thrown and end the script.
+     */
+    byte[] stage(Runner here, Command command, Request called, int protocolVersion) {
+        Call call = here.call;
+        Session session = call.session();
+        ReplyWriter out = here.scripts.replies;
+        int selected = session.database();
+        int published = call.messages().count();
+        long startNanos = call.clockNanos();
+        String error = null;
+        out.protocolVersion(protocolVersion);
+        session.database(database);
+        call.inScript(services.scripts().memoryBytes());
+        try {
+            call.begin(command, called, out, database).run(command);
+            call.execution().keep();
+            database = session.database();
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            call.execution().rollBack();
+            List<Message> ignored = call.messages().takeFrom(published);
+            out.release();
+            if (!(e instanceof CommandException)) {
+                throw e;
+            }
+            error = String.valueOf(e.getMessage());
+            out.error(error);
+        } finally {
+            call.inScript(0);
+            session.database(selected);
+        }
+        call.startClock();
+        uncounted.add(new Called(command, called, database, call.clockNanos() - startNanos, error));
+        return out.takeBytes();
+    }
+
+    /** Counts the commands called so far, and shows them to those who monitor. */
+    void countCalls(Runner here) {
+        for (Called called : uncounted) {
+            lastError = called.error;
+            if (called.command != null && called.nanos >= 0) {
+                here.count(called.command, called.request, called.nanos, called.error);
+                MonitorFeed.sendOfScript(services, called.database, called.request);
+            } else {
+                here.countRejected(called.command, String.valueOf(called.error));
+            }
+        }
+        uncounted.clear();
+    }
+
+    /** The script has its reply. An error that a command has raised is counted once. */
+    void ended(Runner here, @Nullable String error) {
+        countCalls(here);
+        if (error != null) {
+            here.threadMetrics.failed(outer.index());
+            if (lastError == null || !error.startsWith(lastError)) {
+                services.metrics().error(error);
+            }
+        }
+    }
+}

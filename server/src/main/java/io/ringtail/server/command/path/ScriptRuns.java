@@ -1,0 +1,163 @@
+package io.ringtail.server.command.path;
+
+import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.execution.ScriptAttempts;
+import io.ringtail.cluster.execution.Suspension;
+import io.ringtail.lua.Interpreter;
+import io.ringtail.lua.ScriptException;
+import io.ringtail.protocol.BufferMemory;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.StagedMessages;
+import io.ringtail.server.script.Scripts;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the scripts of one {@link Runner}: each first as a {@link QuickScript}, and if that gives up as a
+ * {@link LongScript}. Confined to the runner's thread.
+ */
+final class ScriptRuns {
+    /** How long the scripts of one command, or of one client's turn, may hold up an event loop. */
+    private static final long QUICK_NANOS = 2_000_000;
+
+    /** A quick script starts again for each record that it misses. A long one repeats only the command. */
+    private static final int FETCHES_MAX = 8;
+
+    /** For the commands that scripts call. */
+    final ReplyWriter replies;
+
+    private final Runner runner;
+    private final Call call;
+    private final Scripts scripts;
+    private final StagedMessages ownMessages;
+    private @Nullable Interpreter interpreter;
+    private long deadlineNanos;
+    private long elsewhereNanos;
+    private int runsInAttempt;
+
+    ScriptRuns(Runner runner, Call call, Scripts scripts) {
+        this.runner = runner;
+        this.call = call;
+        this.scripts = scripts;
+        ownMessages = call.messages();
+        replies = new ReplyWriter(new BufferMemory() {
+            private long heldBytes;
+
+            @Override
+            public @Nullable String refusal(long bytes) {
+                call.checkReplySize(heldBytes + bytes);
+                return null;
+            }
+
+            @Override
+            public void add(long bytes) {
+                heldBytes += bytes;
+            }
+        });
+    }
+
+    Interpreter interpreter() {
+        if (interpreter == null) {
+            interpreter = scripts.newInterpreter();
+        }
+        return interpreter;
+    }
+
+    /** An attempt at a script, or at a transaction with scripts, has entered the exclusive section. */
+    void beginAttempt() {
+        call.execution().guardKeys();
+        deadlineNanos = call.clockNanos() + QUICK_NANOS;
+        runsInAttempt = 0;
+        Suspension suspension = call.session().state().suspension();
+        if (suspension != null) {
+            call.messages(suspension.part(StagedMessages.class, () -> {
+                StagedMessages kept = new StagedMessages();
+                kept.begin(runner.services.messaging().eventFlags());
+                return kept;
+            }));
+        }
+    }
+
+    /** Returns the messages that the attempt has staged. */
+    StagedMessages endAttempt() {
+        StagedMessages staged = call.messages();
+        call.messages(ownMessages);
+        return staged;
+    }
+
+    int runsInAttempt() {
+        return runsInAttempt;
+    }
+
+    /** Whether a script has begun long after a moment: the client's next requests should let others go first. */
+    boolean isLateAfter(long startNanos) {
+        return runsInAttempt > 0 && deadlineNanos - startNanos > 2 * QUICK_NANOS;
+    }
+
+    void tookElsewhere(long nanos) {
+        elsewhereNanos = nanos;
+    }
+
+    /** How long the script that has just ended ran on its own thread. */
+    long takeElsewhereNanos() {
+        long nanos = elsewhereNanos;
+        elsewhereNanos = 0;
+        return nanos;
+    }
+
+    /** In place of the handler of a {@link CommandFlag#SCRIPT}. */
+    void run(Command command) {
+        Suspension suspension = call.session().state().suspension();
+        runsInAttempt++;
+        ScriptCalls script = suspension == null
+                ? new QuickScript(runner, command, invocation(command), deadlineNanos)
+                : suspension.part(
+                        LongScript.class, () -> new LongScript(runner, command, invocation(command), suspension));
+        try {
+            switch (script) {
+                case QuickScript quick -> runQuickly(quick);
+                case LongScript slow -> {
+                    slow.step(runner);
+                    announce(slow);
+                }
+            }
+        } catch (Restart e) {
+            throw e;
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            throw new ScriptAbort(runner.errorOf(command, e));
+        }
+    }
+
+    private Invocation invocation(Command command) {
+        try {
+            return Invocation.of(scripts, command, call);
+        } catch (ScriptException e) {
+            throw new CommandException(e.getMessage());
+        }
+    }
+
+    private void runQuickly(QuickScript quick) {
+        try {
+            if (!scripts.isWarm() || call.clockNanos() - deadlineNanos > 0) {
+                throw Restart.Reason.WORKER.restart();
+            }
+            String error = quick.invocation.run(interpreter(), scripts.cache(), quick.request, quick, call.reply());
+            quick.ended(runner, error);
+        } catch (Restart e) {
+            ScriptAttempts attempts = call.session().state().attempt.scripts();
+            attempts.isLong = e.reason() == Restart.Reason.WORKER
+                    || (e.reason() == Restart.Reason.FETCH && ++attempts.fetches > FETCHES_MAX);
+            throw e.reason() == Restart.Reason.WORKER ? Restart.Reason.LONG_WORK.restart() : e;
+        } finally {
+            announce(quick);
+        }
+    }
+
+    private void announce(ScriptCalls script) {
+        if (script.invocation.isNew()) {
+            scripts.replyWhenAnnounced(call);
+        }
+    }
+}

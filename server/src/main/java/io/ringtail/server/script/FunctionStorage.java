@@ -1,0 +1,23 @@
+package io.ringtail.server.script;
+
+import java.io.IOException;
+
+/** Where a node keeps its function libraries. Both methods wait for the disk. */
+public interface FunctionStorage {
+    /** For data that have no directory. */
+    FunctionStorage NONE = new FunctionStorage() {
+        @Override
+        public byte[] read() {
+            return new byte[0];
+        }
+
+        @Override
+        public void write(byte[] content) {}
+    };
+
+    /** What was written last; empty before the first time. */
+    byte[] read() throws IOException;
+
+    /** Replaces the content durably. After a failure the old or the new content is there. */
+    void write(byte[] content) throws IOException;
+}

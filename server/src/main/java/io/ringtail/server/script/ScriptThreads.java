@@ -1,0 +1,109 @@
+package io.ringtail.server.script;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.config.Configuration;
+import io.ringtail.server.config.Settings;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** The threads that run long scripts, and the scripts that have one. Safe for concurrent use. */
+public final class ScriptThreads {
+    private static final int COUNT = 8;
+    private static final int CLOSE_SECONDS = 10;
+
+    /** A script that has a thread. */
+    public interface Running {
+        Request request();
+
+        boolean isFunction();
+
+        long elapsedMillis();
+
+        /** Has it end soon with an error, and without any effect. */
+        void abort(String error);
+    }
+
+    private final Set<Running> running = new CopyOnWriteArraySet<>();
+    private final List<Execution> executions = new CopyOnWriteArrayList<>();
+    private final AtomicInteger started = new AtomicInteger();
+    private final ExecutorService threads =
+            Executors.newFixedThreadPool(COUNT, task -> new Thread(task, "script-" + started.incrementAndGet()));
+    private volatile long busyMillis;
+
+    ScriptThreads(Configuration configuration) {
+        configuration.whenChanged(
+                Settings.BUSY_REPLY_THRESHOLD, now -> busyMillis = now.number(Settings.BUSY_REPLY_THRESHOLD));
+    }
+
+    /**
+     * Reserves a thread until {@link #leave}; false when there is none. There is no queue: a script in it would hold
+     * locks that the others may need.
+     */
+    public synchronized boolean enter(Running script) {
+        return running.size() < COUNT && !threads.isShutdown() && running.add(script);
+    }
+
+    public synchronized void start(Runnable script) {
+        if (!threads.isShutdown()) {
+            threads.execute(script);
+        }
+    }
+
+    public void leave(Running script) {
+        running.remove(script);
+    }
+
+    /** Takes over the execution of one of the threads. */
+    public Execution own(Execution execution) {
+        executions.add(execution);
+        return execution;
+    }
+
+    public Optional<Running> oldest() {
+        return running.stream().findFirst();
+    }
+
+    public int count() {
+        return running.size();
+    }
+
+    /** The error for other commands while a script is past {@code busy-reply-threshold}; otherwise null. */
+    public @Nullable String busyError() {
+        if (busyMillis == 0 || running.isEmpty()) {
+            return null;
+        }
+        return oldest().filter(script -> script.elapsedMillis() >= busyMillis).map(ScriptThreads::busy).orElse(null);
+    }
+
+    public static String busy(Running script) {
+        return "BUSY Redis is busy running a script. You can only call "
+                + (script.isFunction() ? "FUNCTION" : "SCRIPT") + " KILL or SHUTDOWN NOSAVE.";
+    }
+
+    /** Kills all functions, or all other scripts; whether there was one. */
+    boolean kill(boolean functions) {
+        List<Running> killed = running.stream().filter(script -> script.isFunction() == functions).toList();
+        killed.forEach(script -> script.abort(
+                "ERR Script killed by user with " + (functions ? "FUNCTION" : "SCRIPT") + " KILL..."));
+        return !killed.isEmpty();
+    }
+
+    public void close() throws InterruptedException {
+        synchronized (this) {
+            threads.shutdown();
+        }
+        running.forEach(script -> script.abort("ERR the server is stopping"));
+        if (threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+            executions.forEach(Execution::close);
+        }
+    }
+}
