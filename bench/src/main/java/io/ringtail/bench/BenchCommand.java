@@ -13,6 +13,7 @@ import io.ringtail.bench.load.RedisBenchmark;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SiblingsBenchCommand;
 import io.ringtail.bench.load.SystemUnderTest;
+import io.ringtail.bench.scripts.ScriptsCommand;
 import io.ringtail.bench.sets.SetsBenchCommand;
 import io.ringtail.bench.values.ValuesBenchCommand;
 import io.ringtail.server.cli.Main;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             ClusterBenchCommand.class, LoadCommand.class, EngineComparison.class, MicroCommand.class,
             GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, SetsBenchCommand.class,
-            HashSizesCommand.class, SiblingsBenchCommand.class, ValuesBenchCommand.class
+            HashSizesCommand.class, SiblingsBenchCommand.class, ValuesBenchCommand.class, ScriptsCommand.class
         },
         description = {
             "Measures a server under load, beside Redis where a redis-server is installed.",

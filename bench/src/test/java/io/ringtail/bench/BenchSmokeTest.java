@@ -55,6 +55,14 @@ class BenchSmokeTest {
     }
 
     @Test
+    void scriptsAndMessagesAreMeasured() {
+        Run run = bench(
+                "scripts", "--unpinned", "--rounds", "1", "--seconds", "0.01", "--warmup-seconds", "0", "--keys", "99");
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).contains("rate limiter, one by one", "PUBLISH, 1 client", "Script killed");
+    }
+
+    @Test
     void aClusterIsDriven() {
         Run run = bench(
                 "cluster", "--rounds", "1", "--seconds", "0.3", "--warmup-seconds", "0.1", "--keys", "2000", "--clients", "5",

@@ -114,6 +114,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     private int answeredInTurn;
     /** The last command was answered by a push. The next one waits for the next turn, or its reply would go first. */
     private boolean hasPushedAnswer;
+    private boolean sendsPushedSoon;
     /** A protocol error was answered, which the client may see only after it has sent all it wanted to. */
     private boolean lingers;
 
@@ -973,8 +974,21 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     }
 
     private void pushHere(byte[] encoded) {
-        if (state != State.CLOSED && state != State.ENDING) {
-            pushed.add(encoded);
+        if (state == State.CLOSED || state == State.ENDING) {
+            return;
+        }
+        pushed.add(encoded);
+        if (pushed.bytes() > context.pushScratch.length) {
+            joinTurn();
+        } else if (!sendsPushedSoon) {
+            sendsPushedSoon = true;
+            context.sendPushedSoon(this);
+        }
+    }
+
+    void sendPushedInTurn() {
+        sendsPushedSoon = false;
+        if (pushed.bytes() > 0) {
             joinTurn();
         }
     }

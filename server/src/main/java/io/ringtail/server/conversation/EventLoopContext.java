@@ -49,6 +49,12 @@ public final class EventLoopContext {
     /** Commands of other nodes that are carried out here at one time; more are refused. */
     private static final int MAX_FORWARDED = 1 << 16;
 
+    /**
+     * Connections that a turn writes to only for their pushed messages. The others follow in the next turns. So many
+     * subscribers hold up no request, and what is published meanwhile goes out in the same system calls.
+     */
+    private static final int PUSHED_PER_TURN = 32;
+
     private static final byte[] TOO_MANY_FORWARDED =
             "-ERR too many commands wait at the node that carries out this one\r\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -80,6 +86,7 @@ public final class EventLoopContext {
     private List<TurnMember> answeredBefore = new ArrayList<>();
     private final List<TurnMember> stalled = new ArrayList<>();
     private final Set<Conversation> connections = new HashSet<>();
+    private final ArrayDeque<Conversation> pushedTo = new ArrayDeque<>();
     private int forwardedCount;
     private final AtomicLong busyNanos;
     private boolean inTurn;
@@ -164,6 +171,12 @@ public final class EventLoopContext {
         answered.add(member);
     }
 
+    /** Has {@link Conversation#sendPushedInTurn} called in this turn or soon after. */
+    void sendPushedSoon(Conversation connection) {
+        beginTurn();
+        pushedTo.add(connection);
+    }
+
     /** Has the replies of this turn wait for {@code position} too, which a worker's command wrote. */
     void needDurable(long position) {
         neededPosition = Math.max(neededPosition, position);
@@ -171,6 +184,12 @@ public final class EventLoopContext {
 
     private void endTurn() {
         post.endTurn();
+        for (int i = 0; i < PUSHED_PER_TURN && !pushedTo.isEmpty(); i++) {
+            pushedTo.remove().sendPushedInTurn();
+        }
+        if (!pushedTo.isEmpty()) {
+            EventLoopLoop.execute(loop, this::beginTurn);
+        }
         inTurn = false;
         long position = neededPosition;
         neededPosition = 0;

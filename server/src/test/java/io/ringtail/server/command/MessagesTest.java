@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Publishing, keyspace notifications and tracking, on a node alone and on three nodes of two event loops each. */
 class MessagesTest {
-    private static final String[] SETTINGS = {"io-threads", "2", "warm-up-max", "0"};
+    private static final String[] SETTINGS = {"io-threads", "2", "partitions", "16", "warm-up-max", "0"};
     private static final String EVENTFUL =
             """
             SET {e}a 1, SET {e}a 2 EX 100, SET {e}a 3 KEEPTTL, SET {e}a 4 NX, SETNX {e}b 1, SETEX {e}c 100 v,

@@ -9,6 +9,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.StagedMessages;
+import io.ringtail.server.script.GivingWay;
 import io.ringtail.server.script.ScriptThreads;
 import io.ringtail.server.session.Session;
 import java.nio.ByteBuffer;
@@ -30,8 +31,6 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
     /** What a script thread runs commands with. Such a thread belongs to one server. */
     private static final ThreadLocal<@Nullable Runner> RUNNERS = new ThreadLocal<>();
 
-    private static final long YIELD_NANOS = 200_000;
-
     private record HandedOver(Command command, Request called, int protocolVersion) {}
 
     private final ScriptThreads threads;
@@ -46,7 +45,7 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
     private final Session deputy;
 
     private boolean isStarted;
-    private long yieldedNanos = startNanos;
+    private @Nullable GivingWay givingWay;
     private @Nullable HandedOver handedOver;
 
     /** To the command that was handed over; null if it is too long for the loop. */
@@ -221,11 +220,10 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
             abort("ERR the script was ended after " + limitMillis + " ms (script-time-limit); it has changed nothing");
         }
         checkNotAborted();
-        if (nowNanos - yieldedNanos > YIELD_NANOS) {
-            // An event loop may be waiting for this processor.
-            Thread.yield();
-            yieldedNanos = System.nanoTime();
+        if (givingWay == null) {
+            givingWay = new GivingWay();
         }
+        givingWay.maybeGiveWay(nowNanos);
     }
 
     @Override
