@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * that has to wait is called back on its loop, first come, first served.
  *
  * <p>There is one lock per slot and not per key, because the keys of a transaction or of {@code MSETNX} are all in one
- * slot: a command never needs two locks, so there is no deadlock.
+ * slot: only a script needs several locks, and {@link ScriptLocks} keeps it from deadlock.
  *
  * <p>One instance per node, shared by its loops. Safe for concurrent use; no callback runs under the monitors inside.
  */

@@ -642,7 +642,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         hasPushedAnswer = false;
         answeredInTurn = 0;
         if (state == State.CLOSED || state == State.ON_WORKER) {
-            if (pushed.bytes() > MAX_PUSHED_BYTES) {
+            if (pushed.bytes() > outputLimit()) {
                 wire.close();
             }
             return;
@@ -973,8 +973,13 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         }
     }
 
+    @Override
+    public boolean takesPushes() {
+        return state != State.CLOSED && state != State.ENDING && pushed.bytes() <= outputLimit();
+    }
+
     private void pushHere(byte[] encoded) {
-        if (state == State.CLOSED || state == State.ENDING) {
+        if (!takesPushes()) {
             return;
         }
         pushed.add(encoded);

@@ -40,6 +40,9 @@ final class Subscribers {
             for (Session client : byTopic.getOrDefault(audience.topic, Set.of())) {
                 int protocol = client.protocolVersion();
                 if (byProtocol[protocol] == null) {
+                    if (!client.connection().takesPushes()) {
+                        continue;
+                    }
                     out.protocolVersion(protocol);
                     Pushes.write(out, audience.topic, message);
                     byProtocol[protocol] = out.takeBytes();

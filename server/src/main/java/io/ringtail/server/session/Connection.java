@@ -13,6 +13,11 @@ public interface Connection {
      */
     void push(byte[] encoded);
 
+    /** False once it is going to be closed: nothing more need be encoded for it. On the connection's loop. */
+    default boolean takesPushes() {
+        return true;
+    }
+
     /** Answers the current command with pushed messages in place of a reply. On the connection's loop. */
     default void answerByPush(byte[] encoded) {}
 

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class PubSubCommands {
     private static final String GROUP = "pubsub";
 
+    /** Matching may take the product of the sizes of pattern and channel, on an event loop. */
+    private static final int PATTERN_BYTES_MAX = 1024;
+
     private final Services services;
     private final Messaging messaging;
 
@@ -87,9 +90,9 @@ final class PubSubCommands {
 
     static Topic topic(Call call, Topic.Kind kind, int index) {
         int size = call.request().size(index);
-        if (size > Topic.NAME_BYTES_MAX) {
-            throw new CommandException(
-                    "ERR name is too long: " + size + " bytes, the limit is " + Topic.NAME_BYTES_MAX);
+        int sizeMax = kind == Topic.Kind.PATTERN ? PATTERN_BYTES_MAX : Topic.NAME_BYTES_MAX;
+        if (size > sizeMax) {
+            throw new CommandException("ERR name is too long: " + size + " bytes, the limit is " + sizeMax);
         }
         return Topic.of(kind, call.bytes(index));
     }
@@ -165,7 +168,8 @@ final class PubSubCommands {
             throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + call.quoted(1)
                     + "'. Try PUBSUB HELP.");
         }
-        GlobPattern pattern = call.count() == 3 ? new GlobPattern(call.bytes(2)) : null;
+        GlobPattern pattern =
+                call.count() == 3 ? new GlobPattern(Topic.bytes(topic(call, Topic.Kind.PATTERN, 2).name())) : null;
         List<byte[]> names = messaging.subscribed(kind, asksForAllNodes(call))
                 .map(Topic::bytes)
                 .filter(name -> pattern == null || pattern.matches(name, 0, name.length))
