@@ -1,0 +1,140 @@
+package io.ringtail.engine.tree;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * One change of a {@link Tree} until it is saved: its version, the large values that it adds, and what it frees. All
+ * reads of pages go through it. Reused; confined to the tree's thread.
+ */
+final class Draft {
+    /** Longer lists are not kept for the next change. */
+    private static final int KEPT_COUNT = 256;
+
+    final PageStore store;
+    long hlc;
+    long actor;
+    int writer;
+
+    private final EntryBytes encoded = new EntryBytes();
+    private Map<PageId, byte[]> values = new LinkedHashMap<>();
+    private List<PageId> freed = new ArrayList<>();
+    private int nextNumber;
+
+    Draft(PageStore store) {
+        this.store = store;
+    }
+
+    void begin(long ofHlc, long byActor) {
+        hlc = ofHlc;
+        actor = byActor;
+        writer = Writers.writerOf(byActor);
+        nextNumber = 0;
+        forget();
+    }
+
+    private void forget() {
+        if (!values.isEmpty()) {
+            values = new LinkedHashMap<>();
+        }
+        if (freed.size() > KEPT_COUNT) {
+            freed = new ArrayList<>();
+        }
+        freed.clear();
+    }
+
+    /** The page of a child that has to be there. */
+    Page page(Child child, int height) {
+        Page page = child.unsaved() != null ? child.unsaved() : store.page(child.savedId());
+        if (page == null) {
+            throw store.missing();
+        }
+        PageFormat.check(page.height == height, "its height does not fit its parent");
+        return page;
+    }
+
+    /** The same for a walk, which may go on to the other children. */
+    Page page(Page parent, int child) {
+        try {
+            return page(parent.children[child], parent.height - 1);
+        } catch (RuntimeException e) {
+            expectChildren(parent);
+            throw e;
+        }
+    }
+
+    void expectChildren(Page parent) {
+        store.expect(Stream.of(parent.children).filter(child -> child.id() != null).map(Child::savedId).toList());
+    }
+
+    /** The page of a child that is about to be replaced. */
+    Page take(Child child, int height) {
+        Page page = page(child, height);
+        if (child.id() != null) {
+            free(child.savedId());
+        }
+        return page;
+    }
+
+    /** The value of an external entry. */
+    byte[] value(Run run, int index) {
+        PageId id = run.valueId(index);
+        byte[] value = values.get(id);
+        try {
+            value = value != null ? value : store.value(id);
+        } catch (RuntimeException e) {
+            IntStream external = IntStream.range(0, run.count).filter(i -> run.has(i, Run.EXTERNAL));
+            store.expect(external.mapToObj(run::valueId).toList());
+            throw e;
+        }
+        if (value == null) {
+            throw store.missing();
+        }
+        return value;
+    }
+
+    /** Returns the value's number. */
+    int addValue(byte[] value) {
+        values.put(new PageId(hlc, writer, nextNumber), value);
+        return nextNumber++;
+    }
+
+    void free(PageId id) {
+        if (values.remove(id) == null) {
+            freed.add(id);
+        }
+    }
+
+    /** Writes what is new beneath a root, and frees what is replaced. Returns the root with the ids of its children. */
+    Page save(Page root) {
+        Page saved = saveChildren(root);
+        if (!values.isEmpty()) {
+            values.forEach((id, value) -> store.write(id, value, value.length, null));
+        }
+        for (int i = 0; i < freed.size(); i++) {
+            store.free(freed.get(i));
+        }
+        forget();
+        return saved;
+    }
+
+    private Page saveChildren(Page parent) {
+        Child[] children = parent.children;
+        for (int i = 0; i < children.length; i++) {
+            Page unsaved = children[i].unsaved();
+            if (unsaved != null) {
+                Page page = saveChildren(unsaved);
+                PageId id = new PageId(hlc, writer, nextNumber++);
+                PageFormat.writePage(page, encoded.clear());
+                store.write(id, encoded.array(), encoded.size(), page);
+                children = children == parent.children ? children.clone() : children;
+                children[i] = new Child(children[i].low(), children[i].count(), id, null);
+            }
+        }
+        return children == parent.children ? parent : new Page(parent.height, parent.run, children);
+    }
+}

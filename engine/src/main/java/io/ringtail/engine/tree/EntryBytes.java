@@ -1,0 +1,99 @@
+package io.ringtail.engine.tree;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/** A key or a value that is being put together. Numbers are big endian. Reusable; confined to one thread. */
+public final class EntryBytes {
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final int FIRST_CAPACITY = 64;
+    private static final int KEPT_CAPACITY = 64 << 10;
+
+    private byte[] array;
+    private int size;
+
+    public EntryBytes() {
+        this(FIRST_CAPACITY);
+    }
+
+    public EntryBytes(int capacity) {
+        array = new byte[capacity];
+    }
+
+    public static long longAt(byte[] array, int offset) {
+        return (long) LONG.get(array, offset);
+    }
+
+    public static int intAt(byte[] array, int offset) {
+        return (int) INT.get(array, offset);
+    }
+
+    public EntryBytes clear() {
+        if (array.length > KEPT_CAPACITY) {
+            array = new byte[FIRST_CAPACITY];
+        }
+        size = 0;
+        return this;
+    }
+
+    public EntryBytes addByte(int value) {
+        makeRoom(1);
+        array[size++] = (byte) value;
+        return this;
+    }
+
+    public EntryBytes addInt(int value) {
+        makeRoom(Integer.BYTES);
+        INT.set(array, size, value);
+        size += Integer.BYTES;
+        return this;
+    }
+
+    public EntryBytes addLong(long value) {
+        makeRoom(Long.BYTES);
+        LONG.set(array, size, value);
+        size += Long.BYTES;
+        return this;
+    }
+
+    public EntryBytes add(byte[] source) {
+        return add(source, 0, source.length);
+    }
+
+    public EntryBytes add(byte[] source, int offset, int count) {
+        makeRoom(count);
+        System.arraycopy(source, offset, array, size, count);
+        size += count;
+        return this;
+    }
+
+    /** Makes this the least key behind all keys that begin with it. Some byte of it has to be less than 255. */
+    public EntryBytes behindPrefix() {
+        while (++array[size - 1] == 0) {
+            size--;
+        }
+        return this;
+    }
+
+    private void makeRoom(int count) {
+        if (count > array.length - size) {
+            array = Arrays.copyOf(array, Math.max(Math.addExact(size, count), 2 * array.length));
+        }
+    }
+
+    /** The bytes are {@code array()[0, size())}. */
+    public byte[] array() {
+        return array;
+    }
+
+    public int size() {
+        return size;
+    }
+
+    public byte[] copy() {
+        return Arrays.copyOf(array, size);
+    }
+}

@@ -1,0 +1,335 @@
+package io.ringtail.engine.tree;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sorted map of bytes to bytes with ranks: what lists, sorted sets and streams are made of.
+ *
+ * <p>It is a counted, copy-on-write Bε-tree (Brodal and Fagerberg, "Lower bounds for external memory dictionaries",
+ * 2003). A change goes into the root, and is passed down with others when the root is full. So most changes write
+ * one small record, and a lookup by key or by rank reads one page of each level.
+ *
+ * <ol>
+ *   <li>Pages never change. A root is a snapshot, and any copy of a page is as good as another.
+ *   <li>Each waiting change says whether the pages beneath have its key, so counts are exact at every level.
+ *   <li>A removal stays until it reaches a leaf. A key without a change above a page is as it was when the page was
+ *       written; {@link TreeMerge} relies on this.
+ * </ol>
+ *
+ * <p>Use: {@link #begin}, then {@link #clear}, {@link #open} or {@link #merge}; reads and changes; {@link #save}. The
+ * tree stands at one entry, which is valid until the next call that finds or changes one. Reused; confined to one
+ * thread.
+ */
+public final class Tree {
+    public static final int KEY_SIZE_MAX = Run.KEY_SIZE_MAX;
+
+    /** A change of many keys lets the root become so many times too large before it passes them down. */
+    private static final int BULK_TIMES = 8;
+
+    private static final byte[] NOTHING = {};
+
+    final Draft draft;
+    final Balancer balancer;
+    final Writers writers = new Writers();
+
+    private final TreeShape shape;
+    private final MergeRule rule;
+    private final long[] summary;
+    private final Run rootRun = new Run(0, 0);
+    private final Page leafRoot = Page.leaf(rootRun);
+    private final Window window = new Window();
+    private final EntryBytes entry = new EntryBytes();
+    private Page root = leafRoot;
+    private long count;
+    private boolean isChanged;
+
+    /** The root as it was opened or saved last. */
+    private final EntryBytes encoded = new EntryBytes();
+
+    private Run run = Run.EMPTY;
+    private int index;
+
+    public Tree(TreeShape shape, MergeRule rule, PageStore store) {
+        this.shape = shape;
+        this.rule = rule;
+        this.summary = new long[rule.summarySize()];
+        this.draft = new Draft(store);
+        this.balancer = new Balancer(shape, draft);
+    }
+
+    // ---- opening and saving
+
+    /** Gives the version of the changes that follow. It has to be later than all that the tree knows. */
+    public void begin(long hlc, long actor) {
+        draft.begin(hlc, actor);
+    }
+
+    /** Makes this a new tree without entries. */
+    public void clear() {
+        writers.clear();
+        Arrays.fill(summary, 0);
+        window.close();
+        encoded.clear();
+        rootRun.count = 0;
+        root = leafRoot;
+        count = 0;
+        isChanged = false;
+    }
+
+    /** Opens a root. That costs one comparison if the tree still is that root. */
+    public void open(byte[] array, int offset, int size) {
+        if (isChanged || !Arrays.equals(encoded.array(), 0, encoded.size(), array, offset, offset + size)) {
+            clear();
+            root = PageFormat.readRoot(ByteBuffer.wrap(array, offset, size), writers, summary, rootRun);
+            count = root.count();
+            encoded.add(array, offset, size);
+        }
+        if (writers.haveVoid(draft.store)) {
+            merge(List.of(ByteBuffer.wrap(array, offset, size)));
+        }
+    }
+
+    /** Opens the merge of roots that were written at the same time. The merge is a change that is not saved yet. */
+    public void merge(List<ByteBuffer> roots) {
+        clear();
+        isChanged = true;
+        new TreeMerge(this, rule).merge(roots, summary);
+    }
+
+    /** Makes a page of any size the root. */
+    void plant(Page page) {
+        Page balanced = balancer.balance(page);
+        rootRun.count = 0;
+        root = new Page(balanced.height, rootRun.append(balanced.run, 0, balanced.run.count), balanced.children);
+        count = root.count();
+    }
+
+    private void balanceBeyond(int bytes) {
+        if (rootRun.size() > bytes) {
+            plant(new Page(root.height, rootRun.slice(0, rootRun.count), root.children));
+        }
+    }
+
+    public boolean isChanged() {
+        return isChanged;
+    }
+
+    /** Writes the new pages and frees the replaced ones; reads come before that. Returns the root, to be stored. */
+    public EntryBytes save() {
+        balanceBeyond(shape.rootBytes());
+        root = draft.save(root);
+        writers.add(draft.actor, draft.hlc, draft.hlc);
+        PageFormat.writeRoot(writers, summary, root, encoded.clear());
+        isChanged = false;
+        return encoded;
+    }
+
+    // ---- reading
+
+    public long count() {
+        return count;
+    }
+
+    /** Whether it has more than its root. */
+    public boolean hasPages() {
+        return !root.isLeaf();
+    }
+
+    public long summary(int which) {
+        return summary[which];
+    }
+
+    /** A hash of the actor that changes the tree. Keys that contain it differ from what others add meanwhile. */
+    public int writer() {
+        return draft.writer;
+    }
+
+    /** The time of the change that is being made. */
+    public long hlc() {
+        return draft.hlc;
+    }
+
+    /** Moves to the entry of a key; false if there is none. */
+    public boolean find(EntryBytes key) {
+        for (Page page = root; ; page = draft.page(page, page.childOf(key.array(), key.size()))) {
+            int found = page.run.search(0, key.array(), 0, key.size());
+            if (found >= 0 || page.isLeaf()) {
+                run = page.run;
+                index = found;
+                return found >= 0 && !run.has(found, Run.REMOVES);
+            }
+        }
+    }
+
+    /** How many keys are less than the given one. */
+    public long rank(EntryBytes key) {
+        long rank = 0;
+        Page page = root;
+        while (!page.isLeaf()) {
+            int child = page.childOf(key.array(), key.size());
+            rank += page.countBefore(child) + page.run.added(0, page.run.ceiling(0, key.array(), key.size()));
+            page = draft.page(page, child);
+        }
+        return rank + page.run.ceiling(0, key.array(), key.size());
+    }
+
+    /** Moves to the entry of a rank in {@code [0, count())}. */
+    public Tree seek(long rank) {
+        Objects.checkIndex(rank, count);
+        index = root.isLeaf() ? (int) rank : window.seek(root, rank, draft);
+        run = root.isLeaf() ? rootRun : window.run;
+        return this;
+    }
+
+    public byte[] keyArray() {
+        return run.bytes;
+    }
+
+    public int keyOffset() {
+        return run.keyOffset(index);
+    }
+
+    public int keySize() {
+        return run.keySize(index);
+    }
+
+    public byte[] key() {
+        return run.key(index);
+    }
+
+    /** Each call reads a large value anew. */
+    public byte[] valueArray() {
+        return run.has(index, Run.EXTERNAL) ? draft.value(run, index) : run.bytes;
+    }
+
+    public int valueOffset() {
+        return run.has(index, Run.EXTERNAL) ? 0 : run.valueOffset(index);
+    }
+
+    /** Known without reading a large value. */
+    public int valueSize() {
+        return run.has(index, Run.EXTERNAL)
+                ? EntryBytes.intAt(run.bytes, run.valueOffset(index) + Integer.BYTES)
+                : run.valueSize(index);
+    }
+
+    /** The value in an array that stays as it is. */
+    public byte[] value() {
+        return value(run, index);
+    }
+
+    byte[] value(Run of, int at) {
+        return of.has(at, Run.EXTERNAL)
+                ? draft.value(of, at)
+                : Arrays.copyOfRange(of.bytes, of.valueOffset(at), of.valueOffset(at) + of.valueSize(at));
+    }
+
+    /** Bytes that the entry takes, with its value. */
+    public long entrySize() {
+        return (long) run.size(index, index + 1) + (run.has(index, Run.EXTERNAL) ? valueSize() : 0);
+    }
+
+    /** The time of the change that wrote the entry. */
+    public long entryHlc() {
+        return run.hlc(index);
+    }
+
+    // ---- changing
+
+    public void summary(int which, long value) {
+        isChanged = true;
+        summary[which] = value;
+    }
+
+    /** Adds a key that is not there. Reads nothing. */
+    public void add(EntryBytes key, byte[] value, int offset, int size) {
+        write(0, key.array(), 0, key.size(), value, offset, size);
+    }
+
+    public void put(EntryBytes key, EntryBytes value) {
+        if (find(key)) {
+            replace(value.array(), 0, value.size());
+        } else {
+            add(key, value.array(), 0, value.size());
+        }
+    }
+
+    /** Gives the current entry another value. */
+    public void replace(byte[] value, int offset, int size) {
+        freeValue(run, index);
+        write(Run.REPLACES, run.bytes, keyOffset(), keySize(), value, offset, size);
+    }
+
+    /** Removes the current entry. */
+    public void remove() {
+        freeValue(run, index);
+        write(Run.REMOVES | Run.REPLACES, run.bytes, keyOffset(), keySize(), NOTHING, 0, 0);
+    }
+
+    /** Removes a key; whether it was there. */
+    public boolean remove(EntryBytes key) {
+        boolean isThere = find(key);
+        if (isThere) {
+            remove();
+        }
+        return isThere;
+    }
+
+    /** Removes a key that is there and has an empty value. Reads nothing. */
+    public void removeUnread(EntryBytes key) {
+        write(Run.REMOVES | Run.REPLACES, key.array(), 0, key.size(), NOTHING, 0, 0);
+    }
+
+    /** Removes the entries of the ranks {@code [from, to)}. */
+    public void removeRanks(long from, long to) {
+        for (long left = to - from; left > 0; left--) {
+            seek(from).remove();
+        }
+    }
+
+    void freeValue(Run of, int at) {
+        if (of.has(at, Run.EXTERNAL)) {
+            draft.free(of.valueId(at));
+        }
+    }
+
+    private void write(int flags, byte[] key, int keyOffset, int keySize, byte[] value, int offset, int size) {
+        if (keySize > KEY_SIZE_MAX) {
+            throw new IllegalArgumentException("key of " + keySize + " bytes, limit " + KEY_SIZE_MAX);
+        }
+        if (size > shape.valueBytes()) {
+            entry.clear().addInt(Run.head(flags | Run.EXTERNAL, keySize, Long.BYTES)).add(key, keyOffset, keySize);
+            entry.addInt(draft.addValue(Arrays.copyOfRange(value, offset, offset + size))).addInt(size);
+        } else {
+            entry.clear().addInt(Run.head(flags, keySize, size)).add(key, keyOffset, keySize).add(value, offset, size);
+        }
+        if ((flags & Run.REMOVES) == 0) {
+            entry.addLong(draft.hlc).addInt(draft.writer);
+        }
+        apply(entry.array(), entry.size(), keySize, 1 - Integer.bitCount(flags));
+    }
+
+    /** For a merge: puts an entry with the version that it has, or a removal if {@code of} is null. */
+    void adopt(EntryBytes key, @Nullable Run of, int at) {
+        boolean replaces = find(key);
+        if (of == null) {
+            write(Run.REMOVES | (replaces ? Run.REPLACES : 0), key.array(), 0, key.size(), NOTHING, 0, 0);
+        } else {
+            Run one = of.slice(at, at + 1);
+            one.replaces(0, replaces);
+            apply(one.bytes, one.size(), key.size(), replaces ? 0 : 1);
+        }
+    }
+
+    private void apply(byte[] encodedEntry, int size, int keySize, int added) {
+        isChanged = true;
+        window.changed(encodedEntry, Integer.BYTES, keySize, added);
+        rootRun.put(encodedEntry, size, root.isLeaf());
+        count += added;
+        balanceBeyond(BULK_TIMES * shape.rootBytes());
+    }
+}
