@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,7 +108,7 @@ public final class Store implements Closeable {
     private int replayUnflushed;
     private @Nullable Memtable spare;
     private MergeListener mergeListener = MergeListener.NONE;
-    private volatile @Nullable KeyListener keyListener;
+    private volatile KeyListener[] keyListeners = {};
     private final Record patchHeader = new Record();
     private boolean closed;
 
@@ -451,15 +452,18 @@ public final class Store implements Closeable {
     private void noteChange(Key key, Record written) {
         changes.changed(key);
         mergeListener.merged(key.token());
-        KeyListener told = keyListener;
-        if (told != null) {
+        for (KeyListener told : keyListeners) {
             told.changed(key, written);
         }
     }
 
-    /** Has a listener told of every changed key from now on; null is nobody. */
-    public void keyListener(@Nullable KeyListener told) {
-        keyListener = told;
+    /** Has a listener told of every changed key from now on. */
+    public synchronized void addKeyListener(KeyListener told) {
+        keyListeners = Stream.concat(Stream.of(keyListeners), Stream.of(told)).toArray(KeyListener[]::new);
+    }
+
+    public synchronized void removeKeyListener(KeyListener told) {
+        keyListeners = Stream.of(keyListeners).filter(other -> other != told).toArray(KeyListener[]::new);
     }
 
     /** Where the store has changed since. */
@@ -484,8 +488,7 @@ public final class Store implements Closeable {
         log.addClear(database, hlc);
         changes.allChanged();
         mergeListener.cleared(database);
-        KeyListener told = keyListener;
-        if (told != null) {
+        for (KeyListener told : keyListeners) {
             told.cleared(database);
         }
     }

@@ -182,7 +182,11 @@ public final class ReplyWriter {
 
     /** A double; in RESP2 a bulk string of the same digits, spelt as Redis spells them. */
     public void doubleValue(double value) {
-        String text = DoubleText.of(value);
+        doubleText(DoubleText.of(value));
+    }
+
+    /** The same of a double that is spelt already. */
+    public void doubleText(String text) {
         if (resp3) {
             line(',', text);
         } else {
@@ -229,6 +233,19 @@ public final class ReplyWriter {
         makeRoom(size);
         System.arraycopy(source, offset, array, this.size, size);
         this.size += size;
+    }
+
+    /** An empty writer of the same protocol whose bytes count as this one's do. The caller releases it. */
+    public ReplyWriter another() {
+        ReplyWriter other = new ReplyWriter(memory);
+        other.resp3 = resp3;
+        return other;
+    }
+
+    /** Copies what another writer holds. */
+    public void append(ReplyWriter other) {
+        other.parts.forEach(part -> raw(part.array, 0, part.size));
+        raw(other.array, 0, other.size);
     }
 
     /** Where the next reply will begin: give it to {@link #rollback} to take back all that was written since. */

@@ -152,4 +152,23 @@ public final class Request {
         }
         return request;
     }
+
+    /** Whether argument {@code index} is {@code upperCase} (ASCII letters), in any case. */
+    public boolean is(int index, String upperCase) {
+        int size = size(index);
+        if (size != upperCase.length()) {
+            return false;
+        }
+        int offset = offset(index);
+        for (int i = 0; i < size; i++) {
+            int c = array[offset + i];
+            if (c >= 'a' && c <= 'z') {
+                c -= 32;
+            }
+            if (c != upperCase.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
 }

@@ -17,6 +17,7 @@ import io.ringtail.server.net.Listener;
 import io.ringtail.server.script.Scripts;
 import io.ringtail.server.session.Pause;
 import io.ringtail.server.session.Sessions;
+import io.ringtail.server.waiting.WaitingRoom;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +68,7 @@ public final class Server implements AutoCloseable {
                 sessions,
                 new Messaging(configuration, sessions),
                 new Scripts(configuration, data.functions()),
+                new WaitingRoom(),
                 new Pause(),
                 new Metrics(),
                 new SlowLog(),

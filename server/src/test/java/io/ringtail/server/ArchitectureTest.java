@@ -29,6 +29,9 @@ import org.junit.jupiter.api.Test;
  * and holds the sentences of {@code docs/architecture.md} and of the {@code package-info} files to their word.
  */
 class ArchitectureTest {
+    private static final List<String> OF_TYPES = List.of(
+            "protocol", "engine.record", "engine.tree", "cluster.execution", "server.collection", "server.command");
+
     private static final String ROOT = "io.ringtail";
 
     private static final JavaClasses CODE = new ClassFileImporter()
@@ -47,6 +50,7 @@ class ArchitectureTest {
             Map.entry("lua.vm", List.of("protocol")),
             Map.entry("engine.record", List.of()),
             Map.entry("engine.io", List.of()),
+            Map.entry("engine.tree", List.of()),
             Map.entry("engine.commitlog", List.of("engine.io", "engine.record")),
             Map.entry("engine.memtable", List.of("engine.io", "engine.record")),
             Map.entry("engine.sstable", List.of("engine.io", "engine.record")),
@@ -104,11 +108,25 @@ class ArchitectureTest {
             Map.entry("server.config", List.of()),
             Map.entry("server.metrics", List.of()),
             Map.entry("server.session", List.of("protocol", "engine.record", "cluster.execution", "cluster.message")),
-            Map.entry("server.command", List.of("protocol", "engine.record", "cluster.execution", "server.session")),
-            Map.entry("server.command.dump", List.of("engine.record", "server.command")),
+            Map.entry(
+                    "server.collection",
+                    List.of("protocol", "engine.record", "engine.tree", "cluster.execution")),
+            Map.entry(
+                    "server.waiting",
+                    List.of("engine", "engine.record", "cluster.execution", "cluster.message", "cluster.node",
+                            "cluster.quorum", "cluster.transport", "server.loop")),
+            Map.entry(
+                    "server.command",
+                    List.of("protocol", "engine.record", "cluster.execution", "server.collection", "server.session")),
+            Map.entry("server.command.dump", OF_TYPES),
+            Map.entry("server.command.list", OF_TYPES),
+            Map.entry("server.command.sorted", OF_TYPES),
+            Map.entry("server.command.stream", OF_TYPES),
             Map.entry(
                     "server.command.data",
-                    List.of("protocol", "engine.record", "cluster.clock", "cluster.execution", "cluster.ring",
+                    List.of("engine.tree", "server.collection", "server.command.list", "server.command.sorted",
+                            "server.command.stream",
+                            "protocol", "engine.record", "cluster.clock", "cluster.execution", "cluster.ring",
                             "server.command", "server.command.dump", "server.session")),
             Map.entry(
                     "server.command.path",

@@ -35,6 +35,10 @@ public final class Attempt {
     /** How much longer than other commands it may take at another node. */
     public long extraMillis;
 
+    /** How often a page was not there that its root refers to, and how often one had to be fetched. */
+    int missedPages;
+
+    int fetchedPages;
     boolean isPlaced;
     int retries;
     private int memoryRetries;
@@ -42,6 +46,8 @@ public final class Attempt {
 
     public void nextCommand() {
         needsReplica = false;
+        missedPages = 0;
+        fetchedPages = 0;
         retries = 0;
         memoryRetries = 0;
         scripts = null;
@@ -67,6 +73,11 @@ public final class Attempt {
     /** Whether it is settled that the command runs here, and its records have been asked for. */
     public boolean isPlaced() {
         return isPlaced;
+    }
+
+    /** Whether writers keep freeing the pages that it reads, so that it has to keep them out. */
+    public boolean isOvertaken() {
+        return missedPages >= PageRecords.MISSED_UNTIL_LOCKED;
     }
 
     /** Counts a restart for {@link Restart.Reason#LATER}; false when there have been too many. */

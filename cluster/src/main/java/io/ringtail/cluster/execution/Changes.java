@@ -56,6 +56,9 @@ final class Changes {
         @Nullable PatchedBytes patched;
     }
 
+    /** Whether pages of a tree may be among them, in a cluster. */
+    boolean hasPages;
+
     private final ArrayList<Change> changes = new ArrayList<>();
     private final Map<Integer, Change> clears = new HashMap<>();
     private Record decoded = new Record();
@@ -293,6 +296,7 @@ final class Changes {
         if (bytes > 0) {
             dropFrom(0);
             decoded = bytes > COPIED_BYTES_MAX ? new Record() : decoded;
+            hasPages = false;
             kept = 0;
             bytes = 0;
             borrowedBytes = 0;

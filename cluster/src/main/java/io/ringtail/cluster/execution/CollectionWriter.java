@@ -90,7 +90,7 @@ final class CollectionWriter {
         long latest = later(header.maxHlc(), seenOfHeader.maxHlc());
         boolean holds = mayHold || (header.isCollection() && header.causal().tellsOfElements());
         if (holds && fits(header, changes, begins)) {
-            header.changeElements(tick(nowMillis, latest), actor, changes, seenOfHeader, begins, nowMillis);
+            header.changeElements(tick(clock, nowMillis, latest), actor, changes, seenOfHeader, begins, nowMillis);
             place.writeHeader(key, header);
         } else {
             changeOutside(nowMillis, latest, key, changes, begins, holds, place);
@@ -120,7 +120,7 @@ final class CollectionWriter {
                 latest = later(latest, element.maxHlc());
             }
         }
-        long hlc = tick(nowMillis, latest);
+        long hlc = tick(clock, nowMillis, latest);
         boolean counts = begins
                 || seenOfHeader.members().indexOf(actor) >= 0 && header.isCausal() && header.causal().counts(actor);
         boolean keepsHeld = heldBefore > 0 && !moveOut(key, place);
@@ -230,7 +230,7 @@ final class CollectionWriter {
     }
 
     /** A new event is later than all that it may have seen. */
-    private long tick(long nowMillis, long latest) {
+    static long tick(NodeClock clock, long nowMillis, long latest) {
         // The wall clock is read only if the turn's time, which may be a little old, leaves a doubt.
         if (clock.isTooFarAhead(latest, nowMillis) && clock.isTooFarAhead(latest)) {
             throw new QuorumException("ERR the key was written by a clock that was far ahead, and cannot be written before that time has come");

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -33,6 +34,10 @@ public interface Commit {
 
     /** Whether all nodes can read a header that holds elements. Throws when they cannot read the type at all. */
     default boolean mayHoldElements(CollectionType type) {
+        if (type.isTree() && ProtocolVersion.NEWEST < ProtocolVersion.TREES) {
+            throw new QuorumException("ERR a " + type.title() + " cannot be written: this node is held to version "
+                    + ProtocolVersion.NEWEST + " of the node protocol");
+        }
         return ProtocolVersion.NEWEST >= ProtocolVersion.ELEMENTS;
     }
 
@@ -52,6 +57,11 @@ public interface Commit {
 
     /** Whether so many changes of so many bytes may stay staged. If not, they are committed early. */
     boolean hasRoom(int count, long bytes);
+
+    /** Has {@code writes} run, among which are pages of a tree or their tombstones. */
+    default void withPages(Runnable writes) {
+        writes.run();
+    }
 
     /** Writes a record. It is whole if it was made of all that is held of the key. */
     void write(Key key, Record record, boolean isWhole);

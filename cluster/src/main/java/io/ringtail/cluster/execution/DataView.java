@@ -317,6 +317,16 @@ public final class DataView {
 
     // ---- all keys; only on a worker
 
+    /** Whether no other node has a part in the data. */
+    public boolean isAlone() {
+        return overlay.isAlone;
+    }
+
+    /** Sends the command to a worker, unless it is on one. */
+    public void takeLong() {
+        section.checkMayWait();
+    }
+
     /**
      * Walks the live keys of a database whose tokens lie in {@code [fromToken, throughToken]}, unsigned, in ring order.
      * Keys that are there throughout are met exactly once.

@@ -2,6 +2,7 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -273,6 +274,17 @@ public final class Execution implements AutoCloseable {
         while (node.exclusive().hasQueuedThreads() && !node.exclusive().isLocked()) {
             Thread.yield();
         }
+    }
+
+    /** Has a listener told of every key that changes in this node's store from now on. */
+    public void listen(KeyListener listener) {
+        node.store().addKeyListener(listener);
+    }
+
+    /** The node that changes the collection at a key for a client; 0 for this node. Throws if none can be reached. */
+    public long primaryOf(ClientState of, Key key) {
+        of.attempt.needsReplica = true;
+        return forwarder == null ? 0 : forwarder.primary(of, key);
     }
 
     // ---- ahead of a command

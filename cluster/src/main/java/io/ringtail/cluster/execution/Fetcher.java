@@ -276,7 +276,7 @@ public final class Fetcher {
             if (versionsOnly) {
                 quorums.readVersions(entry.key, client.readLevel(), nowNanos, told);
             } else {
-                quorums.read(entry.key, client.readLevel(), nowNanos, told);
+                quorums.read(entry.key, PageRecords.readLevel(client), nowNanos, told);
             }
         } catch (QuorumException e) {
             answered(client, entry, probe, e.getMessage());

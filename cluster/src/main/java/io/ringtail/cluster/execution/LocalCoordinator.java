@@ -1,10 +1,14 @@
 package io.ringtail.cluster.execution;
 
+import com.github.benmanes.caffeine.cache.Cache;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.tree.Page;
+import io.ringtail.engine.tree.PageId;
+import io.ringtail.engine.tree.TreeShape;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.List;
@@ -49,6 +53,7 @@ public final class LocalCoordinator {
     private final int heldElementsMax;
     private final SiblingWriter.Counters siblingCounters = new SiblingWriter.Counters();
     private final KnownMembers knownMembers = new KnownMembers();
+    private final Cache<PageId, Page> pages = PageRecords.newCache();
     private final List<DataView> views = new CopyOnWriteArrayList<>();
     private final LongAdder closedHits = new LongAdder();
     private final LongAdder closedMisses = new LongAdder();
@@ -145,6 +150,15 @@ public final class LocalCoordinator {
 
     KnownMembers knownMembers() {
         return knownMembers;
+    }
+
+    Cache<PageId, Page> pages() {
+        return pages;
+    }
+
+    /** A node that keeps its collections smaller than usual does so with trees, too. */
+    TreeShape treeShape() {
+        return heldElementsMax < CollectionWriter.HELD_MAX ? TreeShape.TINY : TreeShape.USUAL;
     }
 
     CollectionWriter collectionWriter() {

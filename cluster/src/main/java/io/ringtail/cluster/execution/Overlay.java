@@ -114,6 +114,12 @@ final class Overlay {
         }
     }
 
+    /** Writes a page of a tree, or its tombstone: either is all there is of its key. */
+    void writePage(Key key, Record record) {
+        changes.hasPages = !isAlone;
+        write(key, record, true);
+    }
+
     void patch(Key key, ValuePatch patch, int sizeAfter) {
         guardWrite(key);
         if (commitsAtOnce) {
@@ -161,7 +167,11 @@ final class Overlay {
     void commit() {
         if (changes.count() > 0) {
             hasCommitted = true;
-            changes.commit(commit);
+            if (changes.hasPages) {
+                commit.withPages(() -> changes.commit(commit));
+            } else {
+                changes.commit(commit);
+            }
         }
     }
 

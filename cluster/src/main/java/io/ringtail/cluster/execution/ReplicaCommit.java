@@ -3,6 +3,7 @@ package io.ringtail.cluster.execution;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
+import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
@@ -26,6 +27,7 @@ final class ReplicaCommit implements Commit {
     private final Quorums quorums;
     private final Record held = new Record();
     private final Record outgoing = new Record();
+    private @Nullable SteppedWrites steps;
 
     ReplicaCommit(Execution execution, Peers peers) {
         this.execution = execution;
@@ -71,7 +73,7 @@ final class ReplicaCommit implements Commit {
 
     @Override
     public boolean mayHoldElements(CollectionType type) {
-        String cannotHold = peers.needs().apply(ProtocolVersion.ELEMENTS);
+        String cannotHold = peers.needs().apply(type.isTree() ? ProtocolVersion.TREES : ProtocolVersion.ELEMENTS);
         String refusal = type == CollectionType.SET ? peers.needs().apply(ProtocolVersion.SIBLINGS) : cannotHold;
         if (refusal != null) {
             throw new QuorumException("ERR a " + type.title() + " cannot be written: " + refusal);
@@ -117,6 +119,23 @@ final class ReplicaCommit implements Commit {
     }
 
     @Override
+    public void withPages(Runnable writes) {
+        SteppedWrites all = new SteppedWrites(execution, peers);
+        // The client has writes under way from now on, or it would forget their keys.
+        WriteGroup client = execution.client.writes();
+        WriteGroup ignored = client.beginStep();
+        steps = all;
+        try {
+            writes.run();
+            execution.client.synced.changedElsewhere();
+            all.begin();
+        } finally {
+            steps = null;
+            client.endStep(null);
+        }
+    }
+
+    @Override
     public void write(Key key, Record record, boolean isWhole) {
         ClientState client = execution.client;
         Fetched.Entry entry = client.fetched.find(key);
@@ -124,11 +143,17 @@ final class ReplicaCommit implements Commit {
         client.writtenHlc = record.maxHlc();
         execution.storeCommit.noteWrite();
         // An element without an entry was met by a walk, or belongs to a collection that had no such records.
-        boolean isHeld = (isComputed(entry, record.maxHlc()) || (entry == null && record.isCausal()))
-                ? quorums.writeComputed(key, record, client.writeLevel(), client.writes(), replyIndex)
-                : quorums.write(key, record, client.writeLevel(), client.writes(), replyIndex);
+        boolean isComputed = isComputed(entry, record.maxHlc()) || (entry == null && record.isCausal());
+        boolean isHeld = false;
+        if (steps != null) {
+            steps.add(key, record, isComputed);
+        } else if (isComputed) {
+            isHeld = quorums.writeComputed(key, record, client.writeLevel(), client.writes(), replyIndex);
+        } else {
+            isHeld = quorums.write(key, record, client.writeLevel(), client.writes(), replyIndex);
+        }
         client.fetched.isHeldHere &= isHeld;
-        client.unsettled.wrote(key, client.fetched.isLocked(), isHeld);
+        client.unsettled.wrote(key, client.fetched.isLocked() && steps == null, isHeld);
         if (entry != null && !record.isCausal()) {
             show(entry, record);
         }
@@ -154,7 +179,8 @@ final class ReplicaCommit implements Commit {
         ClientState client = execution.client;
         Fetched.Entry entry = Objects.requireNonNull(client.fetched.find(key));
         execution.storeCommit.noteWrite();
-        if (isComputed(entry, patch.hlc())
+        if (steps == null
+                && isComputed(entry, patch.hlc())
                 && quorums.patch(key, patch, client.writeLevel(), client.writes(), client.attempt.replyIndex)) {
             client.unsettled.wrote(key, true, true);
             entry.record = readHeld(key, ValuePart.NONE).detach();

@@ -70,7 +70,12 @@ public enum MessageType {
     SCRIPTS_REPLY(49),
     /** The lock of a slot, for a script that runs at another node. */
     LOCK(50),
-    LOCK_REPLY(51);
+    LOCK_REPLY(51),
+    /** A client begins to wait for elements of a key, or stops. Not answered. */
+    AWAIT(52),
+    /** It is a waiting client's turn. */
+    OFFER(54),
+    OFFER_REPLY(55);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[64];
 

@@ -38,6 +38,9 @@ public final class ProtocolVersion {
     /** From which on nodes exchange subscriptions, published messages and scripts. */
     public static final int MESSAGES = 10;
 
+    /** From which on there are lists, sorted sets and streams, and clients wait for their elements. */
+    public static final int TREES = 10;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

@@ -16,6 +16,7 @@ public final class WriteGroup {
     /** Where each step of the group's writes is to be noted; null, nearly always, is nowhere. */
     private @Nullable RequestTrace trace;
 
+    private boolean isStep;
     private int pending;
     private @Nullable Runnable whenDone;
     private @Nullable Runnable alsoWhenDone;
@@ -41,6 +42,31 @@ public final class WriteGroup {
 
     @Nullable RequestTrace trace() {
         return trace;
+    }
+
+    /**
+     * Begins a group of writes of the same client, in its turn or later. This group waits until {@link #endStep}.
+     */
+    public WriteGroup beginStep() {
+        began();
+        WriteGroup step = new WriteGroup(acceptances);
+        step.trace = trace;
+        step.isStep = true;
+        return step;
+    }
+
+    /** @param failure of the step; null if it went well */
+    public void endStep(@Nullable Failure failure) {
+        if (failure == null) {
+            ended();
+        } else {
+            failed(failure.replyIndex, failure.error);
+        }
+    }
+
+    /** Whether no reply waits for the log of the turn in which its writes begin. */
+    boolean isStep() {
+        return isStep;
     }
 
     void began() {

@@ -314,6 +314,7 @@ final class Writes {
 
     private void tellOf(WriteOperation operation, WriteGroup group, int replyIndex, @Nullable ConsistencyLevel level) {
         operation.group = group;
+        operation.late = group.isStep();
         operation.trace = group.trace();
         operation.replyIndex = replyIndex;
         operation.level = level;

@@ -58,6 +58,7 @@ public final class KeyWatch {
     private final WallClock clock;
     private final Loop loop;
     private final Listener listener;
+    private final KeyListener ofStore;
     private final AtomicBoolean isSweeping = new AtomicBoolean();
     private volatile boolean isStopped;
     private volatile boolean isWalking;
@@ -73,10 +74,7 @@ public final class KeyWatch {
         this.loop = loop;
         this.listener = listener;
         this.deadlines = new Deadlines(bytesMax);
-    }
-
-    public void start() {
-        store.keyListener(new KeyListener() {
+        this.ofStore = new KeyListener() {
             @Override
             public void changed(Key key, Record written) {
                 noteWrite(key, written);
@@ -90,14 +88,18 @@ public final class KeyWatch {
                 }
                 listener.cleared();
             }
-        });
+        };
+    }
+
+    public void start() {
+        store.addKeyListener(ofStore);
         beginWalk(new Deadline(clock.millis(), ByteBuffer.allocate(0), false));
         tick();
     }
 
     public void stop() {
         isStopped = true;
-        store.keyListener(null);
+        store.removeKeyListener(ofStore);
     }
 
     /** While it is paused, deadlines are looked at only by {@link #sweepSoon}. */

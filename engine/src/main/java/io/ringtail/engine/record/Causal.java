@@ -236,6 +236,11 @@ public final class Causal {
                 || (isEnded(end, nowMillis) && Long.compareUnsigned(hlc, lastHlcThrough(end)) <= 0);
     }
 
+    /** Whether a change of members that this header has known counts for nothing any more. */
+    public boolean voidsChange(long hlc, long actor, long nowMillis) {
+        return context.members.indexOf(actor) < 0 || isVoid(hlc, actor, collectionEndMillis(), nowMillis);
+    }
+
     /** Where, among the members' actors, the latest change is that nothing voids; -1 when there is none. */
     int latestChange(long nowMillis) {
         long end = collectionEndMillis();

@@ -2,13 +2,13 @@ package io.ringtail.engine.record;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The kinds of collections: what their elements are. A new kind is a constant here and a family of commands; how
- * elements are stored, merged, counted and deleted is the same for all.
- */
+/** The kinds of collections. A new kind is a constant here and a family of commands. */
 public enum CollectionType {
     SET(Record.TYPE_SET, "set", false),
-    HASH(2, "hash", true);
+    HASH(2, "hash", true),
+    LIST(3, "list", true),
+    SORTED_SET(4, "zset", true),
+    STREAM(5, "stream", true);
 
     private static final CollectionType[] ALL = values();
 
@@ -35,6 +35,11 @@ public enum CollectionType {
     /** Whether an element has a value beside its name. */
     public boolean hasValues() {
         return hasValues;
+    }
+
+    /** Whether it is stored as a tree: the header holds the root as its one element, and the members are pages. */
+    public boolean isTree() {
+        return id >= LIST.id;
     }
 
     /** The type of an id; null for one of a later version. */

@@ -1,5 +1,8 @@
 package io.ringtail.engine.record;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,6 +123,19 @@ public final class ShownElements {
             }
         }
         return false;
+    }
+
+    /** The values of all elements, also of those that were written at one name at the same time. */
+    public List<ByteBuffer> allValues() {
+        List<ByteBuffer> values = new ArrayList<>();
+        Elements elements = header().elements();
+        for (int i = 0; i < elements.size(); i++) {
+            Element element = elements.get(i);
+            if (isShown(element)) {
+                values.add(ByteBuffer.wrap(element.valueArray, element.valueOffset, element.valueSize));
+            }
+        }
+        return values;
     }
 
     /** How many there are. */

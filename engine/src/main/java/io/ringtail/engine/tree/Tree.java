@@ -291,6 +291,16 @@ public final class Tree {
         }
     }
 
+    /** Fills this empty tree with the entries and the summary of another. */
+    public void copy(Tree other) {
+        isChanged = true;
+        System.arraycopy(other.summary, 0, summary, 0, summary.length);
+        for (long rank = 0; rank < other.count; rank++) {
+            byte[] value = other.seek(rank).valueArray();
+            write(0, other.keyArray(), other.keyOffset(), other.keySize(), value, other.valueOffset(), other.valueSize());
+        }
+    }
+
     void freeValue(Run of, int at) {
         if (of.has(at, Run.EXTERNAL)) {
             draft.free(of.valueId(at));

@@ -3,6 +3,7 @@ package io.ringtail.server.command;
 import io.ringtail.cluster.execution.DataView;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.execution.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -11,6 +12,7 @@ import io.ringtail.engine.record.ValuePart;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestPreview;
+import io.ringtail.server.collection.OpenTrees;
 import io.ringtail.server.session.Session;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -41,6 +43,8 @@ public final class Call {
     private final byte[] oneByte = new byte[1];
     private final OpenCollection collection;
     private final OpenCollection otherCollection;
+    private final OpenTrees trees;
+    private final OpenTrees otherTrees;
     private Key[] elementKeys = {new Key()};
     private final Key[] expectedKeys = new Key[Execution.PREFETCH_MAX];
     private final Key[] expectedMembers = new Key[Execution.PREFETCH_MAX];
@@ -53,6 +57,7 @@ public final class Call {
     private int databaseCount = 16;
     private int maxValueSize = 512 * 1024 * 1024;
     private int keptValueSize = Integer.MAX_VALUE;
+    private TypeSettings typeSettings = TypeSettings.USUAL;
     private Request request = new Request();
     private ReplyWriter reply = new ReplyWriter();
     private int database;
@@ -66,6 +71,8 @@ public final class Call {
         this.data = execution.view();
         this.collection = new OpenCollection(data);
         this.otherCollection = new OpenCollection(data);
+        this.trees = new OpenTrees(execution);
+        this.otherTrees = new OpenTrees(execution);
         Arrays.setAll(expectedKeys, i -> new Key());
         Arrays.setAll(expectedMembers, i -> new Key());
     }
@@ -274,8 +281,12 @@ public final class Call {
     }
 
     private static void checkKeySize(int size) {
-        if (size > Key.MAX_USER_KEY_SIZE) {
-            throw new CommandException("ERR key is too long: " + size + " bytes, the limit is " + Key.MAX_USER_KEY_SIZE);
+        checkSize("key", size, Key.MAX_USER_KEY_SIZE);
+    }
+
+    public static void checkSize(String what, int size, int limit) {
+        if (size > limit) {
+            throw new CommandException("ERR " + what + " is too long: " + size + " bytes, the limit is " + limit);
         }
     }
 
@@ -364,7 +375,47 @@ public final class Call {
      * @throws CommandException {@link CommandException#WRONG_TYPE} when the key holds something else
      */
     public boolean open(OpenCollection into, Key of, CollectionType type) {
-        return switch (into.open(of, type)) {
+        return isFound(into.open(of, type));
+    }
+
+    /** The same of a list, a sorted set or a stream, at the key that an argument names. */
+    public boolean open(OpenTree into, int index, OpenTree.Purpose purpose) {
+        return isFound(into.open(key(index), purpose));
+    }
+
+    /** Opens for a change the first of the keys {@code [first, end)} that has elements. Returns which, or -1. */
+    public int openFirstFilled(OpenTree into, int first, int end) {
+        for (int index = first; index < end; index++) {
+            if (open(into, index, OpenTree.Purpose.CHANGE) && into.size() > 0) {
+                return index;
+            }
+            // Two nodes may have emptied it between them.
+            into.commit();
+        }
+        return -1;
+    }
+
+    /** What lists, sorted sets and streams are opened with. */
+    public OpenTrees trees() {
+        return trees;
+    }
+
+    /** For the second key of a command. */
+    public OpenTrees otherTrees() {
+        return otherTrees;
+    }
+
+    /** Commits what has replaced the value of the key that an argument names, and answers its size. */
+    public void store(OpenTree made, int index, KeyEvent event) {
+        made.commit();
+        if (made.size() > 0 || made.replacesAnything()) {
+            changed(made.size() > 0 ? event : KeyEvent.DEL, index);
+        }
+        reply.integer(made.size());
+    }
+
+    private static boolean isFound(OpenCollection.Found found) {
+        return switch (found) {
             case COLLECTION -> true;
             case NOTHING -> false;
             case ANOTHER_TYPE -> throw CommandException.WRONG_TYPE;
@@ -451,6 +502,14 @@ public final class Call {
         this.maxValueSize = maxValueSize;
     }
 
+    public TypeSettings typeSettings() {
+        return typeSettings;
+    }
+
+    public void typeSettings(TypeSettings settings) {
+        typeSettings = settings;
+    }
+
     /** Sets the bytes of the longest value that there is memory for. */
     public void keeps(int valueSize) {
         keptValueSize = valueSize;
@@ -507,26 +566,6 @@ public final class Call {
         return new String(request.array(), request.offset(index), size, StandardCharsets.UTF_8);
     }
 
-    /** Whether argument {@code index} is {@code upperCase} (ASCII letters), in any case. */
-    public boolean is(int index, String upperCase) {
-        int size = request.size(index);
-        if (size != upperCase.length()) {
-            return false;
-        }
-        byte[] array = request.array();
-        int offset = request.offset(index);
-        for (int i = 0; i < size; i++) {
-            int c = array[offset + i];
-            if (c >= 'a' && c <= 'z') {
-                c -= 32;
-            }
-            if (c != upperCase.charAt(i)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     /** Whether argument {@code index} is exactly {@code other}. */
     public boolean equal(int index, byte[] other) {
         int offset = request.offset(index);
@@ -540,5 +579,27 @@ public final class Call {
      */
     public long integer(int index) {
         return Numbers.parseLong(request.array(), request.offset(index), request.size(index));
+    }
+
+    /** The same with a least value, and one error for all that is wrong. */
+    public long integer(int index, long least, String error) {
+        if (!Numbers.isLong(request.array(), request.offset(index), request.size(index)) || integer(index) < least) {
+            throw new CommandException(error);
+        }
+        return integer(index);
+    }
+
+    /** Argument {@code index} as a double that is a number. */
+    public double real(int index, CommandException otherwise) {
+        double value = Doubles.parse(request.array(), request.offset(index), request.size(index));
+        if (Double.isNaN(value)) {
+            throw otherwise;
+        }
+        return value;
+    }
+
+    /** See {@link Request#is}. */
+    public boolean is(int index, String upperCase) {
+        return request.is(index, upperCase);
     }
 }

@@ -29,6 +29,7 @@ public final class Command {
     private int keyStep;
     private @Nullable KeyFinder keyFinder;
     private @Nullable NamedElements elements;
+    private @Nullable Taking taking;
     private String group = "generic";
     private String since = "1.0.0";
     private String complexity = "O(1)";
@@ -89,6 +90,16 @@ public final class Command {
     public Command elements(CollectionType type, int first, int step) {
         elements = new NamedElements(type, first, step);
         return this;
+    }
+
+    /** Says that it takes elements from those of its keys that have some. */
+    public Command taking(CollectionType type, Taking.Form form) {
+        taking = new Taking(this, type, form);
+        return this;
+    }
+
+    public @Nullable Taking taking() {
+        return taking;
     }
 
     /** Which arguments name elements; null when none does. */

@@ -11,9 +11,15 @@ public final class CommandException extends RuntimeException {
     public static final CommandException NOT_AN_INTEGER =
             new CommandException("ERR value is not an integer or out of range");
     public static final CommandException NOT_A_FLOAT = new CommandException("ERR value is not a valid float");
+    public static final CommandException NOT_NEGATABLE = new CommandException(
+            "ERR value is out of range, value must between " + -Long.MAX_VALUE + " and " + Long.MAX_VALUE);
     public static final CommandException NO_SUCH_KEY = new CommandException("ERR no such key");
     public static final CommandException WRONG_TYPE =
             new CommandException("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+    public static CommandException wrongArity(String command) {
+        return new CommandException("ERR wrong number of arguments for '" + command + "' command");
+    }
 
     /** @param reply the whole error text, its prefix included */
     public CommandException(String reply) {

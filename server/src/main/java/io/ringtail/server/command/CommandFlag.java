@@ -33,6 +33,8 @@ public enum CommandFlag {
      * key. One that is {@link #KEYWISE} writes its first key, and only reads the others.
      */
     FIRST_KEY,
+    /** Writes its last key at most, and only reads the others. In a cluster it runs at the primary of the last key. */
+    LAST_KEY,
     /** Neither fails nor reads anything new after its first change, so a node alone need not stage its changes. */
     READS_FIRST,
     /** Changes a collection. In a cluster it runs at a replica of the key, under its slot's lock. */

@@ -21,7 +21,7 @@ public final class HelpText {
     }
 
     /** What a container does that was named alone, which the dispatcher's check of its arity keeps from happening. */
-    static CommandHandler containerAlone(String name) {
+    public static CommandHandler containerAlone(String name) {
         return call -> {
             throw new CommandException("ERR wrong number of arguments for '" + name + "' command");
         };

@@ -24,6 +24,17 @@ public final class KeyPositions {
         }
     }
 
+    /** Finds the keys that follow their number, which is argument {@code index}. */
+    public static Command.KeyFinder countedAt(int index) {
+        return (request, keys) -> {
+            boolean isNumber = Numbers.isLong(request.array(), request.offset(index), request.size(index));
+            long count = isNumber ? Numbers.parseLong(request.array(), request.offset(index), request.size(index)) : 0;
+            for (int i = 1; i <= count && count < request.count() - index; i++) {
+                keys.accept(index + i);
+            }
+        };
+    }
+
     /** Whether the command can have keys at all. */
     public static boolean hasKeys(Command command) {
         return command.keyFinder() != null || command.firstKey() > 0;

@@ -138,7 +138,7 @@ public final class Configuration {
         }
     }
 
-    private static ConfigurationException failed(String name, String reason) {
+    static ConfigurationException failed(String name, String reason) {
         return new ConfigurationException(
                 "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + reason);
     }

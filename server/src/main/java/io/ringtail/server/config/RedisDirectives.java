@@ -68,7 +68,7 @@ final class RedisDirectives {
             dbfilename disable-thp dual-channel-replication-enabled dynamic-hz
             enable-debug-command enable-module-command enable-protected-configs extended-redis-compatibility
             gopher-enabled hash-max-listpack-entries hash-max-listpack-value hash-max-ziplist-entries hash-max-ziplist-value
-            hide-user-data-from-log hll-sparse-max-bytes hz ignore-warnings import-mode io-threads-do-reads jemalloc-bg-thread
+            hide-user-data-from-log hz ignore-warnings import-mode io-threads-do-reads jemalloc-bg-thread
             key-memory-histograms latency-tracking latency-tracking-info-percentiles
             lazyexpire-nested-arbitrary-keys lazyfree-lazy-eviction lazyfree-lazy-expire lazyfree-lazy-server-del
             lazyfree-lazy-user-del lazyfree-lazy-user-flush lfu-decay-time lfu-log-factor
@@ -92,7 +92,7 @@ final class RedisDirectives {
             shutdown-on-sigint shutdown-on-sigterm
             slave-announce-ip slave-announce-port slave-ignore-maxmemory slave-lazy-flush slave-priority slave-read-only
             slave-serve-stale-data slot-migration-max-failover-repl-bytes slowlog-entry-max-argc socket-mark-id
-            stop-writes-on-bgsave-error stream-node-max-bytes stream-node-max-entries
+            stop-writes-on-bgsave-error stream-node-max-bytes
             syslog-enabled syslog-facility syslog-ident tcp-keepalive-probes
             tls-auth-clients tls-auth-clients-user tls-ca-cert-dir tls-ca-cert-file tls-cert-file tls-ciphers tls-ciphersuites
             tls-client-cert-file tls-client-key-file tls-client-key-file-pass tls-dh-params-file tls-key-file

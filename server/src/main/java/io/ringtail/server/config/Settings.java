@@ -60,6 +60,16 @@ public final class Settings {
             SettingType.bytes(1 << 20, 1 << 30),
             Long.toString(512L << 20),
             "bytes of one argument");
+    public static final Setting HLL_SPARSE_MAX_BYTES = changeable(
+            "hll-sparse-max-bytes",
+            SettingType.bytes(0, Long.MAX_VALUE),
+            "3000",
+            "bytes of a HyperLogLog before it takes its dense form");
+    public static final Setting STREAM_NODE_MAX_ENTRIES = changeable(
+            "stream-node-max-entries",
+            SettingType.number(0, Long.MAX_VALUE, "COUNT"),
+            "100",
+            "entries of a stream that a trim with ~ removes together");
     public static final Setting CLIENT_QUERY_BUFFER_LIMIT = changeable(
             "client-query-buffer-limit",
             SettingType.bytes(1 << 20, Long.MAX_VALUE),

@@ -9,6 +9,7 @@ import io.ringtail.protocol.ProtocolLimits;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestDecoder;
+import io.ringtail.server.command.Taking;
 import io.ringtail.server.command.path.CommandErrors;
 import io.ringtail.server.command.path.Outcome;
 import io.ringtail.server.loop.EventLoopLoop;
@@ -21,6 +22,7 @@ import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
 import io.ringtail.server.session.Transaction;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +104,9 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     /** Commands that wait for other nodes; null before the first that does while others have come behind it. */
     private @Nullable SideBySide beside;
 
+    /** While AWAITING: the command that waits for elements, if that is what it waits for. */
+    private @Nullable BlockedCommand blocked;
+
     private final TurnReads turnReads;
     private final HeldReplies held = new HeldReplies();
     private boolean readyAtTurnEnd;
@@ -163,6 +168,9 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         boolean workerHasIt = state == State.ON_WORKER;
         if (!workerHasIt) {
             context.dispatcher.abandon(session);
+        }
+        if (blocked != null) {
+            blocked.leave();
         }
         state = State.CLOSED;
         waiting = null;
@@ -371,7 +379,9 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
                     turnReads.add(next, answeredInTurn);
                 }
                 answered(mark);
+                context.usher.makeOffers();
             }
+            case WAITS, MAY_WAIT -> block(next.copy(), outcome == Outcome.WAITS);
             case NEEDS_WORKER -> {
                 waiting = keep(next);
                 state = State.FOR_WORKER;
@@ -395,6 +405,33 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
                     runBeside(next, slot);
                 }
             }
+        }
+    }
+
+    private void block(Request kept, boolean isTried) {
+        Taking taking = Objects.requireNonNull(context.services.table().require(kept).taking());
+        BlockedCommand command = new BlockedCommand(context, session, taking, kept);
+        context.dispatcher.forgetFetched(session);
+        blocked = command;
+        awaiting = kept;
+        state = State.AWAITING;
+        if (inputEnded) {
+            command.unblock(false);
+        }
+        command.begin(isTried);
+    }
+
+    @Override
+    public boolean mayWait() {
+        return true;
+    }
+
+    @Override
+    public void unblock(boolean withError) {
+        if (!context.loop.inEventLoop()) {
+            context.loop.execute(() -> unblock(withError));
+        } else if (blocked != null) {
+            blocked.unblock(withError);
         }
     }
 
@@ -470,6 +507,11 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         awaiting = null;
         state = State.SERVING;
         context.beginTurn();
+        if (blocked != null) {
+            // It was not idle while it waited.
+            session.received(0, context.turnMillis());
+            blocked = null;
+        }
         context.dispatcher.forwarded(session, array, offset);
         int mark = reply.mark();
         reply.raw(array, offset, size);
@@ -615,6 +657,8 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     /** The client says no more but may still read: what it has asked for is answered, then the connection ends. */
     public void inputEnded() {
         inputEnded = true;
+        // It may be gone, and must take no element with it.
+        unblock(false);
         if (lingers && state == State.ENDING) {
             wire.close();
         } else {

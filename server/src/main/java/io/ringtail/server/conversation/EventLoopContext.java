@@ -15,6 +15,7 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.loop.SharedReceiveBuffer;
 import io.ringtail.server.messaging.PostOffice;
+import io.ringtail.server.waiting.Usher;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ public final class EventLoopContext {
     /** What this loop's connections hold. */
     final MemoryShare memory;
     final Dispatcher dispatcher;
+    final Usher usher;
     final PostOffice post;
     final byte[] pushScratch = new byte[16 << 10];
     public final SharedReceiveBuffer receiveBuffer = new SharedReceiveBuffer();
@@ -107,6 +109,7 @@ public final class EventLoopContext {
         this.data = loopData.execution();
         this.post = services.messaging().openLoop(loop, this::beginTurn, loopData.links());
         services.scripts().openLoop(loopData.links());
+        this.usher = new Usher(services.waiting(), loop, data, loopData.links());
         this.busyNanos = services.metrics().newLoop();
         this.dispatcher = new Dispatcher(services, data);
     }
@@ -317,6 +320,7 @@ public final class EventLoopContext {
     }
 
     public void everySecond() {
+        usher.everySecond();
         long now = System.currentTimeMillis();
         for (Conversation connection : List.copyOf(connections)) {
             connection.everySecond(now);

@@ -33,6 +33,7 @@ final class ForwardedCommand implements SideRun.Task {
         this.run = new SideRun(context, "node", forwarded.database(), forwarded.protocolVersion(), this);
         Session session = run.session();
         session.forwarded();
+        session.state().staysOnLoop(true);
         session.state().countFor(acceptances);
         session.state().readLevel(forwarded.readLevel());
         session.state().writeLevel(forwarded.writeLevel());

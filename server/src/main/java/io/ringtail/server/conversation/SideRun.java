@@ -102,7 +102,8 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
             case POSTPONED, BEHIND -> context.loop.schedule(
                     this::begin, context.services.pause().isActive() ? PAUSED_RETRY_MILLIS : RETRY_MILLIS, TimeUnit.MILLISECONDS);
             case NEEDS_WORKER -> submit();
-            case BESIDE -> throw new IllegalStateException("a command that is run beside a connection is " + outcome);
+            case BESIDE, WAITS, MAY_WAIT ->
+                    throw new IllegalStateException("a command that is run beside a connection is " + outcome);
         }
     }
 

@@ -51,7 +51,7 @@ final class TracedCommand implements SideRun.Task {
                 reply.error("ERR clients are paused; the command was not run");
                 yield Outcome.ANSWERED;
             }
-            case ANSWERED, AWAITED, BEHIND, BESIDE -> outcome;
+            case ANSWERED, AWAITED, BEHIND, BESIDE, WAITS, MAY_WAIT -> outcome;
         };
     }
 

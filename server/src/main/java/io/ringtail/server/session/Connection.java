@@ -67,4 +67,12 @@ public interface Connection {
 
     /** Gives that up, for others need memory: the request is answered with an error, or the connection is closed. */
     void giveWay(String error);
+
+    /** Whether a command may wait for elements: only one that a client has sent itself does. */
+    default boolean mayWait() {
+        return false;
+    }
+
+    /** Ends such a wait as its timeout would, or with an error. Called by any thread. */
+    default void unblock(boolean withError) {}
 }

@@ -33,6 +33,8 @@ public final class Session {
     private boolean closing;
     private boolean wrote;
     private boolean postponed;
+    private volatile boolean isBlocked;
+    private boolean isCounted = true;
     private boolean announced;
     private long activeMillis;
     private long commandCount;
@@ -321,5 +323,23 @@ public final class Session {
 
     public void unwatch() {
         watched = List.of();
+    }
+
+    /** Whether it waits for elements. Asked by any thread. */
+    public boolean isBlocked() {
+        return isBlocked;
+    }
+
+    public void blocked(boolean waits) {
+        isBlocked = waits;
+    }
+
+    /** Whether statistics count its commands. The repeated runs of a command that waits are not counted. */
+    public boolean isCounted() {
+        return isCounted;
+    }
+
+    public void counted(boolean counts) {
+        isCounted = counts;
     }
 }

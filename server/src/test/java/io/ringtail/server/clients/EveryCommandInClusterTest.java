@@ -34,6 +34,102 @@ class EveryCommandInClusterTest {
             """
             GET {t}a
             SET {t}a raindrop
+            RPUSH {t}l 1 2 3 4 5 6 7 8 9 10 11 12
+            LPUSH {t}l 0
+            LPUSHX {t}l 0
+            RPUSHX {t}l 0
+            LLEN {t}l
+            LRANGE {t}l 0 -1
+            LINDEX {t}l 1
+            LPOS {t}l 1
+            LSET {t}l 0 1
+            LINSERT {t}l AFTER 3 4
+            LREM {t}l 1 4
+            LTRIM {t}l 0 20
+            LPOP {t}l
+            RPOP {t}l
+            BLPOP {t}l 1
+            BRPOP {t}l 1
+            LMPOP 1 {t}l LEFT
+            BLMPOP 1 1 {t}l LEFT
+            LMOVE {t}l {t}l2 LEFT LEFT
+            BLMOVE {t}l {t}l2 LEFT LEFT 1
+            RPOPLPUSH {t}l {t}l2
+            BRPOPLPUSH {t}l {t}l2 1
+            SORT {t}l STORE {t}l2
+            SORT_RO {t}l
+            ZADD {t}z 1 a 2 b 3 c 4 d 5 e 6 f 7 g 8 h
+            ZINCRBY {t}z 1 a
+            ZREM {t}z h
+            ZCARD {t}z
+            ZSCORE {t}z a
+            ZMSCORE {t}z a
+            ZRANK {t}z a
+            ZREVRANK {t}z a
+            ZRANGE {t}z 0 -1
+            ZREVRANGE {t}z 0 -1
+            ZRANGEBYSCORE {t}z 0 9
+            ZREVRANGEBYSCORE {t}z 9 0
+            ZRANGEBYLEX {t}z - +
+            ZREVRANGEBYLEX {t}z + -
+            ZRANGESTORE {t}z2 {t}z 0 -1
+            ZCOUNT {t}z 0 9
+            ZLEXCOUNT {t}z - +
+            ZREMRANGEBYRANK {t}z2 0 0
+            ZREMRANGEBYSCORE {t}z2 0 3
+            ZREMRANGEBYLEX {t}z2 - +
+            ZPOPMIN {t}z
+            ZPOPMAX {t}z
+            BZPOPMIN {t}z 1
+            BZPOPMAX {t}z 1
+            ZMPOP 1 {t}z MIN
+            BZMPOP 1 1 {t}z MIN
+            ZRANDMEMBER {t}z
+            ZSCAN {t}z 0
+            ZUNION 1 {t}z
+            ZINTER 1 {t}z
+            ZDIFF 1 {t}z
+            ZINTERCARD 1 {t}z
+            ZUNIONSTORE {t}z2 1 {t}z
+            ZINTERSTORE {t}z2 1 {t}z
+            ZDIFFSTORE {t}z2 1 {t}z
+            GEOADD {t}geo 1 1 a
+            GEOPOS {t}geo a
+            GEOHASH {t}geo a
+            GEODIST {t}geo a a
+            GEOSEARCH {t}geo FROMMEMBER a BYRADIUS 1 m
+            GEOSEARCHSTORE {t}z2 {t}geo FROMMEMBER a BYRADIUS 1 m
+            GEORADIUS {t}geo 1 1 1 m
+            GEORADIUS_RO {t}geo 1 1 1 m
+            GEORADIUSBYMEMBER {t}geo a 1 m
+            GEORADIUSBYMEMBER_RO {t}geo a 1 m
+            XADD {t}log * f v
+            XLEN {t}log
+            XRANGE {t}log - +
+            XREVRANGE {t}log + -
+            XREAD BLOCK 1 STREAMS {t}log $
+            XGROUP CREATE {t}log g 0
+            XGROUP SETID {t}log g 0
+            XGROUP CREATECONSUMER {t}log g c
+            XREADGROUP GROUP g c STREAMS {t}log >
+            XPENDING {t}log g
+            XCLAIM {t}log g c 0 1
+            XAUTOCLAIM {t}log g c 0 0
+            XACK {t}log g 1
+            XINFO STREAM {t}log
+            XINFO GROUPS {t}log
+            XINFO CONSUMERS {t}log g
+            XGROUP DELCONSUMER {t}log g c
+            XGROUP DESTROY {t}log g
+            XDEL {t}log 1
+            XTRIM {t}log MAXLEN 0
+            XSETID {t}log 5
+            PFADD {t}pf a
+            PFCOUNT {t}pf
+            PFMERGE {t}pf
+            PFDEBUG ENCODING {t}pf
+            PFSELFTEST
+            SWAPDB 0 1
             SETNX {t}n 1
             SETEX {t}e 100 v
             PSETEX {t}e 100000 v

@@ -55,7 +55,7 @@ final class ClientCommands {
         add(client, "setinfo", 4, ClientCommands::setinfo, "7.2.0", "Tells the client library's name or version.",
                 "LIB-NAME libname|LIB-VER libver");
         add(client, "setname", 3, ClientCommands::setname, "2.6.9", "Names the connection.", "connection-name");
-        add(client, "unblock", -3, commands::unblock, "5.0.0", "Ends a blocked command, of which there are none.",
+        add(client, "unblock", -3, commands::unblock, "5.0.0", "Ends a client's wait for elements.",
                         "client-id [TIMEOUT|ERROR]")
                 .flags(ADMIN);
         add(client, "unpause", 2, commands::unpause, "6.2.0", "Ends CLIENT PAUSE.", "")
@@ -132,8 +132,10 @@ final class ClientCommands {
         if (call.count() == 4 && !call.is(3, "TIMEOUT") && !call.is(3, "ERROR")) {
             throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         }
-        call.integer(2);
-        call.reply().integer(0);
+        long id = call.integer(2);
+        List<Session> found = services.sessions().all().stream().filter(each -> each.id() == id && each.isBlocked()).toList();
+        found.forEach(waiting -> waiting.connection().unblock(call.count() == 4 && call.is(3, "ERROR")));
+        call.reply().integer(found.size());
     }
 
     private void info(Call call) {
@@ -195,7 +197,7 @@ final class ClientCommands {
         long output = connection.outputBytes();
         String flags = (session.isMonitor() ? "O" : "") + (session.isSubscribed() ? "P" : "")
                 + (transaction != null ? "x" : "")
-                + (session.isPostponed() ? "b" : "")
+                + (session.isPostponed() || session.isBlocked() ? "b" : "")
                 + TrackingCommands.flags(session)
                 + (session.isClosing() ? "c" : "")
                 + (session.noEvict() ? "e" : "")

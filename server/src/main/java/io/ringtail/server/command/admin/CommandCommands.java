@@ -104,12 +104,26 @@ final class CommandCommands {
         reply.mapHeader(3);
         reply.bulk("flags");
         names(reply, group.flags());
+        if (group.word().equals("?")) {
+            for (String step : List.of("begin_search", "find_keys")) {
+                reply.bulk(step);
+                reply.mapHeader(2);
+                field(reply, "type", "unknown");
+                reply.bulk("spec");
+                reply.mapHeader(0);
+            }
+            return;
+        }
+        boolean hasWord = !group.word().isEmpty();
         reply.bulk("begin_search");
         reply.mapHeader(2);
-        field(reply, "type", "index");
+        field(reply, "type", hasWord ? "keyword" : "index");
         reply.bulk("spec");
-        reply.mapHeader(1);
-        number(reply, "index", group.first());
+        reply.mapHeader(hasWord ? 2 : 1);
+        if (hasWord) {
+            field(reply, "keyword", group.word());
+        }
+        number(reply, hasWord ? "startfrom" : "index", group.first());
         reply.bulk("find_keys");
         reply.mapHeader(2);
         field(reply, "type", group.counted() ? "keynum" : "range");
@@ -122,7 +136,8 @@ final class CommandCommands {
         } else {
             number(reply, "lastkey", group.last());
             number(reply, "keystep", group.step());
-            number(reply, "limit", 0);
+            // Of the arguments behind STREAMS the first half are keys.
+            number(reply, "limit", hasWord && group.last() < 0 ? 2 : 0);
         }
     }
 

@@ -31,13 +31,14 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
     /**
      * Keys to which the same is done.
      *
+     * @param word that they stand behind, from argument {@code first} on; empty for none, and "?" if it cannot be told
      * @param first the first argument, or where their number stands if they are {@code counted}
      * @param last counted from the first one; negative: from the end of the request
      */
-    record KeyGroup(int first, int last, int step, boolean counted, List<String> flags) {
+    record KeyGroup(String word, int first, int last, int step, boolean counted, List<String> flags) {
         boolean has(int argument, int argumentCount) {
             int end = last < 0 ? argumentCount + last : first + last;
-            return counted ? argument > first : argument >= first && argument <= end;
+            return counted || !word.isEmpty() ? argument > first : argument >= first && argument <= end;
         }
     }
 
@@ -69,7 +70,7 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
                 flags,
                 categories(flags, ""),
                 List.of(),
-                command.firstKey() <= 0 ? List.of() : List.of(new KeyGroup(command.firstKey(), last, command.keyStep(), false, done)));
+                command.firstKey() <= 0 ? List.of() : List.of(new KeyGroup("", command.firstKey(), last, command.keyStep(), false, done)));
     }
 
     /**
@@ -79,6 +80,9 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
         switch (command.name()) {
             case "set" -> {
                 return hasWord(request, 3, "get") ? List.of("RW", "access", "update") : OVERWRITES;
+            }
+            case "sort" -> {
+                return index == 1 ? READS : OVERWRITES;
             }
             case "bitfield" -> {
                 return hasWord(request, 2, "set") || hasWord(request, 2, "incrby") || request.count() < 5 ? List.of("RW", "access", "update") : READS;
@@ -137,7 +141,8 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
             String[] place = words.getFirst().split(":");
             boolean counted = place.length == 2;
             groups.add(new KeyGroup(
-                    Integer.parseInt(place[0]),
+                    place[0].replaceAll("@?[0-9]+", ""),
+                    place[0].equals("?") ? 0 : Integer.parseInt(place[0].replaceAll(".*@", "")),
                     place.length < 3 ? 0 : Integer.parseInt(place[1]),
                     place.length < 3 ? 1 : Integer.parseInt(place[2]),
                     counted,

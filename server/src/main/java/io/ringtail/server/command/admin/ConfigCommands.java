@@ -17,6 +17,7 @@ import io.ringtail.server.config.ByteText;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.ConfigurationException;
 import io.ringtail.server.config.ConfigurationFile;
+import io.ringtail.server.config.EncodingLimits;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class ConfigCommands {
     private static final String GROUP = "server";
 
     private final Services services;
+    private final EncodingLimits encodingLimits = new EncodingLimits();
 
     private ConfigCommands(Services services) {
         this.services = services;
@@ -73,10 +75,17 @@ final class ConfigCommands {
             }
         }
         boolean asksByOldName = IntStream.range(2, call.count()).anyMatch(i -> call.is(i, "LUA-TIME-LIMIT"));
-        call.reply().mapHeader(found.size() + (asksByOldName ? 1 : 0));
+        List<String> limits = IntStream.range(2, call.count()).mapToObj(call::quoted).distinct()
+                .filter(name -> encodingLimits.get(name) != null)
+                .toList();
+        call.reply().mapHeader(found.size() + limits.size() + (asksByOldName ? 1 : 0));
         if (asksByOldName) {
             call.reply().bulk(Settings.LUA_TIME_LIMIT);
             call.reply().bulk(services.configuration().text(Settings.BUSY_REPLY_THRESHOLD));
+        }
+        for (String name : limits) {
+            call.reply().bulk(name);
+            call.reply().bulk(String.valueOf(encodingLimits.get(name)));
         }
         for (Setting setting : found) {
             call.reply().bulk(setting.name());
@@ -101,7 +110,7 @@ final class ConfigCommands {
             }
         }
         try {
-            services.configuration().change(changes);
+            encodingLimits.change(changes, services.configuration()::change);
             if (changes.containsKey(Settings.NOTIFY_KEYSPACE_EVENTS.name())) {
                 services.messaging().replyWhenAnnounced(call);
             }

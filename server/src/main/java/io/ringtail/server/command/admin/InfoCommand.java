@@ -159,7 +159,7 @@ final class InfoCommand {
         for (Session session : services.sessions().all()) {
             maxInput = Math.max(maxInput, session.connection().queryBytes());
             maxOutput = Math.max(maxOutput, session.connection().outputBytes());
-            paused += session.isPostponed() ? 1 : 0;
+            paused += session.isPostponed() || session.isBlocked() ? 1 : 0;
             inTransaction += session.transaction() != null ? 1 : 0;
         }
         lines.add("connected_clients", services.sessions().count())
@@ -168,6 +168,8 @@ final class InfoCommand {
                 .add("client_recent_max_input_buffer", maxInput)
                 .add("client_recent_max_output_buffer", maxOutput)
                 .add("blocked_clients", paused)
+                .add("total_blocking_keys", services.waiting().keyCount())
+                .add("waiting_places", services.waiting().placeCount())
                 .add("clients_in_transaction", inTransaction)
                 .add("pubsub_clients", services.sessions().all().stream().filter(Session::isSubscribed).count())
                 .add("tracking_clients", services.messaging().tracking().clientCount())

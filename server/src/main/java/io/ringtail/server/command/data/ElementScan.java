@@ -1,18 +1,26 @@
 package io.ringtail.server.command.data;
 
 import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.execution.OpenTree;
 import io.ringtail.cluster.execution.PausingCursor;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.protocol.DoubleText;
 import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.server.collection.OpenSortedSet;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.LongStream;
 
 /**
- * One call of {@code SSCAN} or {@code HSCAN}. A small collection is answered whole. Of another the cursor is a
+ * One call of {@code SSCAN}, {@code HSCAN} or {@code ZSCAN}. A small collection is answered whole.
+ * Of another the cursor is a
  * {@link ScanCursor} over the elements' hashes; one call answers all elements of a stretch or none, so an element that is
  * there throughout is answered, once, and nothing is kept between calls.
  *
@@ -20,6 +28,9 @@ import io.ringtail.server.command.GlobPattern;
  */
 final class ElementScan {
     private static final int DEFAULT_COUNT = 10;
+
+    /** Members of a sorted set that is small. */
+    private static final int WHOLE_MAX = 128;
     /** Elements that one call looks at, whatever COUNT asks for. */
     private static final int MAX_COUNT = 1 << 20;
     /** A call stops once its elements are so many bytes. */
@@ -39,13 +50,22 @@ final class ElementScan {
         this.withValues = type.hasValues();
     }
 
+    static void register(CommandTable table) {
+        table.add("zscan", -3, call -> run(call, CollectionType.SORTED_SET, "ZSCAN"))
+                .flags(CommandFlag.READONLY)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "2.8.0", "O(log N) a call", "Walks the members of a sorted set, a batch a call.",
+                        "key cursor [MATCH pattern] [COUNT count]");
+    }
+
     static void run(Call call, CollectionType type, String name) {
         long fromHash = ScanCommands.cursor(call, 2);
         long next = 0;
         ElementScan scan = new ElementScan(call, type, name);
-        if (call.open(call.collection(), call.key(1), type)) {
+        OpenSortedSet sorted = call.trees().sortedSet();
+        if (type.isTree() ? call.open(sorted, 1, OpenTree.Purpose.READ) : call.open(type)) {
             scan.readOptions(type);
-            next = scan.gather(fromHash);
+            next = type.isTree() ? scan.gather(sorted, fromHash) : scan.gather(fromHash);
         }
         ReplyWriter reply = call.reply();
         reply.arrayHeader(2);
@@ -55,7 +75,7 @@ final class ElementScan {
 
     private void readOptions(CollectionType type) {
         for (int i = 3; i < call.count(); i++) {
-            if (type.hasValues() && call.is(i, "NOVALUES")) {
+            if (type == CollectionType.HASH && call.is(i, "NOVALUES")) {
                 withValues = false;
                 continue;
             }
@@ -105,6 +125,29 @@ final class ElementScan {
                 }
             }
         }
+    }
+
+    private long gather(OpenSortedSet set, long fromHash) {
+        if (fromHash == 0 && set.size() <= WHOLE_MAX) {
+            LongStream.range(0, set.size()).forEach(rank -> take(set.at(rank)));
+            return 0;
+        }
+        long first = set.countBelowHash((int) (fromHash >>> Integer.SIZE));
+        long last = fromHash;
+        for (long place = first; place < set.size(); place++) {
+            long at = (long) set.atHashed(place) << Integer.SIZE;
+            if ((place - first >= count || batch.size() >= MAX_BYTES) && at != last) {
+                return ScanCursor.at(at);
+            }
+            last = at;
+            take(set);
+        }
+        return 0;
+    }
+
+    private void take(OpenSortedSet at) {
+        byte[] score = DoubleText.of(at.score()).getBytes(StandardCharsets.US_ASCII);
+        take(at.memberArray(), at.memberOffset(), at.memberSize(), score, 0, score.length);
     }
 
     private void take(PausingCursor at, long place) {

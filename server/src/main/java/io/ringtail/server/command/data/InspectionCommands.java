@@ -4,6 +4,8 @@ import static io.ringtail.server.command.CommandFlag.LOADING;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.STALE;
 
+import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.execution.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -30,6 +32,11 @@ final class InspectionCommands {
     private static final int MAX_EMBEDDED_SIZE = 44;
     /** Where the milliseconds begin in a hybrid logical time. */
     private static final int HLC_MILLIS_SHIFT = 16;
+
+    private static final int SAMPLED_ELEMENTS = 8;
+
+    /** What the record of an element takes beside its key, its name and its value. */
+    private static final int ELEMENT_BYTES = 33;
 
     private static final String[] OBJECT_HELP = {
         "OBJECT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
@@ -120,6 +127,11 @@ final class InspectionCommands {
 
     private static String encodingOfCollection(Call call) {
         CollectionType type = call.record().collectionType();
+        OpenTree tree = WholeTrees.open(call, call.key(2));
+        if (tree != null) {
+            String large = type == CollectionType.LIST ? "quicklist" : "skiplist";
+            return type == CollectionType.STREAM ? "stream" : tree.isLarge() ? large : "listpack";
+        }
         if (type == null || !call.open(call.collection(), call.key(2), type) || call.collection().isLarge()) {
             return "hashtable";
         }
@@ -156,9 +168,25 @@ final class InspectionCommands {
         Key key = call.key(2);
         Record record = call.record();
         if (call.data().read(key, record, ValuePart.NONE)) {
-            call.reply().integer((long) key.size() + record.size() - record.valueSize() + record.wholeValueSize());
+            OpenTree tree = WholeTrees.open(call, key);
+            long bytes = (long) key.size() + record.size() - record.valueSize() + record.wholeValueSize();
+            call.reply().integer(tree != null ? tree.estimateBytes() : bytes + bytesOfElements(call, key));
         } else {
             call.reply().nullBulk();
         }
+    }
+
+    /** About what the elements of a set or a hash take that have records of their own, judged by a few. */
+    private static long bytesOfElements(Call call, Key key) {
+        CollectionType type = call.record().collectionType();
+        OpenCollection collection = call.collection();
+        if (type == null || !call.open(collection, key, type) || !collection.isLarge()) {
+            return 0;
+        }
+        double mean = collection.some(SAMPLED_ELEMENTS, false).stream()
+                .mapToInt(name -> name.length + (collection.find(name, 0, name.length) ? collection.valueSize() : 0))
+                .average()
+                .orElse(0);
+        return Math.round((mean + key.size() + ELEMENT_BYTES) * collection.size());
     }
 }

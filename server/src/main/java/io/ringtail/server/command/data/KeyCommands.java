@@ -8,16 +8,19 @@ import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
+import io.ringtail.cluster.execution.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.collection.OpenTrees;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 /**
  * Keys deleted, looked for, renamed and copied. Stateless; each handler is confined to the thread that runs its call.
@@ -25,7 +28,7 @@ import java.util.Arrays;
 final class KeyCommands {
     private static final CommandException SAME_OBJECT =
             new CommandException("ERR source and destination objects are the same");
-    private static final CommandException DATABASE_OUT_OF_RANGE = new CommandException("ERR DB index is out of range");
+    static final CommandException DATABASE_OUT_OF_RANGE = new CommandException("ERR DB index is out of range");
 
     private KeyCommands() {}
 
@@ -216,11 +219,16 @@ final class KeyCommands {
         if (to.database() != call.database() && call.messages().wants(KeyEvent.NEW) && !call.data().exists(to)) {
             call.changed(KeyEvent.NEW, to);
         }
+        Key from = call.key(1);
         Record record = call.record();
-        if (record.showsCollection()) {
-            CopiedCollection.read(call, call.key(1)).write(call.data(), to);
+        OpenTree tree = WholeTrees.open(call, from);
+        if (tree != null) {
+            Consumer<OpenTrees> filler = made -> made.of(tree.type()).copy(WholeTrees.checkSize(call, tree));
+            WholeTrees.write(call, to, tree.type(), filler, record.expireAtMillis());
+        } else if (record.showsCollection()) {
+            CopiedCollection.read(call, from).write(call.data(), to);
         } else {
-            call.data().copy(call.key(1), record, to);
+            call.data().copy(from, record, to);
         }
     }
 

@@ -5,6 +5,8 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.execution.DataView;
+import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -15,6 +17,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.RdbWriter;
+import io.ringtail.server.command.dump.TreeDump;
 
 /**
  * Values carried to and from Redis: {@code DUMP} and {@code RESTORE}. Stateless; each handler is confined to the thread
@@ -55,13 +58,22 @@ final class SerializationCommands {
     private static void dump(Call call) {
         Record record = call.record();
         if (call.data().read(call.key(1), record)) {
-            RdbWriter payload = record.showsCollection()
-                    ? DumpPayload.of(CopiedCollection.read(call, call.key(1)).elements())
-                    : DumpPayload.of(record);
+            RdbWriter payload = payloadOf(call, call.key(1));
             call.reply().bulk(payload.array(), 0, payload.size());
         } else {
             call.reply().nullBulk();
         }
+    }
+
+    /** Of what has been read into {@link Call#record}. */
+    static RdbWriter payloadOf(Call call, Key key) {
+        OpenTree tree = WholeTrees.open(call, key);
+        if (tree != null) {
+            return TreeDump.write(WholeTrees.checkSize(call, tree));
+        }
+        return call.record().showsCollection()
+                ? DumpPayload.of(CopiedCollection.read(call, key).elements())
+                : DumpPayload.of(call.record());
     }
 
     private static void restore(Call call) {
@@ -108,17 +120,24 @@ final class SerializationCommands {
         long now = data.nowMillis();
         long expireAtMillis = ttl == 0 || absolute ? ttl : ttl > Long.MAX_VALUE - now ? Long.MAX_VALUE : ttl + now;
         if (expireAtMillis == 0 || expireAtMillis > now) {
-            ElementChanges elements = payload.elements();
-            if (elements == null) {
-                data.write(key, payload.array(), payload.offset(), payload.size(), expireAtMillis);
-            } else {
-                CopiedCollection.write(data, key, elements, expireAtMillis);
-            }
+            store(call, key, payload, expireAtMillis);
             call.changed(KeyEvent.RESTORE, 1);
         } else if (found) {
             data.delete(key);
             call.changed(KeyEvent.DEL, 1);
         }
         call.reply().ok();
+    }
+
+    static void store(Call call, Key key, DumpPayload payload, long expireAtMillis) {
+        ElementChanges elements = payload.elements();
+        CollectionType treeType = payload.treeType();
+        if (treeType != null) {
+            WholeTrees.write(call, key, treeType, payload::readInto, expireAtMillis);
+        } else if (elements != null) {
+            CopiedCollection.write(call.data(), key, elements, expireAtMillis);
+        } else {
+            call.data().write(key, payload.array(), payload.offset(), payload.size(), expireAtMillis);
+        }
     }
 }

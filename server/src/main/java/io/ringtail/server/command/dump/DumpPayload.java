@@ -3,6 +3,7 @@ package io.ringtail.server.command.dump;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Record;
+import io.ringtail.server.collection.OpenTrees;
 import io.ringtail.server.command.CommandException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Redis' serialization of one value, as {@code DUMP} writes and {@code RESTORE} reads it: type (1) · value · footer. The
- * bytes of strings are {@link RdbWriter}'s, the packed forms of small collections {@link PackedElements}'.
+ * bytes of strings are {@link RdbWriter}'s, the packed forms of small collections {@link PackedElements}'. Lists, sorted
+ * sets and streams are in {@link TreeDump}.
  *
  * <pre>
  *   0   string     string
@@ -62,10 +64,12 @@ public final class DumpPayload {
     private static final VarHandle LONG_LE = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle SHORT_LE = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
 
+    private final int type;
     private final RdbReader string;
     private final @Nullable ElementChanges elements;
 
-    private DumpPayload(RdbReader string, @Nullable ElementChanges elements) {
+    private DumpPayload(int type, RdbReader string, @Nullable ElementChanges elements) {
+        this.type = type;
         this.string = string;
         this.elements = elements;
     }
@@ -85,6 +89,17 @@ public final class DumpPayload {
     /** The elements, when it is a collection; else null. */
     public @Nullable ElementChanges elements() {
         return elements;
+    }
+
+    /** The type, when it is a list, a sorted set or a stream; else null. */
+    public @Nullable CollectionType treeType() {
+        return TreeDump.typeOf(type);
+    }
+
+    /** Fills the empty collection of the {@link #treeType}. Throws if the bytes are wrong. */
+    public void readInto(OpenTrees trees) {
+        TreeDump.read(type, string, trees);
+        string.requireEnd();
     }
 
     // ---- writing
@@ -147,6 +162,9 @@ public final class DumpPayload {
             throw RdbReader.BAD_FORMAT;
         }
         RdbReader in = new RdbReader(source, offset + 1, end, sizeCheck);
+        if (TreeDump.typeOf(type) != null) {
+            return new DumpPayload(type, in, null);
+        }
         ElementChanges elements = null;
         switch (type) {
             case STRING -> in.string();
@@ -160,12 +178,12 @@ public final class DumpPayload {
                 elements = ofValkey(in);
             }
             case SET_INTSET -> elements = PackedElements.ofIntset(in.string());
-            case HASH_ZIPLIST -> elements = PackedElements.ofZiplist(in.string());
-            case HASH_LISTPACK -> elements = PackedElements.ofListpack(in.string(), CollectionType.HASH, false);
-            case SET_LISTPACK -> elements = PackedElements.ofListpack(in.string(), CollectionType.SET, false);
+            case HASH_ZIPLIST -> elements = PackedElements.ziplist(in.string()).elements(CollectionType.HASH, false);
+            case HASH_LISTPACK -> elements = PackedElements.listpack(in.string()).elements(CollectionType.HASH, false);
+            case SET_LISTPACK -> elements = PackedElements.listpack(in.string()).elements(CollectionType.SET, false);
             case HASH_LISTPACK_WITH_ENDS -> {
                 long ignored = in.millis();
-                elements = PackedElements.ofListpack(in.string(), CollectionType.HASH, true);
+                elements = PackedElements.listpack(in.string()).elements(CollectionType.HASH, true);
             }
             default -> throw unsupported(type);
         }
@@ -173,11 +191,11 @@ public final class DumpPayload {
         if (elements != null && elements.count() == 0) {
             throw RdbReader.BAD_FORMAT;
         }
-        return new DumpPayload(in, elements);
+        return new DumpPayload(type, in, elements);
     }
 
     private static CommandException unsupported(int type) {
-        return new CommandException("ERR RESTORE of values of this type is not supported yet (serialized type " + type + ")");
+        return new CommandException("ERR RESTORE of values of this type is not supported (serialized type " + type + ")");
     }
 
     private static ElementChanges ofValkey(RdbReader in) {

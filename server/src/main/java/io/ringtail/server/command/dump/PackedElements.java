@@ -6,6 +6,7 @@ import io.ringtail.server.command.Numbers;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
  * Reads the packed forms in which Redis dumps small collections: intsets, ziplists and listpacks. The bytes may be
@@ -31,6 +32,7 @@ final class PackedElements {
     private final byte[] array;
     private final int end;
     private int at;
+    private boolean isZiplist;
 
     /** The entry that was read last. */
     private byte[] entry = {};
@@ -50,7 +52,7 @@ final class PackedElements {
         }
     }
 
-    private static void check(boolean isSo) {
+    static void check(boolean isSo) {
         if (!isSo) {
             throw RdbReader.BAD_FORMAT;
         }
@@ -104,51 +106,68 @@ final class PackedElements {
         return elements;
     }
 
-    static ElementChanges ofZiplist(RdbReader string) {
-        PackedElements in = new PackedElements(string);
-        check(in.number(4) == string.size());
-        long ignoredTail = in.number(4);
-        long ignoredCount = in.number(2);
-        return in.elements(CollectionType.HASH, false, in::ziplistEntry);
+    static PackedElements ziplist(RdbReader string) {
+        PackedElements in = listpack(string);
+        // The count of a listpack stands where a ziplist has half of an offset.
+        long ignored = in.number(4);
+        in.isZiplist = true;
+        return in;
     }
 
-    static ElementChanges ofListpack(RdbReader string, CollectionType type, boolean withEnds) {
+    static PackedElements listpack(RdbReader string) {
         PackedElements in = new PackedElements(string);
         check(in.number(4) == string.size());
         long ignoredCount = in.number(2);
-        return in.elements(type, withEnds, in::listpackEntry);
+        return in;
     }
 
-    private ElementChanges elements(CollectionType type, boolean withEnds, Runnable next) {
+    boolean hasNext() {
+        need(1);
+        check(((array[at] & 0xFF) == END) == (at + 1 == end));
+        return at + 1 < end;
+    }
+
+    private void step() {
+        if (isZiplist) {
+            ziplistEntry();
+        } else {
+            listpackEntry();
+        }
+    }
+
+    byte[] next() {
+        step();
+        return Arrays.copyOfRange(entry, entryOffset, entryOffset + entrySize);
+    }
+
+    long nextLong() {
+        step();
+        check(Numbers.isLong(entry, entryOffset, entrySize));
+        return Numbers.parseLong(entry, entryOffset, entrySize);
+    }
+
+    /** All entries as those of a set or a hash. */
+    ElementChanges elements(CollectionType type, boolean withEnds) {
         ElementChanges elements = new ElementChanges().begin(type);
-        while (true) {
-            need(1);
-            if ((array[at] & 0xFF) == END) {
-                check(at + 1 == end);
-                return elements;
-            }
+        while (hasNext()) {
             int before = elements.count();
-            next.run();
+            step();
             byte[] name = entry;
             int nameOffset = entryOffset;
             int nameSize = entrySize;
             if (!type.hasValues()) {
                 elements.put(name, nameOffset, nameSize, name, 0, 0, 0, false);
             } else {
-                next.run();
+                step();
                 byte[] value = entry;
                 int valueOffset = entryOffset;
                 int valueSize = entrySize;
-                long endMillis = 0;
-                if (withEnds) {
-                    next.run();
-                    check(Numbers.isLong(entry, entryOffset, entrySize));
-                    endMillis = Numbers.parseLong(entry, entryOffset, entrySize);
-                }
+                long endMillis = withEnds ? nextLong() : 0;
                 elements.put(name, nameOffset, nameSize, value, valueOffset, valueSize, endMillis, false);
             }
             check(elements.count() == before + 1);
         }
+        return elements;
     }
 
     private void ziplistEntry() {
@@ -207,7 +226,8 @@ final class PackedElements {
         }
         int size = at - begin;
         int backwards = size < 1 << 7 ? 1 : size < 1 << 14 ? 2 : size < 1 << 21 ? 3 : size < 1 << 28 ? 4 : 5;
-        need(backwards);
-        at += backwards;
+        need(backwards + 1);
+        // At the largest size of each width, some versions write one byte more, which is 0.
+        at += array[at] == 0 ? backwards + 1 : backwards;
     }
 }

@@ -12,6 +12,7 @@ import io.ringtail.server.command.Numbers;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.function.LongConsumer;
 
 /**
@@ -34,6 +35,7 @@ final class RdbReader {
     private final int end;
     private final LongConsumer sizeCheck;
     private int at;
+    private long madeBytes;
 
     private byte[] array = {};
     private int offset;
@@ -142,6 +144,33 @@ final class RdbReader {
 
     /** A length, not below zero. */
     long length() {
+        long length = unsigned();
+        if (length < 0) {
+            throw BAD_FORMAT;
+        }
+        return length;
+    }
+
+    byte[] stringCopy() {
+        string();
+        return Arrays.copyOfRange(array, offset, offset + size);
+    }
+
+    /** Bytes without a length before them. */
+    byte[] raw(int count) {
+        need(count);
+        at += count;
+        return Arrays.copyOfRange(source, at - count, at);
+    }
+
+    /** Counts bytes that are made of the payload, which may be many more than it has. */
+    void count(long bytes) {
+        madeBytes += bytes;
+        sizeCheck.accept(madeBytes);
+    }
+
+    /** Any 64 bits in the form of a length. */
+    long unsigned() {
         need(1);
         int first = source[at++] & 0xFF;
         long length;
@@ -159,9 +188,6 @@ final class RdbReader {
             length = (long) LONG_BE.get(source, at);
             at += 8;
         } else {
-            throw BAD_FORMAT;
-        }
-        if (length < 0) {
             throw BAD_FORMAT;
         }
         return length;

@@ -66,13 +66,23 @@ public final class RdbWriter {
 
     void length(long length) {
         need(MAX_PREFIX);
-        if (length <= Integer.MAX_VALUE) {
+        if (length >= 0 && length <= Integer.MAX_VALUE) {
             size = putLength((int) length, out, size);
         } else {
             out[size] = (byte) LENGTH_64;
             LONG_BE.set(out, size + 1, length);
             size += 9;
         }
+    }
+
+    void raw(byte[] bytes) {
+        need(bytes.length);
+        System.arraycopy(bytes, 0, out, size, bytes.length);
+        size += bytes.length;
+    }
+
+    void string(byte[] value) {
+        string(value, 0, value.length);
     }
 
     void string(byte[] value, int from, int count) {

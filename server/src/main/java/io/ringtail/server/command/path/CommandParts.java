@@ -30,7 +30,7 @@ final class CommandParts {
             case "renamenx" -> new Rename(request, database, true);
             case "copy" -> new Copy(request, database, databaseCount);
             case "smove" -> new MoveElement(request, database);
-            default -> null;
+            default -> command.taking() == null ? null : TakingParts.of(command.taking(), request, database);
         };
     }
 
@@ -42,7 +42,7 @@ final class CommandParts {
         return Request.of(arguments);
     }
 
-    private static Parts.Part part(int database, byte[]... arguments) {
+    static Parts.Part part(int database, byte[]... arguments) {
         return Parts.Part.of(database, request(arguments));
     }
 
@@ -58,7 +58,7 @@ final class CommandParts {
     }
 
     /** Takes one step after the other; each says what comes after it. */
-    private abstract static class Steps implements Parts {
+    abstract static class Steps implements Parts {
         /** What the next replies are for. */
         interface Step {
             List<Part> take(List<byte[]> replies);

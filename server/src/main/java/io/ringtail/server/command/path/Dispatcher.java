@@ -12,7 +12,10 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandIndex;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.Taking;
+import io.ringtail.server.command.TypeSettings;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.metrics.ThreadMetrics;
 import io.ringtail.server.script.ScriptThreads;
@@ -61,6 +64,10 @@ public final class Dispatcher {
         call.keeps(services.data().memory().valueBytesMax());
         services.configuration().whenChanged(Settings.PROTO_MAX_BULK_LEN, settings ->
                 call.limits(settings.integer(Settings.DATABASES), settings.integer(Settings.PROTO_MAX_BULK_LEN)));
+        for (Setting each : List.of(Settings.HLL_SPARSE_MAX_BYTES, Settings.STREAM_NODE_MAX_ENTRIES)) {
+            services.configuration().whenChanged(each, settings -> call.typeSettings(new TypeSettings(
+                    settings.number(Settings.HLL_SPARSE_MAX_BYTES), settings.number(Settings.STREAM_NODE_MAX_ENTRIES))));
+        }
     }
 
     /** Runs one request of {@code session}, or says why not. */
@@ -152,9 +159,28 @@ public final class Dispatcher {
                     command, session, reply, "CLUSTERDOWN other nodes have just come to the cluster, try again");
         }
         announce(session, command, request);
+        if (command.has(CommandFlag.BLOCKING) && mayWait(command, session, request)) {
+            Outcome inCluster = session.state().unsettled.isEmpty() ? Outcome.MAY_WAIT : Outcome.BEHIND;
+            return isDistributed ? inCluster : runOrWait(command, session, request, reply);
+        }
         return isDistributed && !execution.mayBlock()
                 ? placement.run(command, session, request, reply)
                 : placement.runHere(command, session, request, reply);
+    }
+
+    private static boolean mayWait(Command command, Session session, Request request) {
+        Taking taking = command.taking();
+        return taking != null && session.connection().mayWait() && taking.timeoutMillis(request) != Taking.NO_WAIT;
+    }
+
+    private Outcome runOrWait(Command command, Session session, Request request, ReplyWriter reply) {
+        int mark = reply.mark();
+        Outcome outcome = placement.runHere(command, session, request, reply);
+        if (outcome == Outcome.ANSWERED && Taking.isNothing(reply.mark() - mark)) {
+            reply.rollback(mark);
+            return Outcome.WAITS;
+        }
+        return outcome == Outcome.NEEDS_WORKER ? Outcome.MAY_WAIT : outcome;
     }
 
     private Outcome reject(Session session, ReplyWriter reply, @Nullable Command command, String error) {

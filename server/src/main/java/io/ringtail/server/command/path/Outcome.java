@@ -10,6 +10,10 @@ public enum Outcome {
     POSTPONED,
     /** Nothing was written: the connection is told when it is to be run again, or is given the reply. */
     AWAITED,
+    /** Nothing was written: it has found no elements, and its client waits for some. */
+    WAITS,
+    /** Nothing was written: it is to be tried beside its connection, and then it may wait for elements. */
+    MAY_WAIT,
     /** Nothing was written: it is to be run again when all that the client has been answered before has gone out. */
     BEHIND,
     /**

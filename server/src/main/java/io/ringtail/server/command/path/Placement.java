@@ -112,6 +112,12 @@ final class Placement {
             attempt.extraMillis = runner.services.scripts().timeLimitMillis();
         }
         attempt.showsReads &= command.has(CommandFlag.READONLY) && !command.has(CommandFlag.NO_MULTI);
+        if (!attempt.writes && attempt.isOvertaken()) {
+            // A read keeps writers out as a write does: at the primary, under the slot's lock.
+            attempt.writes = plan.clear().addKeys(command, request, session.database()).slot() != Plan.SEVERAL_SLOTS;
+            attempt.needsReplica = true;
+            attempt.showsReads = false;
+        }
         if (!attempt.writes || (transaction != null && transaction.failed())) {
             return null;
         }
@@ -241,7 +247,7 @@ final class Placement {
     // ---- pipelines
 
     private static boolean canRunBeside(Command command, Session session) {
-        return session.transaction() == null && command.usesNamedKeysOnly();
+        return session.transaction() == null && command.usesNamedKeysOnly() && !command.has(CommandFlag.BLOCKING);
     }
 
     /** See {@link Dispatcher#slotToRunBeside}. */
@@ -284,6 +290,7 @@ final class Placement {
                     if (reason == Restart.Reason.FETCH) {
                         return execution.fetcher().fetchMissing(client) ? Outcome.POSTPONED : Outcome.AWAITED;
                     }
+                    execution.abandon(client);
                     return reason == Restart.Reason.WORKER ? Outcome.NEEDS_WORKER : Outcome.POSTPONED;
                 }
             }

@@ -167,6 +167,9 @@ final class Plan {
 
     /** The key whose primary runs a command that needs a slot's lock; null when it would need several locks. */
     @Nullable Key leadingKey(Command command) {
+        if (command.has(CommandFlag.LAST_KEY)) {
+            return keys[count - 1];
+        }
         Key siblings = withSiblings();
         // RENAME overwrites its second key unseen, unless that keeps siblings.
         if (command.has(CommandFlag.FIRST_KEY) && (command.has(CommandFlag.KEYWISE) || siblings == null)) {

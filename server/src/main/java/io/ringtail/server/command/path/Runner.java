@@ -104,7 +104,7 @@ final class Runner {
         call.begin(command, request, reply, session.database());
         call.messages().begin(messaging.eventFlags());
         boolean writes = command.has(CommandFlag.WRITE) || transaction != null || command.has(CommandFlag.SCRIPT);
-        if (!writes && !command.has(CommandFlag.EXCLUSIVE)) {
+        if (!writes && !command.has(CommandFlag.EXCLUSIVE) && !session.state().attempt.isOvertaken()) {
             if (command.has(CommandFlag.READONLY)) {
                 execution.awaitExclusive();
             }
@@ -206,6 +206,9 @@ final class Runner {
     /** Counts a command that was answered, with an error or without. */
     void count(Command command, Request request, long nanosHere, @Nullable String error) {
         long nanos = command.has(CommandFlag.SCRIPT) ? nanosHere + scripts.takeElsewhereNanos() : nanosHere;
+        if (!call.session().isCounted()) {
+            return;
+        }
         threadMetrics.called(command.index(), nanos);
         if (error != null) {
             services.metrics().error(error);

@@ -9,6 +9,7 @@ import io.ringtail.server.metrics.SlowLog;
 import io.ringtail.server.script.Scripts;
 import io.ringtail.server.session.Pause;
 import io.ringtail.server.session.Sessions;
+import io.ringtail.server.waiting.WaitingRoom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -27,6 +28,7 @@ public record Services(
         Sessions sessions,
         Messaging messaging,
         Scripts scripts,
+        WaitingRoom waiting,
         Pause pause,
         Metrics metrics,
         SlowLog slowLog,

@@ -1,0 +1,110 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.quorum.Quorums;
+import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes of a command that has changed the pages of a tree, in a cluster. They go out in three steps, each when
+ * the step before has its quorum:
+ *
+ * <ol>
+ *   <li>the new pages, so that no root refers to a page that the loss of one node could take away;
+ *   <li>all other records, the new roots among them;
+ *   <li>the tombstones of the replaced pages, which readers of the old root need until then.
+ * </ol>
+ *
+ * <p>The reply waits for the second step. If a step fails, pages may be left that no root refers to. They go when
+ * their collection is emptied or deleted. Made for one command; confined to its loop.
+ */
+final class SteppedWrites {
+    private record Write(Key key, Record record, boolean isComputed) {}
+
+    private final Execution execution;
+    private final Peers peers;
+    private final WriteGroup client;
+    private final @Nullable ConsistencyLevel level;
+    private final int replyIndex;
+    private final List<Write> pages = new ArrayList<>();
+    private final List<Write> others = new ArrayList<>();
+    private final List<Write> tombstones = new ArrayList<>();
+
+    SteppedWrites(Execution execution, Peers peers) {
+        this.execution = execution;
+        this.peers = peers;
+        this.client = execution.client.writes();
+        this.level = execution.client.writeLevel();
+        this.replyIndex = execution.client.attempt.replyIndex;
+    }
+
+    void add(Key key, Record record, boolean isComputed) {
+        boolean isPage = PageRecords.isPage(key);
+        Key copied = new Key().setEncoded(key.bytes(), 0, key.size());
+        List<Write> step = !isPage ? others : record.isCausal() ? pages : tombstones;
+        step.add(new Write(copied, new Record().copyOf(record), isComputed || isPage));
+    }
+
+    void begin() {
+        if (pages.isEmpty()) {
+            writeOthers();
+        } else {
+            step(pages, client, this::writeOthers);
+        }
+    }
+
+    private void writeOthers() {
+        step(others, client, () -> step(tombstones, new WriteGroup(), () -> {}));
+    }
+
+    private void step(List<Write> writes, WriteGroup waiting, Runnable next) {
+        if (writes.isEmpty()) {
+            return;
+        }
+        WriteGroup group = waiting.beginStep();
+        WriteGroup.Failure refusal = send(writes, group);
+        // Not from within the code that counts the answers of replicas.
+        Runnable ended = () -> peers.loop().execute(() -> {
+            peers.quorums().beginTurn();
+            WriteGroup.Failure failure = group.failures().isEmpty() ? refusal : group.failures().getFirst();
+            if (failure == null) {
+                next.run();
+            }
+            waiting.endStep(failure);
+        });
+        if (group.isDone()) {
+            ended.run();
+        } else {
+            group.whenDone(ended);
+        }
+    }
+
+    /** Returns why not all of them were begun; null if all were. */
+    private WriteGroup.@Nullable Failure send(List<Write> writes, WriteGroup group) {
+        Quorums quorums = peers.quorums();
+        ReentrantLock exclusive = execution.node.exclusive();
+        exclusive.lock();
+        try {
+            execution.storeCommit.checkStore();
+            writes.forEach(write -> quorums.checkWritable(write.key, level));
+            execution.storeCommit.noteWrite();
+            for (Write write : writes) {
+                boolean ignored = write.isComputed
+                        ? quorums.writeComputed(write.key, write.record, level, group, replyIndex)
+                        : quorums.write(write.key, write.record, level, group, replyIndex);
+            }
+            return null;
+        } catch (QuorumException | WriteRefusedException e) {
+            return new WriteGroup.Failure(replyIndex, String.valueOf(e.getMessage()));
+        } finally {
+            exclusive.unlock();
+            writes.clear();
+        }
+    }
+}

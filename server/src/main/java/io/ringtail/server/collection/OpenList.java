@@ -1,0 +1,125 @@
+package io.ringtail.server.collection;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.tree.EntryBytes;
+import io.ringtail.engine.tree.MergeRule;
+import io.ringtail.engine.tree.Tree;
+import java.util.Arrays;
+
+/**
+ * A list. The key of an element is its position, which never changes; the value is the element.
+ *
+ * <pre>
+ *   position   { digit (8, sign bit flipped) · writer (4) } …
+ *   summary    the least and the greatest first digit that was ever used
+ * </pre>
+ *
+ * <p>A push takes a digit beyond all that were used, and reads nothing. An insertion between neighbours without room
+ * gets a longer position, as in Logoot (Weiss, Urso and Molli, 2009). The writer keeps apart what two nodes insert at
+ * the same time, in one order everywhere.
+ */
+public final class OpenList extends OpenTree {
+    private static final int LEAST = 0;
+    private static final int GREATEST = 1;
+    private static final long STEP = 1 << 12;
+    private static final int LEVEL_SIZE = 12;
+
+    /** Insertions that keep halving one gap would make positions grow without end. */
+    private static final int LEVELS_MAX = 16;
+
+    private static final MergeRule RULE = new MergeRule() {
+        @Override
+        public int summarySize() {
+            return 2;
+        }
+
+        @Override
+        public void mergeSummary(long[] summary, long[] other) {
+            summary[LEAST] = Math.min(summary[LEAST], other[LEAST]);
+            summary[GREATEST] = Math.max(summary[GREATEST], other[GREATEST]);
+        }
+    };
+
+    private final EntryBytes position = new EntryBytes();
+
+    public OpenList(Execution execution) {
+        super(execution, CollectionType.LIST, RULE);
+    }
+
+    @Override
+    public long size() {
+        return tree.count();
+    }
+
+    /** The tree, standing at an element: its value can be read, replaced and removed. */
+    public Tree at(long index) {
+        return tree.seek(index);
+    }
+
+    public Tree end(boolean left) {
+        return tree.seek(left ? 0 : size() - 1);
+    }
+
+    public boolean has(long index, byte[] value) {
+        int offset = tree.seek(index).valueOffset();
+        return tree.valueSize() == value.length
+                && Arrays.equals(tree.valueArray(), offset, offset + value.length, value, 0, value.length);
+    }
+
+    public void push(boolean left, byte[] value, int offset, int size) {
+        int end = left ? LEAST : GREATEST;
+        tree.summary(end, Math.addExact(tree.summary(end), left ? -STEP : STEP));
+        position.clear();
+        tree.add(withDigit(tree.summary(end)), value, offset, size);
+    }
+
+    /** Removes the elements {@code [from, to)}. */
+    public void remove(long from, long to) {
+        tree.removeRanks(from, to);
+    }
+
+    /** Inserts an element so that it has the given index. */
+    public void insert(long index, byte[] value) {
+        if (index > 0 && index < size()) {
+            EntryBytes between = between(tree.seek(index - 1).key(), tree.seek(index).key());
+            if (between.size() <= LEVELS_MAX * LEVEL_SIZE) {
+                tree.add(between, value, 0, value.length);
+                return;
+            }
+        }
+        // It is pushed at the nearer end, and the elements that lie on that side of it are pushed again.
+        boolean left = index < size() - index;
+        long moved = left ? index : size() - index;
+        push(left, value, 0, value.length);
+        for (long i = 0; i < moved; i++) {
+            byte[] element = tree.seek(index).value();
+            tree.remove();
+            push(left, element, 0, element.length);
+        }
+    }
+
+    private EntryBytes between(byte[] before, byte[] after) {
+        position.clear();
+        boolean isBounded = true;
+        for (int at = 0; at < before.length; at += LEVEL_SIZE) {
+            long low = digit(before, at);
+            long room = isBounded ? digit(after, at) - low : 2 * STEP;
+            if (room > 1) {
+                return withDigit(low + room / 2);
+            }
+            position.add(before, at, LEVEL_SIZE);
+            isBounded = Arrays.equals(before, at, at + LEVEL_SIZE, after, at, at + LEVEL_SIZE);
+        }
+        return withDigit(isBounded ? digit(after, before.length) - STEP : 0);
+    }
+
+    private static long digit(byte[] of, int offset) {
+        return EntryBytes.longAt(of, offset) ^ Long.MIN_VALUE;
+    }
+
+    private EntryBytes withDigit(long digit) {
+        return position.addLong(digit ^ Long.MIN_VALUE).addInt(tree.writer());
+    }
+}

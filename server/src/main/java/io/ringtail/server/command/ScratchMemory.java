@@ -1,0 +1,24 @@
+package io.ringtail.server.command;
+
+/** Counts what one command gathers in memory to find its answer, and refuses what is too much. */
+public final class ScratchMemory {
+    /** About what the objects of a gathered element take. */
+    private static final int ELEMENT_BYTES = 100;
+
+    private final long limitBytes;
+    private long bytes;
+
+    public ScratchMemory(Call call) {
+        limitBytes = call.scratchSizeMax();
+    }
+
+    /** Returns the element. */
+    public byte[] keep(byte[] element) {
+        bytes += ELEMENT_BYTES + element.length;
+        if (bytes > limitBytes) {
+            throw new CommandException("ERR the elements of this command take more than " + limitBytes
+                    + " bytes of memory (see memory-limit and proto-max-bulk-len)");
+        }
+        return element;
+    }
+}

@@ -1,0 +1,11 @@
+package io.ringtail.server.command;
+
+/**
+ * The settings that commands of single types depend on.
+ *
+ * @param sparseBytesMax of a HyperLogLog in its sparse form
+ * @param trimmedTogether entries of a stream that an approximate trim removes as one
+ */
+public record TypeSettings(long sparseBytesMax, long trimmedTogether) {
+    public static final TypeSettings USUAL = new TypeSettings(3000, 100);
+}

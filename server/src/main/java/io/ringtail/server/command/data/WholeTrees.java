@@ -1,0 +1,54 @@
+package io.ringtail.server.command.data;
+
+import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.execution.OpenTree.Purpose.REPLACE;
+
+import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.cluster.execution.Restart;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.server.collection.OpenTrees;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.CommandException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Lists, sorted sets and streams for commands that take any type. Stateless. */
+final class WholeTrees {
+    private WholeTrees() {}
+
+    /** Opens the tree whose header {@link Call#record} is; null if that is no such header. */
+    static @Nullable OpenTree open(Call call, Key key) {
+        CollectionType type = call.record().collectionType();
+        if (type == null || !type.isTree()) {
+            return null;
+        }
+        OpenTree collection = call.trees().of(type);
+        if (collection.open(key, READ) != OpenCollection.Found.COLLECTION) {
+            // Another thread has just replaced it.
+            throw Restart.Reason.LATER.restart();
+        }
+        return collection;
+    }
+
+    /** For commands that hold all of it in memory. */
+    static OpenTree checkSize(Call call, OpenTree collection) {
+        if (collection.estimateBytes() > call.scratchSizeMax()) {
+            throw new CommandException("ERR the " + collection.type().title() + " is too large for this command: its"
+                    + " elements take more than " + call.scratchSizeMax() + " bytes (see memory-limit)");
+        }
+        return collection;
+    }
+
+    /** Stores a collection in place of whatever a key holds. */
+    static void write(Call call, Key to, CollectionType type, Consumer<OpenTrees> filler, long endMillis) {
+        OpenTree made = call.otherTrees().of(type);
+        OpenCollection.Found ignored = made.open(to, REPLACE);
+        filler.accept(call.otherTrees());
+        made.commit();
+        if (endMillis != 0) {
+            call.data().expire(to, endMillis);
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.ringtail.server.command.list;
+
+import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.execution.OpenTree.Purpose.REPLACE;
+import static io.ringtail.server.command.CommandFlag.DENYOOM;
+import static io.ringtail.server.command.CommandFlag.KEYWISE;
+import static io.ringtail.server.command.CommandFlag.LAST_KEY;
+import static io.ringtail.server.command.CommandFlag.READONLY;
+import static io.ringtail.server.command.CommandFlag.WALKS;
+import static io.ringtail.server.command.CommandFlag.WRITE;
+
+import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.ValuePart;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.collection.OpenList;
+import io.ringtail.server.collection.OpenSortedSet;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.Doubles;
+import io.ringtail.server.command.KeyEvent;
+import io.ringtail.server.command.Ranks;
+import io.ringtail.server.command.ScratchMemory;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** One {@code SORT} or {@code SORT_RO}. Made for the command; confined to its thread. */
+final class SortCommand {
+    private static final CommandException NO_NUMBER =
+            new CommandException("ERR One or more scores can't be converted into double");
+    private static final byte[] NOTHING = {};
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Weighed(byte[] element, byte @Nullable [] text, double number) {}
+
+    private final Call call;
+    private final ScratchMemory memory;
+    private final List<KeyPattern> answered = new ArrayList<>();
+    private KeyPattern weights = KeyPattern.ITSELF;
+    private boolean sorts = true;
+    private boolean descends;
+    private boolean byText;
+    private long skipped;
+    private long most = -1;
+    private int destination;
+
+    static void register(CommandTable table) {
+        table.add("sort", -2, call -> new SortCommand(call, true).run())
+                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY, WALKS)
+                .keys(1, 1, 1)
+                .keyFinder(SortCommand::keys)
+                .docs("generic", "1.0.0", "O(N log N)", "Sorts the elements of a list, a set or a sorted set.",
+                        "key [BY pattern] [LIMIT offset count] [GET pattern [GET pattern ...]] [ASC|DESC]"
+                                + " [ALPHA] [STORE destination]");
+        table.add("sort_ro", -2, call -> new SortCommand(call, false).run())
+                .flags(READONLY, WALKS)
+                .keys(1, 1, 1)
+                .docs("generic", "7.0.0", "O(N log N)", "As SORT, and stores nothing.",
+                        "key [BY pattern] [LIMIT offset count] [GET pattern [GET pattern ...]] [ASC|DESC] [ALPHA]");
+    }
+
+    private static void keys(Request request, IntConsumer keys) {
+        keys.accept(1);
+        int stored = 0;
+        int at = 2;
+        while (at + 1 < request.count()) {
+            stored = request.is(at, "STORE") ? at + 1 : stored;
+            at += request.is(at, "LIMIT") ? 3 : stored > at || request.is(at, "BY") || request.is(at, "GET") ? 2 : 1;
+        }
+        if (stored > 0) {
+            keys.accept(stored);
+        }
+    }
+
+    private SortCommand(Call call, boolean mayStore) {
+        this.call = call;
+        this.memory = new ScratchMemory(call);
+        for (int i = 2; i < call.count(); i++) {
+            int left = call.count() - i - 1;
+            if (call.is(i, "ASC") || call.is(i, "DESC")) {
+                descends = call.is(i, "DESC");
+            } else if (call.is(i, "ALPHA")) {
+                byText = true;
+            } else if (call.is(i, "LIMIT") && left >= 2) {
+                skipped = Math.max(0, call.integer(++i));
+                most = call.integer(++i);
+            } else if (call.is(i, "STORE") && left >= 1 && mayStore) {
+                destination = ++i;
+            } else if (call.is(i, "BY") && left >= 1) {
+                weights = new KeyPattern(call.bytes(++i));
+                sorts &= weights.namesKeys();
+            } else if (call.is(i, "GET") && left >= 1) {
+                answered.add(new KeyPattern(call.bytes(++i)));
+            } else {
+                throw CommandException.SYNTAX;
+            }
+        }
+    }
+
+    private void run() {
+        List<byte[]> elements = chosen();
+        List<List<byte @Nullable []>> columns = new ArrayList<>();
+        for (KeyPattern pattern : answered.isEmpty() ? List.of(KeyPattern.ITSELF) : answered) {
+            columns.add(pattern.lookUp(call, elements, memory));
+        }
+        OpenList stored = call.otherTrees().list();
+        if (destination > 0) {
+            boolean ignored = call.open(stored, destination, REPLACE);
+        } else {
+            call.reply().arrayHeader(new Ranks(0, (long) elements.size() * columns.size()).replyCount());
+        }
+        for (int row = 0; row < elements.size(); row++) {
+            for (List<byte @Nullable []> column : columns) {
+                byte[] value = column.get(row);
+                if (destination > 0) {
+                    stored.push(false, value == null ? NOTHING : value, 0, value == null ? 0 : value.length);
+                } else if (value == null) {
+                    call.reply().nullBulk();
+                } else {
+                    call.reply().bulk(value);
+                }
+            }
+        }
+        if (destination > 0) {
+            call.store(stored, destination, KeyEvent.SORTSTORE);
+        }
+    }
+
+    /** The elements that are answered, in their order. */
+    private List<byte[]> chosen() {
+        if (!call.data().read(call.key(1), call.record(), ValuePart.NONE)) {
+            return List.of();
+        }
+        CollectionType type = call.record().collectionType();
+        if (type == CollectionType.SET) {
+            return chosenOfSet();
+        }
+        OpenList list = call.trees().list();
+        OpenSortedSet set = call.trees().sortedSet();
+        OpenTree source = type == CollectionType.LIST ? list : set;
+        boolean ignored = call.open(source, 1, READ);
+        Ranks ranks = sorts ? new Ranks(0, source.size()) : new Ranks(0, source.size()).limit(skipped, most, descends);
+        List<byte[]> elements = new ArrayList<>();
+        for (long i = 0; i < ranks.count(); i++) {
+            long rank = ranks.at(i, descends && !sorts);
+            elements.add(memory.keep(type == CollectionType.LIST ? list.at(rank).value() : set.at(rank).member()));
+        }
+        return sorts ? limited(sorted(elements)) : elements;
+    }
+
+    private List<byte[]> chosenOfSet() {
+        List<byte[]> members = new ArrayList<>();
+        boolean ignored = call.open(call.collection(), call.key(1), CollectionType.SET);
+        call.collection().forEach((name, offset, size, _, _, _) ->
+                members.add(memory.keep(Arrays.copyOfRange(name, offset, offset + size))));
+        if (!sorts && (destination > 0 || call.inScript())) {
+            // A set has no order of its own, and what is stored must not depend on chance.
+            sorts = true;
+            byText = true;
+            weights = KeyPattern.ITSELF;
+        }
+        return limited(sorts ? sorted(members) : members);
+    }
+
+    private List<byte[]> limited(List<byte[]> all) {
+        Ranks ranks = new Ranks(0, all.size()).limit(skipped, most, false);
+        return all.subList((int) ranks.from(), (int) ranks.to());
+    }
+
+    private List<byte[]> sorted(List<byte[]> elements) {
+        List<byte @Nullable []> texts = weights.lookUp(call, elements, memory);
+        List<Weighed> all = new ArrayList<>(elements.size());
+        for (int i = 0; i < elements.size(); i++) {
+            byte[] text = texts.get(i);
+            double number = byText || text == null ? 0 : Doubles.parseLeniently(text, 0, text.length);
+            if (Double.isNaN(number)) {
+                throw NO_NUMBER;
+            }
+            all.add(new Weighed(elements.get(i), text, number + 0.0));
+        }
+        Comparator<Weighed> order = byText
+                ? (a, b) -> Arrays.compareUnsigned(a.text, b.text)
+                : Comparator.comparingDouble(Weighed::number).thenComparing(Weighed::element, Arrays::compareUnsigned);
+        return all.stream().sorted(descends ? order.reversed() : order).map(Weighed::element).toList();
+    }
+}

@@ -1,0 +1,261 @@
+package io.ringtail.server.command.sorted;
+
+import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.execution.OpenTree.Purpose.REPLACE;
+import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
+import static io.ringtail.server.command.CommandFlag.DENYOOM;
+import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
+import static io.ringtail.server.command.CommandFlag.KEYWISE;
+import static io.ringtail.server.command.CommandFlag.READONLY;
+import static io.ringtail.server.command.CommandFlag.WALKS;
+import static io.ringtail.server.command.CommandFlag.WRITE;
+
+import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.server.collection.OpenSortedSet;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
+import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.command.ScratchMemory;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.DoubleBinaryOperator;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * One union, intersection or difference of sorted sets. A plain set counts as a sorted set whose scores are 1. Made
+ * for the command; confined to its thread.
+ */
+final class JoinCommand {
+    private enum Join { UNION, INTER, DIFF }
+
+    private enum Result { LIST, STORE, COUNT }
+
+    private record Input(int key, boolean isPlain, long size) {}
+
+    private final Call call;
+    private final Join join;
+    private final Result result;
+    private final ScratchMemory memory;
+    private final List<Input> inputs = new ArrayList<>();
+    private final Map<ByteBuffer, Double> scores = new HashMap<>();
+
+    /** By the argument that names the input. */
+    private final double[] weights;
+
+    private DoubleBinaryOperator aggregate = Double::sum;
+    private boolean withScores;
+    private long countedMax;
+
+    static void register(CommandTable table) {
+        Command.KeyFinder storedKeys = (request, keys) -> {
+            keys.accept(1);
+            KeyPositions.countedAt(2).find(request, keys);
+        };
+        table.add("zunion", -3, call -> new JoinCommand(call, Join.UNION, Result.LIST).run())
+                .flags(READONLY, WALKS)
+                .keyFinder(KeyPositions.countedAt(1))
+                .docs("sorted-set", "6.2.0", "O(N log N)", "Lists what is in any of several sorted sets.",
+                        "numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM|MIN|MAX>] [WITHSCORES]");
+        table.add("zunionstore", -4, call -> new JoinCommand(call, Join.UNION, Result.STORE).run())
+                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS)
+                .keys(1, 1, 1)
+                .keyFinder(storedKeys)
+                .docs("sorted-set", "2.0.0", "O(N log N)", "Stores what is in any of several sorted sets.",
+                        "destination numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM|MIN|MAX>]");
+        table.add("zinter", -3, call -> new JoinCommand(call, Join.INTER, Result.LIST).run())
+                .flags(READONLY, WALKS)
+                .keyFinder(KeyPositions.countedAt(1))
+                .docs("sorted-set", "6.2.0", "O(N log N)", "Lists what is in all of several sorted sets.",
+                        "numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM|MIN|MAX>] [WITHSCORES]");
+        table.add("zinterstore", -4, call -> new JoinCommand(call, Join.INTER, Result.STORE).run())
+                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS)
+                .keys(1, 1, 1)
+                .keyFinder(storedKeys)
+                .docs("sorted-set", "2.0.0", "O(N log N)", "Stores what is in all of several sorted sets.",
+                        "destination numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM|MIN|MAX>]");
+        table.add("zdiff", -3, call -> new JoinCommand(call, Join.DIFF, Result.LIST).run())
+                .flags(READONLY, WALKS)
+                .keyFinder(KeyPositions.countedAt(1))
+                .docs("sorted-set", "6.2.0", "O(N log N)", "Lists what is in the first sorted set and in no other.",
+                        "numkeys key [key ...] [WITHSCORES]");
+        table.add("zdiffstore", -4, call -> new JoinCommand(call, Join.DIFF, Result.STORE).run())
+                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS)
+                .keys(1, 1, 1)
+                .keyFinder(storedKeys)
+                .docs("sorted-set", "6.2.0", "O(N log N)", "Stores what is in the first sorted set and in no other.",
+                        "destination numkeys key [key ...]");
+        table.add("zintercard", -3, call -> new JoinCommand(call, Join.INTER, Result.COUNT).run())
+                .flags(READONLY, WALKS)
+                .keyFinder(KeyPositions.countedAt(1))
+                .docs("sorted-set", "7.0.0", "O(N log N)", "Counts what is in all of several sorted sets.",
+                        "numkeys key [key ...] [LIMIT limit]");
+    }
+
+    private JoinCommand(Call call, Join join, Result result) {
+        this.call = call;
+        this.join = join;
+        this.result = result;
+        this.memory = new ScratchMemory(call);
+        this.weights = new double[call.count()];
+        Arrays.fill(weights, 1);
+    }
+
+    private void run() {
+        readInputs();
+        readOptions();
+        if (join != Join.DIFF) {
+            // The smallest first: an intersection has no more, and sums are rounded as in Redis.
+            inputs.sort(Comparator.comparingLong(Input::size));
+        }
+        addAll(inputs.getFirst());
+        for (Input input : inputs.subList(1, inputs.size())) {
+            if (join == Join.UNION) {
+                addAll(input);
+            } else {
+                filterBy(input);
+            }
+        }
+        switch (result) {
+            case COUNT -> call.reply().integer(countedMax == 0 ? scores.size() : Math.min(countedMax, scores.size()));
+            case LIST -> list();
+            case STORE -> store();
+        }
+    }
+
+    private void readInputs() {
+        int first = result == Result.STORE ? 3 : 2;
+        long count = call.integer(first - 1);
+        if (count < 1) {
+            String name = call.text(0).toLowerCase(Locale.ROOT);
+            throw new CommandException("ERR at least 1 input key is needed for '" + name + "' command");
+        }
+        if (count > call.count() - first) {
+            throw CommandException.SYNTAX;
+        }
+        for (int key = first; key < first + count; key++) {
+            boolean isPlain = call.trees().sortedSet().open(call.key(key), READ) == OpenCollection.Found.ANOTHER_TYPE;
+            inputs.add(new Input(key, isPlain, isPlain ? plain(key).size() : call.trees().sortedSet().size()));
+        }
+    }
+
+    private void readOptions() {
+        boolean isWeighed = join != Join.DIFF && result != Result.COUNT;
+        for (int i = inputs.getLast().key + 1; i < call.count(); i++) {
+            int left = call.count() - i - 1;
+            if (isWeighed && call.is(i, "WEIGHTS") && left >= inputs.size()) {
+                for (Input input : inputs) {
+                    weights[input.key] = call.real(++i, new CommandException("ERR weight value is not a float"));
+                }
+            } else if (isWeighed && call.is(i, "AGGREGATE") && left > 0) {
+                aggregate = switch (call.quoted(++i).toUpperCase(Locale.ROOT)) {
+                    case "SUM" -> Double::sum;
+                    case "MIN" -> (a, b) -> b < a ? b : a;
+                    case "MAX" -> (a, b) -> b > a ? b : a;
+                    default -> throw CommandException.SYNTAX;
+                };
+            } else if (result == Result.LIST && call.is(i, "WITHSCORES")) {
+                withScores = true;
+            } else if (result == Result.COUNT && call.is(i, "LIMIT") && left > 0) {
+                countedMax = call.integer(++i, 0, "ERR LIMIT can't be negative");
+            } else {
+                throw CommandException.SYNTAX;
+            }
+        }
+    }
+
+    private OpenCollection plain(int key) {
+        boolean ignored = call.open(call.collection(), call.key(key), CollectionType.SET);
+        return call.collection();
+    }
+
+    private OpenSortedSet sorted(int key) {
+        boolean ignored = call.open(call.trees().sortedSet(), key, READ);
+        return call.trees().sortedSet();
+    }
+
+    private static double numberOrZero(double score) {
+        return Double.isNaN(score) ? 0 : score;
+    }
+
+    private void addAll(Input input) {
+        double weight = weights[input.key];
+        if (input.isPlain) {
+            plain(input.key).forEach((name, at, size, _, _, _) -> add(Arrays.copyOfRange(name, at, at + size), weight));
+            return;
+        }
+        OpenSortedSet set = sorted(input.key);
+        for (long rank = 0; rank < set.size(); rank++) {
+            add(set.at(rank).member(), numberOrZero(weight * set.score()));
+        }
+    }
+
+    private void add(byte[] member, double score) {
+        int before = scores.size();
+        scores.merge(ByteBuffer.wrap(member), score, (a, b) -> numberOrZero(aggregate.applyAsDouble(a, b)));
+        if (scores.size() > before) {
+            memory.keep(member);
+        }
+    }
+
+    /** Keeps the members that the input has too, or for a difference those that it has not. */
+    private void filterBy(Input input) {
+        ToDoubleFunction<byte[]> scoreOf = input.isPlain ? lookUpInPlain(input.key) : sorted(input.key)::find;
+        scores.entrySet().removeIf(entry -> {
+            double score = scoreOf.applyAsDouble(entry.getKey().array());
+            if (join == Join.INTER) {
+                entry.setValue(numberOrZero(aggregate.applyAsDouble(entry.getValue(), weights[input.key] * score)));
+            }
+            return Double.isNaN(score) == (join == Join.INTER);
+        });
+    }
+
+    private ToDoubleFunction<byte[]> lookUpInPlain(int key) {
+        OpenCollection set = plain(key);
+        Key header = call.key(key);
+        Predicate<byte[]> fits = member -> header.userKeySize() + member.length <= MemberKeys.MAX_SIZE;
+        if (set.isLarge()) {
+            Key[] members = scores.keySet().stream().map(ByteBuffer::array).filter(fits)
+                    .map(member -> MemberKeys.set(new Key(), header, CollectionType.SET.id(), member, 0, member.length))
+                    .toArray(Key[]::new);
+            set.expect(members, members.length);
+        }
+        return member -> fits.test(member) && set.find(member, 0, member.length) ? 1 : Double.NaN;
+    }
+
+    private void inOrder(BiConsumer<byte[], Double> taker) {
+        Comparator<Map.Entry<ByteBuffer, Double>> byScore = Comparator.comparingDouble(entry -> entry.getValue() + 0.0);
+        scores.entrySet().stream()
+                .sorted(byScore.thenComparing(entry -> entry.getKey().array(), Arrays::compareUnsigned))
+                .forEach(entry -> taker.accept(entry.getKey().array(), entry.getValue()));
+    }
+
+    private void list() {
+        Listing listing = Listing.of(call.reply(), withScores);
+        listing.begin(call.reply(), scores.size());
+        inOrder((member, score) -> listing.add(call.reply(), member, 0, member.length, score));
+    }
+
+    private void store() {
+        OpenSortedSet made = SortedSetCommands.open(call, REPLACE);
+        inOrder(made::put);
+        call.store(made, 1, switch (join) {
+            case UNION -> KeyEvent.ZUNIONSTORE;
+            case INTER -> KeyEvent.ZINTERSTORE;
+            case DIFF -> KeyEvent.ZDIFFSTORE;
+        });
+    }
+}

@@ -1,0 +1,159 @@
+package io.ringtail.server.command.sorted;
+
+import static io.ringtail.cluster.execution.OpenTree.Purpose.CHANGE;
+import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.execution.OpenTree.Purpose.REPLACE;
+import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
+import static io.ringtail.server.command.CommandFlag.DENYOOM;
+import static io.ringtail.server.command.CommandFlag.FAST;
+import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
+import static io.ringtail.server.command.CommandFlag.KEYWISE;
+import static io.ringtail.server.command.CommandFlag.READONLY;
+import static io.ringtail.server.command.CommandFlag.READS_FIRST;
+import static io.ringtail.server.command.CommandFlag.WRITE;
+
+import io.ringtail.server.collection.OpenSortedSet;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
+import io.ringtail.server.command.Ranks;
+import io.ringtail.server.command.ScratchMemory;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Stretches of sorted sets. Stateless; each handler is confined to the thread of its call. */
+final class RangeCommands {
+    private RangeCommands() {}
+
+    static void register(CommandTable table) {
+        table.add("zrange", -4, call -> list(call, null, false))
+                .flags(READONLY)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "1.2.0", "O(log N + M), M members", "Lists members by rank, by score or by text.",
+                        "key start stop [BYSCORE|BYLEX] [REV] [LIMIT offset count] [WITHSCORES]");
+        table.add("zrevrange", -4, call -> list(call, RangeKind.RANK, true))
+                .flags(READONLY)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "1.2.0", "O(log N + M), M members", "Lists members by rank, backwards.",
+                        "key start stop [WITHSCORES]");
+        table.add("zrangebyscore", -4, call -> list(call, RangeKind.SCORE, false))
+                .flags(READONLY)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "1.0.5", "O(log N + M), M members", "Lists members by score.",
+                        "key min max [WITHSCORES] [LIMIT offset count]");
+        table.add("zrevrangebyscore", -4, call -> list(call, RangeKind.SCORE, true))
+                .flags(READONLY)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "2.2.0", "O(log N + M), M members", "Lists members by score, backwards.",
+                        "key max min [WITHSCORES] [LIMIT offset count]");
+        table.add("zrangebylex", -4, call -> list(call, RangeKind.TEXT, false))
+                .flags(READONLY)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "2.8.9", "O(log N + M), M members", "Lists members by text.",
+                        "key min max [LIMIT offset count]");
+        table.add("zrevrangebylex", -4, call -> list(call, RangeKind.TEXT, true))
+                .flags(READONLY)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "2.8.9", "O(log N + M), M members", "Lists members by text, backwards.",
+                        "key max min [LIMIT offset count]");
+        table.add("zrangestore", -5, RangeCommands::store)
+                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY)
+                .keys(1, 2, 1)
+                .docs("sorted-set", "6.2.0", "O(M log N), M members", "Stores what ZRANGE would list.",
+                        "destination source min max [BYSCORE|BYLEX] [REV] [LIMIT offset count]");
+        table.add("zcount", 4, call -> count(call, RangeKind.SCORE))
+                .flags(READONLY, FAST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "2.0.0", "O(log N)", "Counts the members between two scores.", "key min max");
+        table.add("zlexcount", 4, call -> count(call, RangeKind.TEXT))
+                .flags(READONLY, FAST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "2.8.9", "O(log N)", "Counts the members between two texts.", "key min max");
+        table.add("zremrangebyrank", 4, call -> remove(call, RangeKind.RANK, KeyEvent.ZREMRANGEBYRANK))
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "2.0.0", "O(M log N), M members", "Removes members by rank.", "key start stop");
+        table.add("zremrangebyscore", 4, call -> remove(call, RangeKind.SCORE, KeyEvent.ZREMRANGEBYSCORE))
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "1.2.0", "O(M log N), M members", "Removes members by score.", "key min max");
+        table.add("zremrangebylex", 4, call -> remove(call, RangeKind.TEXT, KeyEvent.ZREMRANGEBYLEX))
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "2.8.9", "O(M log N), M members", "Removes members by text.", "key min max");
+    }
+
+    private record Stretch(OpenSortedSet set, Ranks ranks, boolean backwards, boolean withScores) {}
+
+    /**
+     * @param key the argument that names the set; the range and the options follow it
+     * @param given null if the options choose kind and direction
+     */
+    private static Stretch find(Call call, int key, @Nullable RangeKind given, boolean isGivenBackwards) {
+        RangeKind kind = given == null ? RangeKind.RANK : given;
+        boolean backwards = isGivenBackwards;
+        boolean withScores = false;
+        long skipped = 0;
+        long most = -1;
+        for (int i = key + 3; i < call.count(); i++) {
+            if (key == 1 && call.is(i, "WITHSCORES")) {
+                withScores = true;
+            } else if (call.is(i, "LIMIT") && i + 2 < call.count()) {
+                skipped = call.integer(++i);
+                most = call.integer(++i);
+            } else if (given == null && !backwards && call.is(i, "REV")) {
+                backwards = true;
+            } else if (given == null && kind == RangeKind.RANK && (call.is(i, "BYSCORE") || call.is(i, "BYLEX"))) {
+                kind = call.is(i, "BYSCORE") ? RangeKind.SCORE : RangeKind.TEXT;
+            } else {
+                throw CommandException.SYNTAX;
+            }
+        }
+        if (most != -1 && kind == RangeKind.RANK) {
+            throw new CommandException(
+                    "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
+        }
+        if (withScores && kind == RangeKind.TEXT) {
+            throw new CommandException("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
+        }
+        Function<OpenSortedSet, Ranks> range = kind.parse(call, key + 1, backwards);
+        OpenSortedSet set = call.trees().sortedSet();
+        boolean ignored = call.open(set, key, READ);
+        Ranks ranks = range.apply(set).limit(kind == RangeKind.RANK ? 0 : skipped, most, backwards);
+        return new Stretch(set, ranks, backwards, withScores);
+    }
+
+    private static void list(Call call, @Nullable RangeKind kind, boolean backwards) {
+        Stretch stretch = find(call, 1, kind, backwards);
+        Listing listing = Listing.of(call.reply(), stretch.withScores);
+        listing.begin(call.reply(), stretch.ranks.replyCount());
+        listing.addAll(call.reply(), stretch.set, stretch.ranks, stretch.backwards);
+    }
+
+    private static void store(Call call) {
+        Stretch stretch = find(call, 2, null, false);
+        OpenSortedSet made = call.otherTrees().sortedSet();
+        boolean ignored = call.open(made, 1, REPLACE);
+        ScratchMemory memory = new ScratchMemory(call);
+        for (long rank = stretch.ranks.from(); rank < stretch.ranks.to(); rank++) {
+            made.put(memory.keep(stretch.set.at(rank).member()), stretch.set.score());
+        }
+        call.store(made, 1, KeyEvent.ZRANGESTORE);
+    }
+
+    private static void count(Call call, RangeKind kind) {
+        call.reply().integer(kind.parse(call, 2, false).apply(SortedSetCommands.open(call, READ)).count());
+    }
+
+    private static void remove(Call call, RangeKind kind, KeyEvent event) {
+        Ranks ranks = kind.parse(call, 2, false).apply(SortedSetCommands.open(call, CHANGE));
+        OpenSortedSet set = call.trees().sortedSet();
+        set.remove(ranks.from(), ranks.to());
+        set.commit();
+        if (ranks.count() > 0) {
+            call.removed(event, 1);
+        }
+        call.reply().integer(ranks.count());
+    }
+}

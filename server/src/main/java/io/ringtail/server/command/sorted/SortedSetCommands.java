@@ -1,0 +1,155 @@
+package io.ringtail.server.command.sorted;
+
+import static io.ringtail.cluster.execution.OpenTree.Purpose.CHANGE;
+import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
+import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
+import static io.ringtail.server.command.CommandFlag.DENYOOM;
+import static io.ringtail.server.command.CommandFlag.FAST;
+import static io.ringtail.server.command.CommandFlag.READONLY;
+import static io.ringtail.server.command.CommandFlag.READS_FIRST;
+import static io.ringtail.server.command.CommandFlag.WRITE;
+
+import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.collection.OpenSortedSet;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
+import io.ringtail.server.command.Ranks;
+
+/** Members of sorted sets by their names. Stateless; each handler is confined to the thread of its call. */
+public final class SortedSetCommands {
+    private SortedSetCommands() {}
+
+    public static void register(CommandTable table) {
+        table.add("zadd", -4, call -> zadd(call, false))
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "1.2.0", "O(log N) for each member", "Adds members or changes their scores.",
+                        "key [NX|XX] [GT|LT] [CH] [INCR] score member [score member ...]");
+        table.add("zincrby", 4, call -> zadd(call, true))
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "1.2.0", "O(log N)", "Adds to the score of a member.", "key increment member");
+        table.add("zrem", -3, SortedSetCommands::zrem)
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "1.2.0", "O(log N) for each member", "Removes members.", "key member [member ...]");
+        table.add("zcard", 2, call -> call.reply().integer(open(call, READ).size()))
+                .flags(READONLY, FAST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "1.2.0", "O(1)", "Counts the members of a sorted set.", "key");
+        table.add("zscore", 3, call -> replyScore(call, find(call, open(call, READ), 2)))
+                .flags(READONLY, FAST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "1.2.0", "O(log N)", "Answers the score of a member.", "key member");
+        table.add("zmscore", -3, SortedSetCommands::zmscore)
+                .flags(READONLY, FAST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "6.2.0", "O(log N) for each member", "Answers the scores of members.",
+                        "key member [member ...]");
+        table.add("zrank", -3, call -> zrank(call, false))
+                .flags(READONLY, FAST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "2.0.0", "O(log N)", "Counts the members before a member.",
+                        "key member [WITHSCORE]");
+        table.add("zrevrank", -3, call -> zrank(call, true))
+                .flags(READONLY, FAST)
+                .keys(1, 1, 1)
+                .docs("sorted-set", "2.0.0", "O(log N)", "Counts the members behind a member.",
+                        "key member [WITHSCORE]");
+        RangeCommands.register(table);
+        PickCommands.register(table);
+        JoinCommand.register(table);
+        GeoCommands.register(table);
+        GeoSearch.register(table);
+    }
+
+    /** The sorted set that argument 1 names. */
+    static OpenSortedSet open(Call call, OpenTree.Purpose purpose) {
+        OpenSortedSet set = call.trees().sortedSet();
+        boolean ignored = call.open(set, 1, purpose);
+        return set;
+    }
+
+    /** The score of the member that an argument names; NaN if it is none. */
+    static double find(Call call, OpenSortedSet set, int index) {
+        Request request = call.request();
+        return set.find(request.array(), request.offset(index), request.size(index));
+    }
+
+    private static void replyScore(Call call, double score) {
+        if (Double.isNaN(score)) {
+            call.reply().nullBulk();
+        } else {
+            call.reply().doubleValue(score);
+        }
+    }
+
+    private static void zadd(Call call, boolean increments) {
+        Adding adding = new Adding(call, increments);
+        int first = 2;
+        while (first < call.count() && (adding.takesCommonOption(first) || adding.takesScoreOption(first))) {
+            first++;
+        }
+        if (first == call.count() || (call.count() - first) % 2 != 0) {
+            throw CommandException.SYNTAX;
+        }
+        double[] scores = new double[(call.count() - first) / 2];
+        adding.checkOptions(scores.length);
+        for (int i = 0; i < scores.length; i++) {
+            scores[i] = call.real(first + 2 * i, CommandException.NOT_A_FLOAT);
+        }
+        adding.run(scores, first + 1, 2);
+    }
+
+    private static void zrem(Call call) {
+        OpenSortedSet set = open(call, CHANGE);
+        long before = set.size();
+        for (int i = 2; i < call.count(); i++) {
+            if (!Double.isNaN(find(call, set, i))) {
+                set.removeFound();
+            }
+        }
+        set.commit();
+        if (set.size() < before) {
+            call.removed(KeyEvent.ZREM, 1);
+        }
+        call.reply().integer(before - set.size());
+    }
+
+    private static void zmscore(Call call) {
+        OpenSortedSet set = open(call, READ);
+        call.reply().arrayHeader(call.count() - 2);
+        for (int i = 2; i < call.count(); i++) {
+            replyScore(call, find(call, set, i));
+        }
+    }
+
+    private static void zrank(Call call, boolean backwards) {
+        if (call.count() > 4) {
+            throw CommandException.wrongArity(backwards ? "zrevrank" : "zrank");
+        }
+        boolean withScore = call.count() == 4;
+        if (withScore && !call.is(3, "WITHSCORE")) {
+            throw CommandException.SYNTAX;
+        }
+        OpenSortedSet set = open(call, READ);
+        double score = find(call, set, 2);
+        ReplyWriter reply = call.reply();
+        long rank = Double.isNaN(score) ? -1 : new Ranks(0, set.size()).at(set.rankOfFound(), backwards);
+        if (rank < 0 && withScore) {
+            reply.nullArray();
+        } else if (rank < 0) {
+            reply.nullBulk();
+        } else if (withScore) {
+            reply.arrayHeader(2);
+            reply.integer(rank);
+            reply.doubleValue(score);
+        } else {
+            reply.integer(rank);
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The commands on streams and their consumer groups. Uses {@code command} and {@code collection}. Start at {@link
+ * io.ringtail.server.command.stream.StreamCommands}.
+ */
+@NullMarked
+package io.ringtail.server.command.stream;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,14 @@
+package io.ringtail.server.waiting;
+
+import java.util.function.Consumer;
+
+/** Somebody in a line of the {@link WaitingRoom}. */
+@FunctionalInterface
+public interface Waiter {
+    /**
+     * There may be something to take.
+     *
+     * @param told once: true if the waiter leaves the line, served or not; false if it has found nothing
+     */
+    void offer(Consumer<Boolean> told);
+}

@@ -1,0 +1,143 @@
+package io.ringtail.server.waiting;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.engine.KeyListener;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The lines of the clients that wait for keys whose primary this node is, wherever the clients are connected.
+ *
+ * <p>When a key changes, the first of its line gets an offer and runs its command again. If that takes something, the
+ * next one gets an offer. The room hands out no elements, so nothing is lost with it or with a client.
+ *
+ * <p>One for each node. Safe for concurrent use: guarded by its monitor, which is taken under the store's write lock.
+ */
+public final class WaitingRoom implements KeyListener {
+    /** A place in a line: earlier arrivals first, by the clocks of their nodes. */
+    record Ticket(long arrivalMillis, long number, long memberId) {
+        static final Comparator<Ticket> ORDER = Comparator.comparingLong(Ticket::arrivalMillis)
+                .thenComparingLong(Ticket::number)
+                .thenComparingLong(Ticket::memberId);
+    }
+
+    /** A waiter, and the loop that it is called on. */
+    record Guest(Waiter waiter, Executor loop) {}
+
+    private static final class Line {
+        final Want want;
+        final TreeMap<Ticket, Guest> guests = new TreeMap<>(Ticket.ORDER);
+        boolean isOffering;
+
+        /** Since the offer was made. */
+        boolean hasChanged;
+
+        Line(Want want) {
+            this.want = want;
+        }
+    }
+
+    /** This node's own clients that stand in lines of other nodes. */
+    final Map<Ticket, Guest> abroad = new ConcurrentHashMap<>();
+
+    private final Map<ByteBuffer, Map<Want, Line>> lines = new HashMap<>();
+
+    /** Spares writers the monitor. */
+    private final AtomicIntegerArray linesOfSlot = new AtomicIntegerArray(HashSlot.COUNT);
+
+    private final AtomicLong numbers = new AtomicLong();
+    private boolean listens;
+
+    /** A store where nobody has ever waited pays nothing. */
+    synchronized void listenTo(Execution execution) {
+        if (!listens) {
+            listens = true;
+            execution.listen(this);
+        }
+    }
+
+    long nextNumber() {
+        return numbers.incrementAndGet();
+    }
+
+    /** Also makes an offer, because the key may have changed since the client looked. */
+    synchronized void enter(Want want, Ticket ticket, Guest guest) {
+        Line line = lines.computeIfAbsent(want.key(), _ -> new LinkedHashMap<>()).computeIfAbsent(want, _ -> {
+            linesOfSlot.incrementAndGet(want.toKey().slot());
+            return new Line(want);
+        });
+        line.guests.put(ticket, guest);
+        wake(line);
+    }
+
+    synchronized void leave(Want want, Ticket ticket) {
+        Map<Want, Line> ofKey = lines.getOrDefault(want.key(), Map.of());
+        Line line = ofKey.get(want);
+        if (line != null && line.guests.remove(ticket) != null && line.guests.isEmpty()) {
+            linesOfSlot.decrementAndGet(want.toKey().slot());
+            ofKey.remove(want);
+            if (ofKey.isEmpty()) {
+                lines.remove(want.key());
+            }
+        }
+    }
+
+    /** For how many keys clients wait here. */
+    public synchronized int keyCount() {
+        return lines.size();
+    }
+
+    /** How many places in lines are taken. */
+    public synchronized int placeCount() {
+        return lines.values().stream().flatMap(ofKey -> ofKey.values().stream()).mapToInt(line -> line.guests.size()).sum();
+    }
+
+    @Override
+    public void changed(Key key, Record written) {
+        if (linesOfSlot.get(key.slot()) > 0 && !key.hasSubkey()) {
+            synchronized (this) {
+                lines.getOrDefault(ByteBuffer.wrap(key.bytes(), 0, key.size()), Map.of()).values().forEach(this::wake);
+            }
+        }
+    }
+
+    /** Readers of a group are told that their stream is gone. */
+    @Override
+    public synchronized void cleared(int database) {
+        for (Map<Want, Line> ofKey : lines.values()) {
+            ofKey.values().stream().filter(line -> line.want.type() == CollectionType.STREAM).forEach(this::wake);
+        }
+    }
+
+    private void wake(Line line) {
+        line.hasChanged = line.isOffering;
+        Map.Entry<Ticket, Guest> first = line.guests.firstEntry();
+        if (!line.isOffering && first != null) {
+            line.isOffering = true;
+            Guest guest = first.getValue();
+            guest.loop.execute(() -> guest.waiter.offer(leaves -> answered(line, first.getKey(), leaves)));
+        }
+    }
+
+    private synchronized void answered(Line line, Ticket ticket, boolean leaves) {
+        line.isOffering = false;
+        if (leaves) {
+            leave(line.want, ticket);
+        }
+        if (leaves || line.hasChanged) {
+            wake(line);
+        }
+    }
+}

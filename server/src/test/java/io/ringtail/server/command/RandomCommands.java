@@ -1,0 +1,85 @@
+package io.ringtail.server.command;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Commands of all types from the templates in {@code random-commands.txt}. {@code <a|b>} is one of them, {@code [a]} may
+ * be left out, {@code (a)} comes up to five times, and {@code %word} is a random argument. A few commands are spoilt.
+ */
+final class RandomCommands {
+    static final List<String> KINDS = List.of("list", "zset", "stream", "set", "hash", "string");
+
+    private static final Pattern INNERMOST = Pattern.compile("[<\\[(]((?:->|[^<>\\[\\]()])*+)[>\\])]");
+
+    private final Random random;
+    private final List<String> templates = new ArrayList<>();
+    private int lastId = 1;
+
+    RandomCommands(Random random, boolean isOldRedis) throws IOException {
+        this.random = random;
+        try (InputStream in = RandomCommands.class.getResourceAsStream("random-commands.txt")) {
+            new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
+                    .filter(line -> !line.startsWith("#") && !(isOldRedis && line.startsWith("!")))
+                    .map(line -> line.replace("!", "").split(" ", 2))
+                    .forEach(parts -> templates.addAll(Collections.nCopies(Integer.parseInt(parts[0]), parts[1])));
+        }
+    }
+
+    List<String> next() {
+        String text = templates.get(random.nextInt(templates.size()));
+        for (Matcher group = INNERMOST.matcher(text); group.find(); group = INNERMOST.matcher(text)) {
+            String chosen = switch (text.charAt(group.start())) {
+                case '<' -> oneOf(group.group(1).split("\\|", -1));
+                case '[' -> oneOf("", group.group(1));
+                default -> (group.group(1) + " ").repeat(1 + random.nextInt(5));
+            };
+            text = text.substring(0, group.start()) + chosen + text.substring(group.end());
+        }
+        List<String> words = new ArrayList<>();
+        for (String word : text.strip().split(" +", -1)) {
+            words.addAll(List.of((word.startsWith("%") ? argument(word.substring(1)) : word).split(" ", -1)));
+        }
+        if (random.nextInt(40) == 0 && words.size() > 3 && !text.startsWith("GEO") && !text.contains("texts")) {
+            if (random.nextBoolean()) {
+                words.removeLast();
+            } else {
+                words.set(random.nextInt(3, words.size()), oneOf("wrong", "-1"));
+            }
+        }
+        return words;
+    }
+
+    private String oneOf(String... all) {
+        return all[random.nextInt(all.length)];
+    }
+
+    private String argument(String kind) {
+        return switch (kind) {
+            case "key" -> KINDS.get(random.nextInt(KINDS.size())) + random.nextInt(2);
+            case "counter", "group", "consumer" -> kind + random.nextInt(2);
+            case "value" -> random.nextInt(30) == 0 ? "0".repeat(random.nextInt(900)) : "" + random.nextInt(25);
+            case "member" -> "m" + random.nextInt(random.nextBoolean() ? 10 : 300);
+            case "unique" -> Long.toString(random.nextLong() >>> random.nextInt(40), 36);
+            case "count" -> "" + random.nextInt(6);
+            case "index" -> "" + (random.nextBoolean() ? random.nextInt(-5, 5) : random.nextInt(-150, 150));
+            case "score" -> random.nextInt(50) == 0 ? oneOf("inf", "-inf", "1e3") : "" + random.nextInt(-80, 80) / 4.0;
+            case "bound" -> oneOf("", "(") + argument("score");
+            case "text" -> oneOf("-", "+", "[" + argument("member"), "(" + argument("member"));
+            case "place" -> random.nextDouble(-180, 180) + " " + random.nextDouble(-55, 55);
+            case "km" -> "" + random.nextInt(2000);
+            case "new" -> ">";
+            case "newid" -> (lastId += random.nextInt(2)) + oneOf("", "-*", "-*", "-2");
+            case "id" -> Math.max(0, lastId - random.nextInt(25)) + oneOf("", "-0", "-1");
+            case "idbound" -> oneOf("-", "+", argument("id"), "(" + argument("id"));
+            default -> random.nextInt(200) == 0 ? argument("key") : kind + random.nextInt(2);
+        };
+    }
+}
