@@ -199,7 +199,7 @@ public final class OpenStream extends OpenTree {
     /** Whether an entry may have been deleted from the middle, at an id or behind it. */
     public boolean hasHoleFrom(StreamId id) {
         StreamId deleted = deletedId();
-        return size() > 0 && !deleted.equals(StreamId.ZERO) && !deleted.isBefore(id) && !deleted.isBefore(firstId());
+        return size() > 0 && !deleted.equals(StreamId.ZERO) && !deleted.isBefore(id);
     }
 
     /** How many entries were ever added up to an id; {@link #UNKNOWN} unless the id is at an end. */
@@ -208,7 +208,7 @@ public final class OpenStream extends OpenTree {
             return entriesAdded();
         }
         StreamId first = firstId();
-        if (first.isBefore(id) || hasHoleFrom(StreamId.ZERO)) {
+        if (first.isBefore(id) || hasHoleFrom(first)) {
             return UNKNOWN;
         }
         return entriesAdded() - size() + (id.equals(first) ? 1 : 0);

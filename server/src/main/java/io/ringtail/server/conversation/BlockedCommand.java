@@ -189,6 +189,9 @@ final class BlockedCommand {
         } else if (isWrongType || Taking.isNothing(reply.length)) {
             foundNothing();
         } else {
+            if (Parts.isError(reply)) {
+                context.services.metrics().error(new String(reply, 1, reply.length - 1, US_ASCII));
+            }
             end(reply);
         }
     }

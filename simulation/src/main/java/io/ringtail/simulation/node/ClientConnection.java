@@ -19,7 +19,6 @@ import io.ringtail.simulation.world.SimulatedLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -317,38 +316,22 @@ final class ClientConnection implements Entrance {
         ask(at, counted(answer, () -> answer.expired(List.of())), "PEXPIREAT", text(key), Long.toString(expireAtMillis));
     }
 
-    /** Half of the collections are hashes: each member is a field whose value is its name. */
-    private static boolean isHash(byte[] key) {
-        return key[key.length - 1] % 2 != 0;
+    private CollectionCommands commandsOf(byte[] key) {
+        return CollectionCommands.of(loop().seed(), key);
     }
 
     @Override
     public void readSet(byte[] key, ConsistencyLevel at, Answer answer) {
-        ask(at, reply -> {
-            if (failed(reply, answer, true)) {
-                return;
+        ask(at, List.of(commandsOf(key).read(text(key))), replies -> {
+            if (!failed(replies.getFirst(), answer, true)) {
+                answer.members(commandsOf(key).members(replies.getFirst()));
             }
-            List<byte[]> told = ((Reply.Array) reply).elements().stream().map(member -> ((Reply.Bulk) member).bytes()).toList();
-            answer.members(isHash(key) ? fields(told) : told);
-        }, isHash(key) ? "HGETALL" : "SMEMBERS", text(key));
-    }
-
-    private static List<byte[]> fields(List<byte[]> namesAndValues) {
-        List<byte[]> names = new ArrayList<>();
-        for (int i = 0; i < namesAndValues.size(); i += 2) {
-            byte[] name = namesAndValues.get(i);
-            if (!Arrays.equals(name, namesAndValues.get(i + 1))) {
-                throw new IllegalStateException("field " + text(name) + " has the value " + text(namesAndValues.get(i + 1)));
-            }
-            names.add(name);
-        }
-        return names;
+        });
     }
 
     @Override
     public void addMember(byte[] key, byte[] member, ConsistencyLevel at, Answer answer) {
-        List<String> words = isHash(key) ? List.of("HSET", text(key), text(member), text(member)) : List.of("SADD", text(key), text(member));
-        ask(at, List.of(words), replies -> {
+        ask(at, List.of(commandsOf(key).add(text(key), text(member))), replies -> {
             if (!failed(replies.getFirst(), answer, true)) {
                 answer.written(null);
             }
@@ -361,7 +344,7 @@ final class ClientConnection implements Entrance {
         if (member == null) {
             ask(at, removed, "DEL", text(key));
         } else {
-            ask(at, removed, isHash(key) ? "HDEL" : "SREM", text(key), text(member));
+            ask(at, removed, commandsOf(key).remove(text(key), text(member)).toArray(String[]::new));
         }
     }
 

@@ -222,8 +222,12 @@ final class StreamRead {
         }
         long read = group.entriesRead();
         List<StreamId> ids = LongStream.range(indexes.from(), indexes.to()).mapToObj(stream::idAt).toList();
+        StreamId first = stream.firstId();
+        StreamId before = group.deliveredId();
         for (StreamId id : ids) {
-            read = read == OpenStream.UNKNOWN || stream.hasHoleFrom(id) ? stream.addedThrough(id) : read + 1;
+            boolean mayHaveMissed = before.isBefore(first) || stream.hasHoleFrom(before);
+            read = read == OpenStream.UNKNOWN || mayHaveMissed ? stream.addedThrough(id) : read + 1;
+            before = id;
             if (staysPending) {
                 group.putPending(new Pending(id, consumer, call.data().nowMillis(), 1));
             }

@@ -82,7 +82,8 @@ final class Trimming {
         if (isApproximate) {
             long batch = Math.clamp(call.typeSettings().trimmedTogether(), 1, BATCH_MAX);
             removed = limit == 0 ? removed : Math.min(removed, limit > 0 ? limit : BATCHES_MAX * batch);
-            removed -= removed == stream.size() ? 0 : removed % batch;
+            long gone = stream.entriesAdded() - stream.size();
+            removed = removed == stream.size() ? removed : Math.max(0, removed - Math.floorMod(gone + removed, batch));
         }
         stream.remove(0, removed);
         return removed;

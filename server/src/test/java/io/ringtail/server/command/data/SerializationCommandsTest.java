@@ -148,7 +148,7 @@ public class SerializationCommandsTest {
         assertThat(restore(payload("00c3040a0061e000", 0))).isEqualTo(BAD_FORMAT);
         tester.expect("EXISTS k", ":0");
         assertThat(restore(payload("0500", 10)))
-                .isEqualTo("-ERR RESTORE of values of this type is not supported yet (serialized type 5)");
+                .isEqualTo("-ERR Bad data format");
         assertThat(restore(payload("000161", 81))).isEqualTo(WRONG_CHECKSUM);
         assertThat(restore(payload("000161", 80))).as("from Valkey 9").isEqualTo("OK");
         assertThat(restore(payload("000161", 13))).as("from Redis 8").isEqualTo("OK");
