@@ -23,11 +23,11 @@ final class RandomCommands {
     private final List<String> templates = new ArrayList<>();
     private int lastId = 1;
 
-    RandomCommands(Random random, boolean isOldRedis) throws IOException {
+    RandomCommands(Random random, boolean isOtherVersion) throws IOException {
         this.random = random;
         try (InputStream in = RandomCommands.class.getResourceAsStream("random-commands.txt")) {
             new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
-                    .filter(line -> !line.startsWith("#") && !(isOldRedis && line.startsWith("!")))
+                    .filter(line -> !line.startsWith("#") && !(isOtherVersion && line.startsWith("!")))
                     .map(line -> line.replace("!", "").split(" ", 2))
                     .forEach(parts -> templates.addAll(Collections.nCopies(Integer.parseInt(parts[0]), parts[1])));
         }

@@ -51,14 +51,14 @@ class TypesDifferentialTest {
     Path directory;
 
     private RealRedis redis;
-    private boolean isOldRedis;
+    private boolean isOtherVersion;
     private RandomCommands commands;
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
         redis = RealRedis.start(directory);
-        isOldRedis = redis.ask(List.of("ZRANK", "k", "m", "WITHSCORE")).startsWith("-");
-        commands = new RandomCommands(random, isOldRedis);
+        isOtherVersion = !redis.ask(List.of("INFO", "server")).contains("redis_version:7.2.");
+        commands = new RandomCommands(random, isOtherVersion);
     }
 
     @AfterEach
@@ -152,9 +152,9 @@ class TypesDifferentialTest {
                 && (request.get(1).startsWith("set") || redis.ask(List.of("TYPE", request.get(1))).equals("set"));
     }
 
-    /** Redis 7.2 has changed some texts. Whether Redis keeps the sign of a zero depends on a set's size. */
+    /** Versions differ in some texts. Whether Redis keeps the sign of a zero depends on a set's size. */
     private String comparable(String reply) {
-        if (isOldRedis && reply.startsWith("-ERR")) {
+        if (isOtherVersion && reply.startsWith("-ERR")) {
             return "-ERR";
         }
         return OWN_NUMBERS.matcher(reply).replaceAll("$1").replaceAll("([\",])-0(?![.\\d])", "$10");
@@ -165,7 +165,7 @@ class TypesDifferentialTest {
         String theirs = redis.ask(List.of("DUMP", key));
         String ours = here.askAll(List.of(List.of("DUMP", key))).getFirst();
         if (theirs.startsWith("\"") && ours.startsWith("\"")) {
-            boolean isTooNew = isOldRedis && ours.charAt(1) == 21;
+            boolean isTooNew = isOtherVersion && ours.charAt(1) == 21;
             assertThat(here.askAll(List.of(restore(key, theirs)))).as("seed " + seed).containsExactly("OK");
             assertThat(redis.ask(restore(key, isTooNew ? theirs : ours))).as("seed " + seed).isEqualTo("OK");
         }

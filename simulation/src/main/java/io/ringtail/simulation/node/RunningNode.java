@@ -491,9 +491,15 @@ final class RunningNode implements SimulatedNode {
         String userKey = new String(key.userKey(), StandardCharsets.UTF_8);
         boolean isMember = key.size() > key.userKeyOffset() + key.userKeySize();
         return isMember
-                ? Held.member(
-                        userKey, new String(key.bytes(), MemberKeys.memberOffset(key), MemberKeys.memberSize(key), StandardCharsets.UTF_8))
+                ? Held.member(userKey, nameOfMember(key))
                 : userKey;
+    }
+
+    /** The names of pages are no text. */
+    private static String nameOfMember(Key key) {
+        byte[] name = Arrays.copyOfRange(key.bytes(), MemberKeys.memberOffset(key), key.size());
+        String text = new String(name, StandardCharsets.UTF_8);
+        return text.matches("\\p{Print}*") ? text : HexFormat.of().formatHex(name);
     }
 
     private static String hex(Record record) {

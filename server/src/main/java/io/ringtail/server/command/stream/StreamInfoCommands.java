@@ -129,7 +129,8 @@ final class StreamInfoCommands {
 
     private void progress(ConsumerGroup group) {
         boolean isCounted = group.entriesRead() != OpenStream.UNKNOWN;
-        long read = isCounted && stream.entriesAdded() > 0 && !stream.hasHoleFrom(group.deliveredId())
+        boolean mayHaveMissed = stream.size() == 0 || group.deliveredId().isBefore(stream.firstId());
+        long read = isCounted && !mayHaveMissed && !stream.hasHoleFrom(group.deliveredId())
                 ? group.entriesRead()
                 : stream.addedThrough(group.deliveredId());
         field("last-delivered-id").bulk(group.deliveredId().toString());
