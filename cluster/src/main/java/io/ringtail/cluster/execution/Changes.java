@@ -69,6 +69,8 @@ final class Changes {
     private int kept;
     private long bytes;
     private long borrowedBytes;
+    private long keptBytes;
+    private long keptBorrowedBytes;
 
     int count() {
         return count;
@@ -254,6 +256,8 @@ final class Changes {
                 bytes -= before.size;
             }
         }
+        keptBytes = bytes;
+        keptBorrowedBytes = borrowedBytes;
     }
 
     /** Drops the changes since the last {@link #keep}. */
@@ -262,6 +266,8 @@ final class Changes {
             return;
         }
         dropFrom(kept);
+        bytes = keptBytes;
+        borrowedBytes = keptBorrowedBytes;
         List<Change> left = changes.subList(0, count);
         left.stream().map(change -> change.patched).filter(Objects::nonNull).forEach(PatchedBytes::clear);
         for (Change change : left) {
@@ -300,6 +306,8 @@ final class Changes {
             kept = 0;
             bytes = 0;
             borrowedBytes = 0;
+            keptBytes = 0;
+            keptBorrowedBytes = 0;
         }
     }
 

@@ -45,6 +45,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -386,7 +388,13 @@ public final class QuorumWorld implements AutoCloseable {
             }
 
             @Override
-            public boolean forward(long member, long client, byte[] bytes, int offset, int size, ForwardListener listener) {
+            public Runnable lock(long memberId, int slot, boolean waits, Consumer<Boolean> told) {
+                throw new UnsupportedOperationException("no scripts run here");
+            }
+
+            @Override
+            public boolean forward(
+                    long memberId, long client, ByteBuffer command, long extraMillis, ForwardListener listener) {
                 return forwarded.add(listener);
             }
 

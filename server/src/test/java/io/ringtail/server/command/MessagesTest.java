@@ -2,13 +2,20 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.node.DataLoop;
+import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.server.clients.LocalCluster;
 import io.ringtail.server.process.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -235,6 +242,45 @@ class MessagesTest {
             spread.stop(1);
             assertThat(cache.read()).isEqualTo(">[\"invalidate\" nil]");
         }
+    }
+
+    @Test
+    void garbageFromAnotherNodeIsRefusedAsMalformed() throws Exception {
+        long seed = Long.getLong("seed", System.nanoTime());
+        System.out.println("MessagesTest: -Dseed=" + seed);
+        try (LocalCluster victim = LocalCluster.start(directory.resolve("victim"), 1, "warm-up-max", "0")) {
+            DataLoop links = victim.node(0).dataLoops().getFirst();
+            CompletableFuture.runAsync(() -> sendGarbage(links, new Random(seed)), links.loop()).get();
+            victim.await("the locks of a closed link to be free", () -> victim.node(0).lockedSlots() == 0);
+            assertThat(clients.open(victim.port(0)).ask("PUBLISH c m")).isEqualTo(":0");
+        }
+    }
+
+    private static void sendGarbage(DataLoop links, Random random) {
+        ReplyPath closed = new ReplyPath() {
+            @Override
+            public long memberId() {
+                return 7;
+            }
+
+            @Override
+            public boolean isOpen() {
+                return false;
+            }
+
+            @Override
+            public void send(byte[] message, int offset, int size) {}
+        };
+        for (int i = 0; i < 4000; i++) {
+            byte[] message = new byte[9 + random.nextInt(14)];
+            for (int at = 0; at < message.length; at++) {
+                message[at] = (byte) random.nextInt(random.nextInt(9) == 0 ? 256 : 5);
+            }
+            message[0] = (byte) (MessageType.LISTEN.code() + 2 * (i % 4));
+            Throwable thrown = catchThrowable(() -> links.request(closed, message, 0, message.length));
+            assertThat(thrown == null || thrown instanceof MalformedMessageException).as("%s", thrown).isTrue();
+        }
+        assertThat(links.node().lockedSlots()).isPositive();
     }
 
     @Test

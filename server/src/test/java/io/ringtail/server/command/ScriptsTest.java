@@ -46,6 +46,7 @@ class ScriptsTest {
             R('srem', 's', 8) R('sadd', 's', 'x') R('spop', 's') return {R('scard', 's'), #R('smembers', 's')}
             R('del', 'b') R('set', 'e', 1) local k = R('keys', '*') table.sort(k) return {k, R('dbsize')}
             return {redis.pcall('multi'), redis.pcall('nothing'), redis.pcall('get'), R('publish', 'c', 'm')}
+            local k = {} for i = 1, 200 do k[i] = 'm' .. i end R('mset', unpack(k)) return R('del', unpack(k))
             R('del', unpack(R('keys', '*'))) return {R('scan', 0), R('randomkey')}""";
 
     @TempDir

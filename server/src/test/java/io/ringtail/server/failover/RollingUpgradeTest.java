@@ -78,6 +78,10 @@ final class RollingUpgradeTest {
                     .startsWith("-ERR a hash cannot be written: ")
                     .contains("needs version " + ProtocolVersion.ELEMENTS + " of the protocol between nodes");
             assertThat(cluster.text(0, "TYPE", "hash")).isEqualTo("none");
+            assertThat(cluster.text(1, "PUBLISH", "channel", "message")).isEqualTo("0");
+            assertThat(cluster.text(1, "EVAL", "return 1", "0")).endsWith("upgrade it first");
+            assertThat(cluster.text(2, "CLIENT", "TRACKING", "ON")).endsWith("upgrade it first");
+            String digest = cluster.text(1, "SCRIPT", "LOAD", "return 7");
             cluster.terminate(0);
             cluster.environment(0, Map.of());
             cluster.restart(0);
@@ -90,6 +94,7 @@ final class RollingUpgradeTest {
                 assertThat(cluster.text(through, "SISMEMBER", "set", "member2")).isEqualTo("1");
             }
             assertThat(cluster.text(0, "HLEN", "hash")).isEqualTo("3");
+            assertThat(cluster.text(0, "EVALSHA", digest, "0")).isEqualTo("7");
         }
     }
 

@@ -109,6 +109,7 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
         session.database(database);
         call.inScript(services.scripts().memoryBytes());
         try {
+            here.scripts.expectKeys(command, called, database);
             call.begin(command, called, out, database).run(command);
             call.execution().keep();
             database = session.database();

@@ -7,6 +7,7 @@ import io.ringtail.lua.Interpreter;
 import io.ringtail.lua.ScriptException;
 import io.ringtail.protocol.BufferMemory;
 import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
@@ -31,6 +32,7 @@ final class ScriptRuns {
     private final Runner runner;
     private final Call call;
     private final Scripts scripts;
+    private final Plan plan;
     private final StagedMessages ownMessages;
     private @Nullable Interpreter interpreter;
     private long deadlineNanos;
@@ -41,6 +43,7 @@ final class ScriptRuns {
         this.runner = runner;
         this.call = call;
         this.scripts = scripts;
+        plan = new Plan(runner.services.table(), call);
         ownMessages = call.messages();
         replies = new ReplyWriter(new BufferMemory() {
             private long heldBytes;
@@ -85,6 +88,13 @@ final class ScriptRuns {
         StagedMessages staged = call.messages();
         call.messages(ownMessages);
         return staged;
+    }
+
+    /** Has the keys of a command fetched together, so that its handler does not start again for each. */
+    void expectKeys(Command command, Request called, int database) {
+        if (call.execution().isDistributed() && plan.clear().addKeys(command, called, database).count() > 1) {
+            call.data().expect(plan.keys(), plan.count());
+        }
     }
 
     int runsInAttempt() {

@@ -1,0 +1,98 @@
+package io.ringtail.cluster.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.cluster.clock.HybridLogicalClock;
+import io.ringtail.cluster.hint.ManualLoop;
+import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreListener;
+import io.ringtail.engine.StoreOptions;
+import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KeyWatchTest implements KeyWatch.Listener {
+    private static final long START_MILLIS = 1_700_000_000_000L;
+
+    private final ManualLoop loop = new ManualLoop();
+    private final HybridLogicalClock clock = new HybridLogicalClock(0);
+    private final List<String> expired = new ArrayList<>();
+    private final Map<Integer, Long> ends = new HashMap<>();
+    private final List<String> expected = new ArrayList<>();
+
+    private long nowMillis() {
+        return START_MILLIS + loop.nanoTime() / 1_000_000;
+    }
+
+    /** The smaller bound holds twenty deadlines, so the watch has to walk again and again. */
+    @ParameterizedTest
+    @ValueSource(ints = {4500, 1 << 20})
+    void everyKeyThatExpiresIsReportedOnceAndNoOther(int bytesMax) throws IOException {
+        long seed = Long.getLong("seed", System.nanoTime());
+        Random random = new Random(seed);
+        StoreOptions options = StoreOptions.of(Path.of("/store"))
+                .withFileSystem(new SimulatedFileSystem())
+                .withSizes(1 << 20, 1 << 20, 1 << 20, 1 << 20);
+        try (Store store = Store.open(options, StoreListener.NONE)) {
+            for (int key = 0; key < 200; key++) {
+                write(store, key, random);
+            }
+            new KeyWatch(store, this::nowMillis, loop, bytesMax, this).start();
+            for (int i = 0; i < 1000; i++) {
+                loop.pass(1 + random.nextInt(20));
+                write(store, random.nextInt(200), random);
+            }
+            loop.pass(10_000);
+        }
+        ends.forEach((key, end) -> expected.add(key + " at " + end));
+        assertThat(expired).as("-Dseed=" + seed).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    private void write(Store store, int key, Random random) {
+        Long before = ends.remove(key);
+        if (before != null && before <= nowMillis()) {
+            expected.add(key + " at " + before);
+        }
+        long end = random.nextInt(4) == 0 ? 0 : nowMillis() + 1 + random.nextInt(4000);
+        if (end != 0) {
+            ends.put(key, end);
+        }
+        byte[] name = Integer.toString(key).getBytes(StandardCharsets.US_ASCII);
+        store.writeLock().lock();
+        try (StoreSession data = store.session()) {
+            data.merge(new Key().set(0, name), new Record().setValue(clock.tick(nowMillis()), 1, end, name, 0, 1));
+        } finally {
+            store.writeLock().unlock();
+        }
+    }
+
+    @Override
+    public void expired(Key key, long endMillis, boolean isWhole) {
+        assertThat(isWhole).isTrue();
+        assertThat(nowMillis()).isBetween(endMillis, endMillis + 30);
+        expired.add(new String(key.userKey(), StandardCharsets.US_ASCII) + " at " + endMillis);
+    }
+
+    @Override
+    public void changed(Key key, long hlc, long actor) {}
+
+    @Override
+    public void cleared() {}
+
+    @Override
+    public void failed(IOException cause) {
+        throw new UncheckedIOException(cause);
+    }
+}
