@@ -16,6 +16,7 @@ import io.ringtail.engine.tree.TreeShape;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +84,7 @@ final class PageRecords implements PageStore {
     /** The level at which the client's command fetches records now. */
     static @Nullable ConsistencyLevel readLevel(ClientState client) {
         int missed = client.attempt.missedPages;
-        if (missed < MISSED_UNTIL_QUORUM || ConsistencyLevel.ALL.equals(client.readLevel())) {
+        if (missed < MISSED_UNTIL_QUORUM || Objects.equals(client.readLevel(), ConsistencyLevel.ALL)) {
             return client.readLevel();
         }
         return missed < MISSED_UNTIL_ALL ? ConsistencyLevel.QUORUM : ConsistencyLevel.ALL;

@@ -11,6 +11,7 @@ import io.ringtail.server.command.Taking;
 import io.ringtail.server.command.path.Outcome;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Tracker;
 import io.ringtail.server.waiting.Usher;
 import io.ringtail.server.waiting.Want;
 import java.util.ArrayDeque;
@@ -118,6 +119,17 @@ final class BlockedCommand {
         }
     }
 
+    /** Invalidations wait for the reply of a run, but not while the client only waits. */
+    private void running(boolean isSo) {
+        isRunning = isSo;
+        Tracker tracker = client.tracker();
+        if (tracker != null) {
+            tracker.holdsBack = isSo;
+            // Sends those that have waited.
+            client.connection().push(new byte[0]);
+        }
+    }
+
     private void lineUp() {
         if (sources.length > KEYS_MAX) {
             lastWord = ascii("-ERR a client waits for at most " + KEYS_MAX + " keys at a time\r\n");
@@ -131,7 +143,7 @@ final class BlockedCommand {
             }));
         }
         client.blocked(!places.isEmpty());
-        isRunning = false;
+        running(false);
         goOn();
     }
 
@@ -151,7 +163,7 @@ final class BlockedCommand {
             offers.remove().told.accept(true);
         }
         if (!isRunning && !offers.isEmpty()) {
-            isRunning = true;
+            running(true);
             run(offers.element());
         }
     }
@@ -200,7 +212,7 @@ final class BlockedCommand {
         if (lastWord == null && !isOver) {
             offers.remove().told.accept(false);
         }
-        isRunning = false;
+        running(false);
         context.usher.execute(this::goOn);
     }
 

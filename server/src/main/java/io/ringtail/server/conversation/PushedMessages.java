@@ -22,6 +22,9 @@ final class PushedMessages {
     private long aboveSinceMillis;
 
     void add(byte[] encoded) {
+        if (encoded.length == 0) {
+            return;
+        }
         if (count == messages.length) {
             messages = Arrays.copyOf(messages, Math.max(8, 2 * count));
         }

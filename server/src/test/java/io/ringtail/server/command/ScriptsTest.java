@@ -46,6 +46,8 @@ class ScriptsTest {
             R('srem', 's', 8) R('sadd', 's', 'x') R('spop', 's') return {R('scard', 's'), #R('smembers', 's')}
             R('del', 'b') R('set', 'e', 1) local k = R('keys', '*') table.sort(k) return {k, R('dbsize')}
             return {redis.pcall('multi'), redis.pcall('nothing'), redis.pcall('get'), R('publish', 'c', 'm')}
+            for i = 1, 99 do R('zadd', 'z', -i, ('m'):rep(200) .. i) end return {R('zpopmin', 'z'), R('zcard', 'z')}
+            R('xadd', 'x', 1, 'f', #R('zrange', 'z', 0, -1)) R('rename', 'z', 'y') return R('xrange', 'x', '-', '+')
             local k = {} for i = 1, 200 do k[i] = 'm' .. i end R('mset', unpack(k)) return R('del', unpack(k))
             R('del', unpack(R('keys', '*'))) return {R('scan', 0), R('randomkey')}""";
 
@@ -107,9 +109,10 @@ class ScriptsTest {
     @ValueSource(ints = {1, 3})
     void transfersBetweenSlotsLoseNothingBesideOtherCommands(int nodes) throws Exception {
         long seed = Long.getLong("seed", System.nanoTime());
-        int rounds = Integer.getInteger("rounds", 40);
+        int rounds = Integer.getInteger("transfers", 40);
         System.out.println("ScriptsTest: -Dseed=" + seed);
         RespSocket reader = clients.open(port(nodes, 0), "MSET k0 0 k1 0 k2 0 k3 0 k4 0");
+        reader.ask(eval("for i = 0, 99 do R('rpush', 'list:k' .. i % 5, ('e'):rep(500)) end"));
         List<Callable<Boolean>> writers = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             RespSocket client = clients.open(port(nodes, i));
@@ -123,6 +126,8 @@ class ScriptsTest {
         }
         assertThat(reader.ask(eval("local n = 0 for i = 0, 4 do n = n + R('get', 'k' .. i) end return n")))
                 .isEqualTo(":" + 6 * rounds);
+        String listed = "local n = 0 for i = 0, 4 do n = n + #R('lrange', 'list:k' .. i, 0, -1) end return n";
+        assertThat(reader.ask(eval(listed))).isEqualTo(":" + (100 + 6 * rounds));
         cluster.await("all locks to be free", () -> IntStream.range(0, 3).allMatch(ScriptsTest::locksNothing));
     }
 
@@ -135,10 +140,12 @@ class ScriptsTest {
             int first = random.nextInt(5);
             String[] keys = {"k" + first, "k" + (first + 1 + random.nextInt(4)) % 5};
             String script = "local a, b = R('get', '%s'), R('get', '%s') ".formatted(keys[0], keys[1])
+                    + "R('brpoplpush', 'list:%s', 'list:%s', 0) ".formatted(keys[0], keys[1])
                     + (random.nextInt(4) == 0 ? LONG : "")
                     + "R('set', '%s', a - 7) return R('set', '%s', b + 7)".formatted(keys[0], keys[1]);
             assertThat(client.ask(eval(script, Arrays.copyOf(keys, random.nextInt(3))))).isEqualTo("OK");
             assertThat(client.ask("INCR k" + random.nextInt(5))).startsWith(":");
+            assertThat(client.ask("RPUSH list:k" + random.nextInt(5) + " " + "e".repeat(500))).startsWith(":");
         }
         return true;
     }
@@ -165,6 +172,17 @@ class ScriptsTest {
         assertThat(other.ask("SCRIPT KILL")).startsWith("-NOTBUSY");
         other.ask(eval("R('publish', 'told', 'yes') " + LONG + "R('publish', 'told', 'last')", "held"));
         assertThat(listener.read() + listener.read()).containsSubsequence("yes", "last");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aBlockedClientIsServedAfterTheWholeScriptAndBeforeItsInvalidation(int nodes) throws IOException {
+        RespSocket other = clients.open(port(nodes, 0));
+        RespSocket blocked = clients.open(port(nodes, 0), "HELLO 3", "CLIENT TRACKING ON", "LLEN {jobs}taken");
+        blocked.send("BLMOVE jobs {jobs}taken LEFT LEFT 0");
+        Clients.await(other, "INFO clients", "blocked_clients:1");
+        other.ask(eval("R('lpush', 'jobs', 'first') " + LONG + "R('lpush', 'jobs', 'last')", "elsewhere"));
+        assertThat(blocked.read() + blocked.read()).isEqualTo("\"last\">[\"invalidate\" [\"{jobs}taken\"]]");
     }
 
     @Test

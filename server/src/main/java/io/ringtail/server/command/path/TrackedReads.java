@@ -19,7 +19,7 @@ final class TrackedReads {
 
     /** Once for each command, before it reads anything. */
     static void begin(Services services, Tracker tracker, Command command, Request request, boolean isDistributed) {
-        tracker.holdsBack = !command.has(CommandFlag.BLOCKING);
+        tracker.holdsBack = true;
         if (command.name().equals("multi") || command.fullName().startsWith("client|")) {
             return;
         }
