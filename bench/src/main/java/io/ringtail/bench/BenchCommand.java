@@ -15,6 +15,8 @@ import io.ringtail.bench.load.SiblingsBenchCommand;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.bench.scripts.ScriptsCommand;
 import io.ringtail.bench.sets.SetsBenchCommand;
+import io.ringtail.bench.types.TypeSizesCommand;
+import io.ringtail.bench.types.TypesCommand;
 import io.ringtail.bench.values.ValuesBenchCommand;
 import io.ringtail.server.cli.Main;
 import io.ringtail.server.config.Settings;
@@ -40,7 +42,9 @@ import picocli.CommandLine.Spec;
         subcommands = {
             ClusterBenchCommand.class, LoadCommand.class, EngineComparison.class, MicroCommand.class,
             GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, SetsBenchCommand.class,
-            HashSizesCommand.class, SiblingsBenchCommand.class, ValuesBenchCommand.class, ScriptsCommand.class
+            HashSizesCommand.class,
+            TypesCommand.class,
+            TypeSizesCommand.class, SiblingsBenchCommand.class, ValuesBenchCommand.class, ScriptsCommand.class
         },
         description = {
             "Measures a server under load, beside Redis where a redis-server is installed.",

@@ -353,7 +353,11 @@ public final class Store implements Closeable {
     void merge(Key key, Record record, boolean isWhole) {
         assert writeLock.isHeldByCurrentThread();
         putIntoMemtable(key, record, isWhole);
-        log.add(key, record);
+        if (isWhole) {
+            log.addWhole(key, record);
+        } else {
+            log.add(key, record);
+        }
         noteChange(key, record);
     }
 

@@ -39,16 +39,21 @@ public final class RedisBenchmark implements Driver {
     }
 
     private LoadResult once(int port, Load load, long requests) throws IOException {
-        List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
-        command.addAll(List.of(
-                "redis-benchmark", "-h", "127.0.0.1", "-p", Integer.toString(port),
+        String output = output(port, List.of(
                 "-t", load.command().name().toLowerCase(Locale.ROOT),
                 "-c", Integer.toString(load.clients()),
                 "-P", Integer.toString(load.pipeline()),
                 "-n", Long.toString(requests),
                 "-d", Integer.toString(load.valueBytes()),
-                "-r", Integer.toString(load.keys()),
-                "--csv"));
+                "-r", Integer.toString(load.keys())));
+        return parse(output, load.command(), requests);
+    }
+
+    /** What it prints with {@code --csv} and the given options. */
+    public String output(int port, List<String> options) throws IOException {
+        List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
+        command.addAll(List.of("redis-benchmark", "--csv", "-h", "127.0.0.1", "-p", Integer.toString(port)));
+        command.addAll(options);
         long startNanos = System.nanoTime();
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output;
@@ -70,7 +75,7 @@ public final class RedisBenchmark implements Driver {
             throw new IOException("redis-benchmark ended with " + process.exitValue() + " after "
                     + (System.nanoTime() - startNanos) / 1_000_000_000 + " s: " + output.strip());
         }
-        return parse(output, load.command(), requests);
+        return output;
     }
 
     /** Reads its {@code --csv} output: a line of names, then one of figures, all in quotes. */

@@ -84,7 +84,16 @@ public final class DataView {
 
     private boolean readRecord(Key key, Record into, ValuePart part) {
         overlay.read(key, into, part);
-        boolean isLive = into.isLive(into.hasEnds() ? nowMillis() : 0);
+        return countRead(into);
+    }
+
+    KeptHeader newKeptHeader() {
+        return new KeptHeader(overlay, node.store().changes());
+    }
+
+    /** Returns whether the record is live. */
+    boolean countRead(Record read) {
+        boolean isLive = read.isLive(read.hasEnds() ? nowMillis() : 0);
         if (isLive) {
             hits++;
         } else {

@@ -19,7 +19,8 @@ public final class OpenCollection {
     private static final byte[] EMPTY = {};
 
     private final DataView data;
-    private final Record header = new Record();
+    private final KeptHeader kept;
+    private final Record header;
     private final Record element = new Record();
     private final Record heldElement = new Record();
     private final Key elementKey = new Key();
@@ -37,6 +38,8 @@ public final class OpenCollection {
 
     public OpenCollection(DataView data) {
         this.data = data;
+        this.kept = data.newKeptHeader();
+        this.header = kept.record;
     }
 
     /** What there is instead of a collection of the wanted type. */
@@ -52,7 +55,8 @@ public final class OpenCollection {
         key = of;
         type = wanted;
         changes.begin(wanted);
-        boolean isLive = data.readRecord(of, header);
+        boolean ignored = kept.read(of);
+        boolean isLive = data.countRead(header);
         isThere = isLive && header.collectionType() == wanted;
         hasOutside = isThere && header.hasElementsOutside();
         if (isThere) {
@@ -240,6 +244,7 @@ public final class OpenCollection {
         if (!changes.leavesAny() && leavesNothing()) {
             data.delete(key, null);
         } else {
+            kept.forget();
             data.changeElements(key, header, changes, begins());
         }
     }

@@ -6,7 +6,6 @@ import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
-import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.engine.tree.MergeRule;
 import io.ringtail.engine.tree.Tree;
@@ -39,14 +38,18 @@ public abstract class OpenTree {
     private final Execution execution;
     private final CollectionType type;
     private final long actor;
-    private final Key key = new Key();
-    private final Record header = new Record();
+    private final KeptHeader kept;
+    private final Key key;
+    private final Record header;
     private final PageRecords pages;
     private final ShownElements roots = new ShownElements();
     private final ElementChanges change = new ElementChanges();
     private final Context seen = new Context();
     private boolean isLive;
     private boolean isThere;
+
+    /** Whether the tree was opened from the header, or saved to it. */
+    private boolean isOfHeader;
 
     /** The header whose roots the tree is the merge of, for a reader. Merging may take long. */
     private byte @Nullable [] mergedHeader;
@@ -55,19 +58,27 @@ public abstract class OpenTree {
         this.execution = execution;
         this.type = type;
         this.actor = execution.node.store().actor();
+        this.kept = execution.view().newKeptHeader();
+        this.key = kept.key;
+        this.header = kept.record;
         this.pages = new PageRecords(execution, type, key, header);
         this.tree = new Tree(execution.node.treeShape(), rule, pages);
     }
 
     /** Opens what a key holds. The collection is empty unless one is found. */
     public final OpenCollection.Found open(Key of, Purpose purpose) {
-        key.setEncoded(of.bytes(), 0, of.size());
+        if (purpose != Purpose.READ) {
+            boolean ignored = execution.overlay.commit.mayHoldElements(type);
+            execution.overlay.commit.checkState(of);
+        }
+        boolean isOpen = kept.read(of) && isOfHeader && !tree.isChanged() && !header.hasEnds();
+        isOfHeader = false;
         pages.begin();
         long hlc = -1;
         if (purpose == Purpose.READ) {
-            isLive = execution.view().readRecord(key, header);
+            isLive = execution.view().countRead(header);
         } else {
-            hlc = readToChange();
+            hlc = beginChange();
         }
         isThere = isLive && header.collectionType() == type && purpose != Purpose.REPLACE;
         if (isThere && purpose == Purpose.READ && isMergedAlready()) {
@@ -80,6 +91,14 @@ public abstract class OpenTree {
             boolean isOther = isLive && purpose != Purpose.REPLACE;
             return isOther ? OpenCollection.Found.ANOTHER_TYPE : OpenCollection.Found.NOTHING;
         }
+        if (!isOpen) {
+            openRoots(purpose);
+        }
+        isOfHeader = true;
+        return OpenCollection.Found.COLLECTION;
+    }
+
+    private void openRoots(Purpose purpose) {
         roots.of(header, execution.section.nowMillis());
         if (header.causal().elementCount() == 1 && roots.find(NO_NAME, 0, 0)) {
             tree.open(roots.valueArray(), roots.valueOffset(), roots.valueSize());
@@ -89,7 +108,6 @@ public abstract class OpenTree {
         if (tree.isChanged() && purpose == Purpose.READ && !header.hasEnds()) {
             mergedHeader = Arrays.copyOf(header.encoded(), header.size());
         }
-        return OpenCollection.Found.COLLECTION;
     }
 
     private boolean isMergedAlready() {
@@ -98,13 +116,9 @@ public abstract class OpenTree {
     }
 
     /** Returns the time of the change. A new root claims to know all earlier roots of this node, so it reads them. */
-    private long readToChange() {
-        Overlay overlay = execution.overlay;
+    private long beginChange() {
         long nowMillis = execution.section.nowMillis();
-        boolean ignored = overlay.commit.mayHoldElements(type);
-        overlay.commit.checkState(key);
-        overlay.read(key, header, ValuePart.ALL);
-        Record held = overlay.commit.heldBeside(key);
+        Record held = execution.overlay.commit.heldBeside(key);
         if (held != null) {
             header.merge(held).detach();
         }
@@ -119,11 +133,13 @@ public abstract class OpenTree {
                 execution.view().delete(key, seen.of(header));
             }
         } else if (tree.isChanged() || !isThere) {
+            kept.forget();
             EntryBytes root = tree.save();
             change.begin(type).put(NO_NAME, 0, 0, root.array(), 0, root.size(), 0, isThere);
             header.changeElements(tree.hlc(), actor, change, seen.of(header), !isThere, execution.section.nowMillis());
             execution.overlay.write(key, header, true);
             pages.bury(tree.hlc());
+            kept.written();
         }
     }
 

@@ -188,6 +188,11 @@ public final class CommitLog implements Closeable {
         pending.add(key, record);
     }
 
+    /** The same of a record that contains all earlier ones of its key. The frame may leave those out. */
+    public void addWhole(Key key, Record record) {
+        pending.addWhole(key, record);
+    }
+
     /**
      * Adds a change of a value, which an earlier entry has brought, to the next frame. The caller holds the write lock.
      */

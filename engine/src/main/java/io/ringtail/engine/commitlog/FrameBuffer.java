@@ -13,6 +13,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -41,6 +42,12 @@ final class FrameBuffer implements AutoCloseable {
     private Arena arena;
     private ByteBuffer buffer;
     private int entryCount;
+
+    /** The key of the last record that was added whole, and where its entry begins and ends. */
+    private final Key wholeKey = new Key();
+
+    private int wholeStart;
+    private int wholeEnd;
 
     @SuppressWarnings("MustBeClosedChecker") // closed by close
     FrameBuffer() {
@@ -87,6 +94,25 @@ final class FrameBuffer implements AutoCloseable {
             buffer.put(small, 0, at).put(record.valueArray(), record.valueOffset(), record.valueSize());
         }
         entryCount++;
+    }
+
+    /**
+     * Adds a record that contains all earlier ones of its key. If the last entry is one of those, the record takes its
+     * place: a collection that many commands of a turn change is logged once.
+     */
+    void addWhole(Key key, Record record) {
+        ensureRoom(11L + key.size() + record.size());
+        if (wholeEnd == buffer.position()
+                && key.token() == wholeKey.token()
+                && Arrays.equals(key.bytes(), 0, key.size(), wholeKey.bytes(), 0, wholeKey.size())) {
+            buffer.position(wholeStart);
+            entryCount--;
+        } else {
+            wholeKey.setEncoded(key.bytes(), 0, key.size());
+            wholeStart = buffer.position();
+        }
+        add(key, record);
+        wholeEnd = buffer.position();
     }
 
     /**
@@ -204,6 +230,7 @@ final class FrameBuffer implements AutoCloseable {
     @SuppressWarnings("MustBeClosedChecker") // closed by close, or when it is replaced
     void reset() {
         entryCount = 0;
+        wholeEnd = 0;
         buffer.position(ENTRIES_OFFSET);
         if (buffer.capacity() > KEPT_CAPACITY) {
             arena.close();

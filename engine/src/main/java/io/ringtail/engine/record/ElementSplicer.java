@@ -60,7 +60,8 @@ final class ElementSplicer {
                     || members.size() > 1 && cursor.isRepeated(change.nameArray, change.nameOffset, change.nameSize)) {
                 return false;
             }
-            beginTarget(i & 1, made.size + change.nameSize + change.valueSize + GROWTH_BYTES_MAX);
+            int spare = made.bytes == arrays[0] ? 1 : 0;
+            beginTarget(spare, made.size + change.nameSize + change.valueSize + GROWTH_BYTES_MAX);
             if (cursor.find(change.nameArray, change.nameOffset, change.nameSize)) {
                 replace(change);
             } else {
@@ -80,8 +81,7 @@ final class ElementSplicer {
         return changes.count() > 0
                 && changes.count() <= CHANGES_MAX
                 && packed.size + changes.bytes() <= HEADER_BYTES_MAX
-                && packed.bytes != arrays[0]
-                && packed.bytes != arrays[1];
+                && (changes.count() == 1 || (packed.bytes != arrays[0] && packed.bytes != arrays[1]));
     }
 
     private void beginTarget(int index, int capacity) {

@@ -488,6 +488,12 @@ public final class Record {
                 && room().splicer().put(state(), hlc, actor, changes);
         if (!isSpliced) {
             causalState().changeElements(hlc, actor, changes, seen, begins, nowMillis);
+        } else if (shown == SHOWN_FOR_GOOD && showsCollection) {
+            // It shows what it has shown, in a later version.
+            this.hlc = hlc;
+            this.actor = actor;
+            room().forgetEncoded();
+            return this;
         }
         return settle();
     }
@@ -540,6 +546,11 @@ public final class Record {
     /** The type of the collection that is shown; null when none is, or one of a later version. */
     public @Nullable CollectionType collectionType() {
         return showsCollection() ? CollectionType.of(state().type()) : null;
+    }
+
+    /** Whether it is a header whose elements are not decoded. It has no slices of a change's arrays then. */
+    public boolean isPacked() {
+        return causal && state().isPacked();
     }
 
     /** Whether some elements of this collection may have records of their own. */

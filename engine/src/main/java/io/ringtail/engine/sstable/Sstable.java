@@ -397,7 +397,15 @@ public final class Sstable {
             }
             int count = Block.count(raw);
             int record = Block.recordOffset(raw, Block.entryOffset(raw, size, count, entry));
-            into.wrap(raw, record, Block.entryOffset(raw, size, count, entry + 1) - record);
+            int recordSize = Block.entryOffset(raw, size, count, entry + 1) - record;
+            if (recordSize > 0 && raw[record] == Record.KIND_ELEMENTS) {
+                // The block's checksum vouches for the elements. In an array of their own they need no decoding.
+                byte[] own = into.ownArray(recordSize);
+                System.arraycopy(raw, record, own, 0, recordSize);
+                into.wrapOwn(own, 0, recordSize);
+            } else {
+                into.wrap(raw, record, recordSize);
+            }
             byte[] summary = hasParts ? LargeBlock.summary(raw, size, into) : null;
             if (summary != null) {
                 context.cache().put(~id, summary);

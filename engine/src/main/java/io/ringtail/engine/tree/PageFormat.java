@@ -19,7 +19,8 @@ final class PageFormat {
 
     private PageFormat() {}
 
-    static void writeRoot(Writers writers, long[] summary, Page root, EntryBytes out) {
+    /** Writes what a root has before its page. */
+    static void writeRootHead(Writers writers, long[] summary, EntryBytes out) {
         out.addByte(FORMAT).addInt(writers.count());
         for (int i = 0; i < writers.count(); i++) {
             out.addLong(writers.actor(i)).addLong(writers.firstHlc(i)).addLong(writers.lastHlc(i));
@@ -28,17 +29,21 @@ final class PageFormat {
         for (long number : summary) {
             out.addLong(number);
         }
-        writePage(root, out);
     }
 
     static void writePage(Page page, EntryBytes out) {
+        writeChildren(page, out);
+        out.add(page.run.bytes, 0, page.run.size());
+    }
+
+    /** Writes what a page has before its entries. */
+    static void writeChildren(Page page, EntryBytes out) {
         out.addByte(page.height).addByte(page.children.length);
         for (Child child : page.children) {
             PageId id = child.savedId();
             out.addLong(child.count()).addLong(id.hlc()).addInt(id.writer()).addInt(id.number());
             out.addInt(child.low().length).add(child.low());
         }
-        out.add(page.run.bytes, 0, page.run.size());
     }
 
     /** Reads a root into the given parts, and returns its page. */

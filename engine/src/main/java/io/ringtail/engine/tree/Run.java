@@ -225,7 +225,7 @@ final class Run {
     /** Lays one encoded entry over these, in place. */
     void put(byte[] entry, int size, boolean isLeaf) {
         int head = EntryBytes.intAt(entry, 0);
-        int found = search(0, entry, HEAD_SIZE, head >>> VALUE_BITS & KEY_SIZE_MAX);
+        int found = searchEnds(entry, HEAD_SIZE, head >>> VALUE_BITS & KEY_SIZE_MAX);
         int index = found < 0 ? ~found : found;
         int behind = found < 0 ? index : index + 1;
         if (isLeaf && (head >>> FLAGS_SHIFT & REMOVES) != 0) {
@@ -236,6 +236,14 @@ final class Run {
         move(behind, index + 1 - behind, size - size(index, behind));
         System.arraycopy(entry, 0, bytes, starts[index], size);
         replaces(index, replaces);
+    }
+
+    /** {@link #search} that looks at both ends first, where queues change. */
+    private int searchEnds(byte[] key, int offset, int size) {
+        if (count == 0 || compare(count - 1, key, offset, size) < 0) {
+            return ~count;
+        }
+        return compare(0, key, offset, size) > 0 ? ~0 : search(0, key, offset, size);
     }
 
     /** Moves the entries from {@code first} on by so many places and bytes. */

@@ -50,6 +50,10 @@ public final class Tree {
     /** The root as it was opened or saved last. */
     private final EntryBytes encoded = new EntryBytes();
 
+    /** Most changes leave the root's children as they are. */
+    private final EntryBytes encodedChildren = new EntryBytes();
+
+    private Page encodedPage = Page.EMPTY;
     private Run run = Run.EMPTY;
     private int index;
 
@@ -123,7 +127,12 @@ public final class Tree {
         balanceBeyond(shape.rootBytes());
         root = draft.save(root);
         writers.add(draft.actor, draft.hlc, draft.hlc);
-        PageFormat.writeRoot(writers, summary, root, encoded.clear());
+        if (root != encodedPage) {
+            PageFormat.writeChildren(root, encodedChildren.clear());
+            encodedPage = root;
+        }
+        PageFormat.writeRootHead(writers, summary, encoded.clear());
+        encoded.add(encodedChildren.array(), 0, encodedChildren.size()).add(rootRun.bytes, 0, rootRun.size());
         isChanged = false;
         return encoded;
     }

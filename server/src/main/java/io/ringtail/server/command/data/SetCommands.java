@@ -80,7 +80,11 @@ final class SetCommands {
         OpenCollection set = call.collection();
         for (int i = 2; i < call.count(); i++) {
             Call.checkElement(call.key(1), call.request().size(i));
-            put(call, set, i, found && call.finds(i));
+            boolean isThere = found && call.finds(i);
+            // In a cluster a member is added again, so that it outlives a concurrent removal.
+            if (!isThere || !call.data().isAlone()) {
+                put(call, set, i, isThere);
+            }
         }
         set.commit();
         if (set.added() > 0) {
