@@ -1,6 +1,7 @@
 package io.ringtail.protocol;
 
 import io.netty.buffer.ByteBuf;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,9 @@ public final class RequestDecoder {
 
     /** Digits whose number surely fits an int. */
     private static final int FAST_DIGITS = 9;
+
+    /** No limit on the size of an argument is so low. */
+    private static final int PEEKED_DIGITS = 4;
 
     /** No length yet: the line is not whole. No line says so much: the number is refused as too small. */
     private static final long INCOMPLETE = Long.MIN_VALUE;
@@ -189,6 +193,50 @@ public final class RequestDecoder {
             }
         }
         return incomplete(request);
+    }
+
+    /**
+     * Decodes a later request without consuming it, if it has the same name, first argument and number of arguments as
+     * the request that {@link #next} has just given, and is whole, well-formed and small.
+     *
+     * @param skipped bytes of requests between the two
+     * @return its bytes; 0 if there is no such request
+     */
+    public int peekLike(Request last, int skipped, Request into) {
+        int from = position - decodedBytes;
+        int begin = position + skipped;
+        int common = last.offset(1) + last.size(1) + 2 - from;
+        if (last.array() != array || from < 0 || common <= 0 || common > limit - begin || array[from] != '*'
+                || !Arrays.equals(array, from, from + common, array, begin, begin + common)) {
+            return 0;
+        }
+        into.reset(array);
+        into.add(last.offset(0), last.size(0));
+        into.add(last.offset(1), last.size(1));
+        int at = begin + common;
+        while (into.count() < last.count()) {
+            int first = at + 1;
+            int size = 0;
+            for (at = first; at < Math.min(limit, first + PEEKED_DIGITS) && array[at] >= '0' && array[at] <= '9'; at++) {
+                size = size * 10 + array[at] - '0';
+            }
+            if (size == 0 || array[first - 1] != '$' || array[first] == '0' || !endsLine(at) || !endsLine(at + 2 + size)) {
+                return 0;
+            }
+            into.add(at + 2, size);
+            at += size + 4;
+        }
+        return at - begin;
+    }
+
+    private boolean endsLine(int at) {
+        return at + 1 < limit && array[at] == '\r' && array[at + 1] == '\n';
+    }
+
+    /** Consumes requests that {@link #peekLike} has decoded. */
+    public void consume(int bytes) {
+        position += bytes;
+        start = position;
     }
 
     /**

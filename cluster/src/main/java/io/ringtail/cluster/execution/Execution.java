@@ -210,6 +210,11 @@ public final class Execution implements AutoCloseable {
         overlay.commit();
     }
 
+    /** Whether anything was committed since {@link #enter}. */
+    public boolean hasCommitted() {
+        return overlay.hasCommitted;
+    }
+
     /** Leaves the exclusive section, and drops what is not committed. Returns whether anything was committed. */
     public boolean exit() {
         boolean hasCommitted = overlay.end();

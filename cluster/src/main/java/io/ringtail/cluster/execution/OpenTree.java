@@ -30,6 +30,8 @@ public abstract class OpenTree {
         REPLACE
     }
 
+    private enum Batching { NO, BEGUN, OPENED, COMMITTED }
+
     private static final byte[] NO_NAME = {};
     private static final int SAMPLED_ENTRIES = 16;
 
@@ -51,6 +53,8 @@ public abstract class OpenTree {
     /** Whether the tree was opened from the header, or saved to it. */
     private boolean isOfHeader;
 
+    private Batching batching = Batching.NO;
+
     /** The header whose roots the tree is the merge of, for a reader. Merging may take long. */
     private byte @Nullable [] mergedHeader;
 
@@ -67,6 +71,7 @@ public abstract class OpenTree {
 
     /** Opens what a key holds. The collection is empty unless one is found. */
     public final OpenCollection.Found open(Key of, Purpose purpose) {
+        batching = batching == Batching.NO ? batching : Batching.OPENED;
         if (purpose != Purpose.READ) {
             boolean ignored = execution.overlay.commit.mayHoldElements(type);
             execution.overlay.commit.checkState(of);
@@ -128,7 +133,9 @@ public abstract class OpenTree {
 
     /** Stages the changes. A collection that is empty now is deleted. After that only its size may be asked for. */
     public final void commit() {
-        if (tree.count() == 0 && !mayBeEmpty()) {
+        if (batching != Batching.NO) {
+            batching = Batching.COMMITTED;
+        } else if (tree.count() == 0 && !mayBeEmpty()) {
             if (isLive) {
                 execution.view().delete(key, seen.of(header));
             }
@@ -141,6 +148,28 @@ public abstract class OpenTree {
             pages.bury(tree.hlc());
             kept.written();
         }
+    }
+
+    /** Until {@link #endBatch} all commands open one key to change it, and their commits are put off. */
+    public final void beginBatch() {
+        batching = Batching.BEGUN;
+    }
+
+    /** Whether the collection exists, and an earlier command of the batch has opened it. */
+    public final boolean isOpenInBatch() {
+        return (batching == Batching.OPENED || batching == Batching.COMMITTED) && (isThere || tree.isChanged());
+    }
+
+    public final void commitBatch() {
+        boolean isDue = batching == Batching.COMMITTED;
+        endBatch();
+        if (isDue) {
+            commit();
+        }
+    }
+
+    public final void endBatch() {
+        batching = Batching.NO;
     }
 
     protected boolean mayBeEmpty() {

@@ -29,7 +29,7 @@ final class Overlay {
 
     private final Section section;
     private boolean commitsAtOnce;
-    private boolean hasCommitted;
+    boolean hasCommitted;
 
     Overlay(Section section, Source source, Commit commit) {
         this.section = section;

@@ -379,6 +379,9 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
                     turnReads.add(next, answeredInTurn);
                 }
                 answered(mark);
+                if (next == request && state == State.SERVING) {
+                    answeredInTurn += context.dispatcher.runLike(session, request, decoder, reply);
+                }
                 context.usher.makeOffers();
             }
             case WAITS, MAY_WAIT -> block(next.copy(), outcome == Outcome.WAITS);

@@ -94,6 +94,10 @@ public final class WaitingRoom implements KeyListener {
         }
     }
 
+    public boolean hasLines(int slot) {
+        return linesOfSlot.get(slot) > 0;
+    }
+
     /** For how many keys clients wait here. */
     public synchronized int keyCount() {
         return lines.size();
@@ -106,7 +110,7 @@ public final class WaitingRoom implements KeyListener {
 
     @Override
     public void changed(Key key, Record written) {
-        if (linesOfSlot.get(key.slot()) > 0 && !key.hasSubkey()) {
+        if (hasLines(key.slot()) && !key.hasSubkey()) {
             synchronized (this) {
                 lines.getOrDefault(ByteBuffer.wrap(key.bytes(), 0, key.size()), Map.of()).values().forEach(this::wake);
             }

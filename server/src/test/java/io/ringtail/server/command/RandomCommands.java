@@ -22,6 +22,8 @@ final class RandomCommands {
     private final Random random;
     private final List<String> templates = new ArrayList<>();
     private int lastId = 1;
+    private String template = "PING";
+    private List<String> last = List.of("PING");
 
     RandomCommands(Random random, boolean isOtherVersion) throws IOException {
         this.random = random;
@@ -34,7 +36,15 @@ final class RandomCommands {
     }
 
     List<String> next() {
-        String text = templates.get(random.nextInt(templates.size()));
+        List<String> words = fill(random.nextInt(4) == 0 ? template : templates.get(random.nextInt(templates.size())));
+        // The like of a command that follow it in a pipeline may be run as one.
+        last = random.nextInt(5) == 0 ? last : words;
+        return last;
+    }
+
+    private List<String> fill(String chosenTemplate) {
+        template = chosenTemplate;
+        String text = template;
         for (Matcher group = INNERMOST.matcher(text); group.find(); group = INNERMOST.matcher(text)) {
             String chosen = switch (text.charAt(group.start())) {
                 case '<' -> oneOf(group.group(1).split("\\|", -1));

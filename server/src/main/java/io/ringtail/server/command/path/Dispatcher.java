@@ -46,9 +46,13 @@ public final class Dispatcher {
     private final Call call;
     private final Runner runner;
     private final Placement placement;
+    private final Batch batch;
     private final RequestPreview fetchPreview = new RequestPreview(FETCHED_AHEAD_MAX);
     private final RequestPreview preview = new RequestPreview(Execution.PREFETCH_MAX);
     private final RequestPreview nextPreview = new RequestPreview(1);
+
+    /** The command of the last request, if its like may follow in a batch. */
+    private @Nullable Command batched;
     private final ScriptThreads scriptThreads;
     private long startNanos;
 
@@ -61,6 +65,7 @@ public final class Dispatcher {
         call = new Call(execution);
         runner = new Runner(services, call);
         placement = new Placement(table, call, runner, new Delegation(table, call));
+        batch = new Batch(services, runner, call);
         call.keeps(services.data().memory().valueBytesMax());
         services.configuration().whenChanged(Settings.PROTO_MAX_BULK_LEN, settings ->
                 call.limits(settings.integer(Settings.DATABASES), settings.integer(Settings.PROTO_MAX_BULK_LEN)));
@@ -72,6 +77,7 @@ public final class Dispatcher {
 
     /** Runs one request of {@code session}, or says why not. */
     public Outcome run(Session session, Request request, ReplyWriter reply) {
+        batched = null;
         Command command = table.find(request.array(), request.offset(0), request.size(0));
         if (command == null) {
             return reject(session, reply, null, CommandErrors.unknownCommand(request));
@@ -163,9 +169,18 @@ public final class Dispatcher {
             Outcome inCluster = session.state().unsettled.isEmpty() ? Outcome.MAY_WAIT : Outcome.BEHIND;
             return isDistributed ? inCluster : runOrWait(command, session, request, reply);
         }
+        if (command.batched() != null && !isDistributed && session.connection().mayWait()) {
+            batched = command;
+        }
         return isDistributed && !execution.mayBlock()
                 ? placement.run(command, session, request, reply)
                 : placement.runHere(command, session, request, reply);
+    }
+
+    /** Runs the like of the request that was just answered, as a {@link Batch}. Returns how many it has answered. */
+    public int runLike(Session session, Request answered, RequestDecoder decoder, ReplyWriter reply) {
+        Command command = batched;
+        return command == null ? 0 : batch.run(command, session, answered, decoder, reply);
     }
 
     private static boolean mayWait(Command command, Session session, Request request) {
