@@ -107,6 +107,9 @@ final class Adding {
             } else {
                 set.setFound(score);
             }
+        } else if (!increments && !call.data().isAlone()) {
+            // Written again, it outlives a concurrent removal.
+            set.setFound(score);
         }
         return score;
     }
