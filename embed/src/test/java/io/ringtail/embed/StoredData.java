@@ -25,7 +25,12 @@ final class StoredData {
         // Too many for a header: each gets a record of its own.
         for (int i = 0; i < 140; i++) {
             client.text("HSET", "large:hash", "field:" + i, "value " + i);
+            client.text("RPUSH", "large:list", "element " + i + (i == 9 ? " long".repeat(100) : ""));
+            client.text("ZINCRBY", "large:zset", i + ".5", "member:" + i % 100);
+            client.text("XADD", "large:stream", i + "-1", "field", "value " + i);
         }
+        client.text("XGROUP", "CREATE", "large:stream", "group", "0");
+        client.call("XREADGROUP", "GROUP", "group", "consumer", "COUNT", "3", "STREAMS", "large:stream", ">");
         client.text("SELECT", "5");
         client.text("SET", "cleared", "before");
         client.text("SELECT", "0");
@@ -44,6 +49,10 @@ final class StoredData {
         client.text("HDEL", "table:hash:1", "field:4");
         client.text("HSET", "table:hash:1", "field:1", "changed");
         client.text("HDEL", "large:hash", "field:7");
+        client.text("LTRIM", "large:list", "5", "30");
+        client.text("LINSERT", "large:list", "AFTER", "element 7", "between");
+        client.text("ZREMRANGEBYRANK", "large:zset", "5", "80");
+        client.text("XTRIM", "large:stream", "MAXLEN", "20");
         // From log version 2 on these are patches of values that are not written again.
         client.text("APPEND", "large", "and more");
         client.text("SETRANGE", "large", "100000", "in the middle");
@@ -88,6 +97,9 @@ final class StoredData {
                     case "string" -> client.text("GET", key);
                     case "set" -> String.join(" | ", texts(client.call("SMEMBERS", key)));
                     case "hash" -> fields(client, key);
+                    case "list" -> nested(client.call("LRANGE", key, "0", "-1"));
+                    case "zset" -> nested(client.call("ZRANGE", key, "0", "-1", "WITHSCORES"));
+                    case "stream" -> nested(client.call("XINFO", "STREAM", key, "FULL", "COUNT", "0"));
                     default -> throw new IllegalStateException("how is a " + type + " read?");
                 };
                 String siblings = key.startsWith(SIBLINGS)
@@ -124,5 +136,14 @@ final class StoredData {
 
     private static String text(Reply reply) {
         return ((Reply.Bulk) reply).text();
+    }
+
+    private static String nested(Reply reply) {
+        return switch (reply) {
+            case Reply.Array array -> array.elements().stream().map(StoredData::nested).toList().toString();
+            case Reply.Int number -> Long.toString(number.value());
+            case Reply.Bulk bulk -> text(bulk);
+            default -> "nil";
+        };
     }
 }

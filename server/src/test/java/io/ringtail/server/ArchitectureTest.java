@@ -130,7 +130,8 @@ class ArchitectureTest {
                             "server.command", "server.command.dump", "server.session")),
             Map.entry(
                     "server.command.path",
-                    List.of("protocol", "protocol.client", "engine.record", "cluster.execution", "cluster.memory",
+                    List.of("server.collection", "server.waiting",
+                            "protocol", "protocol.client", "engine.record", "cluster.execution", "cluster.memory",
                             "cluster.message", "cluster.quorum", "cluster.topology", "server.command",
                             "server.command.service", "server.config", "lua", "server.messaging", "server.metrics", "server.script", "server.session")),
             Map.entry("server.loop", List.of("cluster.transport")),
@@ -227,7 +228,7 @@ class ArchitectureTest {
     @Test
     void recordsAndTheDecisionsAboutThemArePure() {
         noClasses()
-                .that().resideInAnyPackage(ROOT + ".engine.record..", ROOT + ".cluster.clock..")
+                .that().resideInAnyPackage(ROOT + ".engine.record..", ROOT + ".engine.tree..", ROOT + ".cluster.clock..")
                 .should().dependOnClassesThat().resideInAnyPackage("java.nio.file..", "java.util.concurrent..", "io.netty..")
                 .check(CODE);
         noClasses()
@@ -241,9 +242,11 @@ class ArchitectureTest {
     @Test
     void theServerReachesTheEngineThroughDataAndTheToolsForFiles() {
         DescribedPredicate<JavaClass> engineButRecords = describe(
-                "are the engine's, records apart",
+                "are the engine's, records and trees apart",
                 type -> resideInAPackage(ROOT + ".engine..").test(type)
-                        && !resideInAPackage(ROOT + ".engine.record..").test(type));
+                        && !resideInAPackage(ROOT + ".engine.record..").test(type)
+                        && !resideInAPackage(ROOT + ".engine.tree..").test(type)
+                        && !type.getSimpleName().equals("KeyListener"));
         noClasses()
                 .that().resideInAPackage(ROOT + ".server..")
                 .and().resideOutsideOfPackage(ROOT + ".server.data..")

@@ -32,7 +32,7 @@ class TreesInClusterTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = LocalCluster.start(directory, 3, "keyspace", "cut: sloppy");
+        cluster = LocalCluster.start(directory, 3, "keyspace", "cut: quorum sloppy");
     }
 
     @AfterAll
