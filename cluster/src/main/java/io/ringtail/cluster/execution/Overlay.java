@@ -63,6 +63,9 @@ final class Overlay {
 
     /** Leaves a suspension with the changes of the commands that have ended well. */
     void detach() {
+        if (guard == null) {
+            return;
+        }
         guard = null;
         if (suspension != null) {
             changes.rollBack();

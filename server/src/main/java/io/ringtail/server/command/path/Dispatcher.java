@@ -93,6 +93,11 @@ public final class Dispatcher {
         if (!command.takes(request.count())) {
             return reject(session, reply, command, CommandErrors.wrongArity(command));
         }
+        return check(command, session, request, reply);
+    }
+
+    /** Looks whether the client and the node are in a state for the command. */
+    private Outcome check(Command command, Session session, Request request, ReplyWriter reply) {
         if (!session.isAuthenticated() && !command.has(CommandFlag.NO_AUTH)) {
             return reject(session, reply, command, "NOAUTH Authentication required.");
         }
@@ -145,6 +150,15 @@ public final class Dispatcher {
             }
             return queue(session, transaction, command, request, reply);
         }
+        if (isDistributed && execution.mayBlock() && (writes || runsQueue)) {
+            // It was sent to a worker while this node was alone, and a worker does not write to a cluster.
+            return runner.fail(
+                    command, session, reply, "CLUSTERDOWN other nodes have just come to the cluster, try again");
+        }
+        return start(command, session, request, reply, isDistributed);
+    }
+
+    private Outcome start(Command command, Session session, Request request, ReplyWriter reply, boolean isDistributed) {
         if (command.has(CommandFlag.PUBLISHES)) {
             if (session.state().unsettled.hasWrites()) {
                 return Outcome.BEHIND;
@@ -158,11 +172,6 @@ public final class Dispatcher {
         }
         if (command.has(CommandFlag.WORKER) && !execution.mayBlock()) {
             return Outcome.NEEDS_WORKER;
-        }
-        if (isDistributed && execution.mayBlock() && (writes || runsQueue)) {
-            // It was sent to a worker while this node was alone, and a worker does not write to a cluster.
-            return runner.fail(
-                    command, session, reply, "CLUSTERDOWN other nodes have just come to the cluster, try again");
         }
         announce(session, command, request);
         if (command.has(CommandFlag.BLOCKING) && mayWait(command, session, request)) {

@@ -112,6 +112,32 @@ final class Runner {
             publish(session, call.messages());
             return true;
         }
+        boolean isPlain = writes && command.has(CommandFlag.READS_FIRST) && !execution.mayBlock()
+                && session.tracker() == null && !call.messages().wantsEvents();
+        if (!isPlain) {
+            return attemptExclusive(command, transaction, writes);
+        }
+        writePlainly(command);
+        session.wrote(true);
+        return true;
+    }
+
+    /** What is left of {@link #attemptExclusive} for most writes of an event loop: small enough to be inlined. */
+    private void writePlainly(Command command) {
+        boolean hasEntered = execution.enter();
+        try {
+            execution.admit(true);
+            command.handler().run(call);
+            execution.commit();
+        } finally {
+            if (hasEntered && execution.exit()) {
+                call.session().wrote(true);
+            }
+        }
+    }
+
+    private boolean attemptExclusive(Command command, @Nullable Transaction transaction, boolean writes) {
+        Session session = call.session();
         TransactionRun queue = transaction == null ? null : new TransactionRun(services, this, call, transaction);
         if (execution.worksAhead()) {
             Preparation.prepare(services.table(), call, command, transaction);
