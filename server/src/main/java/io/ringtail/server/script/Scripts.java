@@ -100,7 +100,7 @@ public final class Scripts {
         }
     }
 
-    /** Whether scripts may call a command. What could not be taken back is refused, because a script may start again. */
+    /** Whether scripts may call a command. What could not be taken back is refused: a script may start again. */
     public boolean mayCall(Command command) {
         boolean isDenied = command.has(CommandFlag.NOSCRIPT)
                 || command.has(CommandFlag.ADMIN)

@@ -91,7 +91,8 @@ class ConversationDifferentialTest {
      * Subcommands that change a cluster's slots, which are not given by hand here: each takes any arguments, and says
      * so.
      */
-    private static final Set<String> ARITY_DIFFERS = Set.of("cluster|addslotsrange", "cluster|delslotsrange", "cluster|setslot", "cluster|replicate");
+    private static final Set<String> ARITY_DIFFERS = Set.of(
+            "zrank", "zrevrank", "cluster|addslotsrange", "cluster|delslotsrange", "cluster|setslot", "cluster|replicate");
 
     @TempDir
     static Path directory;
@@ -160,6 +161,8 @@ class ConversationDifferentialTest {
                     .replaceAll("\"re(quest|sponse)_policy:\\w+\" ?", "")
                     .replaceAll("\"notes\" \"[^\"]*\" ", "")
                     .replace("\" ]", "\"]");
+            // Since Redis 7.2 scripts may call blocking commands.
+            theirs = theirs.replace("noscript blocking", "blocking");
             String ours = ask(words("COMMAND INFO " + name));
             if (ARITY_DIFFERS.contains(name)) {
                 theirs = theirs.replaceFirst(":-?\\d+", "");

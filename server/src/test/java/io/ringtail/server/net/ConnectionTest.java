@@ -118,7 +118,8 @@ class ConnectionTest {
                     if (command.fullName().equals("quit")) {
                         break;
                     }
-                    for (int i = 0; i < 4 && !reply.equals("$end"); i++) {
+                    // SUBSCRIBE confirms each of its arguments.
+                    for (int i = 0; i < 4 + extra && !reply.equals("$end"); i++) {
                         reply = client.reply();
                     }
                     assertThat(reply).as(String.join(" ", request)).isEqualTo("$end");

@@ -155,7 +155,7 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
     private static Set<String> categories(List<String> flags, String more) {
         Set<String> names = new HashSet<>(words(more));
         names.addAll(flags);
-        if (flags.contains("readonly")) {
+        if (flags.contains("readonly") && !names.contains("scripting")) {
             names.add("read");
         }
         if (flags.contains("admin")) {
