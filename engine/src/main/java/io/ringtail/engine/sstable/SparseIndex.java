@@ -136,7 +136,7 @@ final class SparseIndex {
         int high = boundaries;
         int middle = key.hasSubkey() ? guessBoundary(key) : high >>> 1;
         // What is not known to hold yet is looked at near the guess first, and ever farther from it.
-        for (int step = 1; low < high; step <<= 1) {
+        for (int step = 1; low < high; step = Math.min(step << 1, boundaries)) {
             if (compareBoundary(middle, key) <= 0) {
                 low = middle + 1;
                 middle = high - low > step << 1 ? low + step : low + high >>> 1;

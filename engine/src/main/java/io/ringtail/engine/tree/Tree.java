@@ -288,9 +288,17 @@ public final class Tree {
         return isThere;
     }
 
-    /** Removes a key that is there and has an empty value. Reads nothing. */
+    /** Removes a key that is there and whose value is in its entry. Reads nothing. */
     public void removeUnread(EntryBytes key) {
         write(Run.REMOVES | Run.REPLACES, key.array(), 0, key.size(), NOTHING, 0, 0);
+    }
+
+    /** Empties a tree whose collection is deleted next, and all its pages with it. Reads and frees nothing. */
+    public void removeAll() {
+        if (count > 0) {
+            clear();
+            isChanged = true;
+        }
     }
 
     /** Removes the entries of the ranks {@code [from, to)}. */

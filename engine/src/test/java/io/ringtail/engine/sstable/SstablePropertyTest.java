@@ -9,6 +9,7 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -307,5 +308,27 @@ class SstablePropertyTest {
         byte[] encoded = new byte[record.size()];
         record.encode(encoded, 0);
         return encoded;
+    }
+
+    /** The search begins far from its goal and takes over thirty steps, each twice as wide as the one before. */
+    @Test
+    void membersAreFoundAmongVeryManyBlocksWhenTheGuessIsBad() throws IOException {
+        int count = 150_000;
+        Path path = directory.resolve("members.sst");
+        Key key = new Key().set(0, new byte[] {'k'});
+        Record record = new Record().setValue(1, 1, 0, new byte[512], 0, 512);
+        SstableOptions options = new SstableOptions(Compression.LZ4, 1, 512, 10);
+        try (SstableWriter writer = new SstableWriter(context.files(), path, 1, 7, options)) {
+            for (int i = 0; i < count; i++) {
+                writer.add(key.setSubkey(ByteBuffer.allocate(9).putLong(1, i).array(), 0, 9), record);
+            }
+            assertThat(writer.finish().blocks()).isEqualTo(count);
+        }
+        Sstable table = Sstable.open(context, path, 7);
+        for (int i = 0; i < count; i += 101) {
+            key.setSubkey(ByteBuffer.allocate(9).putLong(1, i).array(), 0, 9);
+            assertThat(table.get(key, key.filterHash(), new Record(), true)).isEqualTo(Lookup.FOUND);
+        }
+        table.release();
     }
 }
