@@ -11,6 +11,7 @@
   <artifactId>ringtail-server</artifactId>
   <name>Ringtail server</name>
   <properties>
+    <ringtail.test.forks>2</ringtail.test.forks>
     <!-- What tests run in their own JVM, and in the nodes that LocalCluster starts with the same options, ends before the second compiler pays. -->
     <ringtail.test.jvm.flags>-XX:TieredStopAtLevel=1 -Dslf4j.provider=io.ringtail.server.cli.ServerLogging</ringtail.test.jvm.flags>
   </properties>

@@ -77,7 +77,11 @@ public final class OpenList extends OpenTree {
 
     /** Removes the elements {@code [from, to)}. */
     public void remove(long from, long to) {
-        tree.removeRanks(from, to);
+        if (to - from == size()) {
+            tree.removeAll();
+        } else {
+            tree.removeRanks(from, to);
+        }
     }
 
     /** Inserts an element so that it has the given index. */

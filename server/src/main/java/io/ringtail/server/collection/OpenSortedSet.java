@@ -64,6 +64,11 @@ public final class OpenSortedSet extends OpenTree {
         return into.clear().addByte(BY_SCORE).addLong(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE);
     }
 
+    private void byHash(byte[] member, int offset, int size) {
+        int hash = (int) (MemberKeys.hash(member, offset, size) >>> Integer.SIZE);
+        found.clear().addByte(BY_HASH).addInt(hash).add(member, offset, size);
+    }
+
     private EntryBytes foundByScore(double score) {
         return byScore(key, score).add(found.array(), BY_HASH_PREFIX, found.size() - BY_HASH_PREFIX);
     }
@@ -77,8 +82,7 @@ public final class OpenSortedSet extends OpenTree {
 
     /** The score of a member; NaN if it is none. */
     public double find(byte[] member, int offset, int size) {
-        int hash = (int) (MemberKeys.hash(member, offset, size) >>> Integer.SIZE);
-        found.clear().addByte(BY_HASH).addInt(hash).add(member, offset, size);
+        byHash(member, offset, size);
         foundScore = tree.find(found) ? StoredScore.score(tree.valueArray(), tree.valueOffset()) : Double.NaN;
         return foundScore;
     }
@@ -157,9 +161,14 @@ public final class OpenSortedSet extends OpenTree {
 
     /** Removes the members of the ranks {@code [from, to)}. */
     public void remove(long from, long to) {
+        if (to - from == size()) {
+            tree.removeAll();
+            return;
+        }
         for (long left = to - from; left > 0; left--) {
-            double ignored = at(from).find(memberArray(), memberOffset(), memberSize());
-            removeFound();
+            at(from).byHash(memberArray(), memberOffset(), memberSize());
+            tree.remove();
+            tree.removeUnread(found);
         }
     }
 

@@ -195,6 +195,9 @@ final class HashCommands {
     private static void hincrbyfloat(Call call) {
         Request request = call.request();
         LongDouble increment = LongDouble.parse(request.array(), request.offset(3), request.size(3));
+        if (!increment.isFinite()) {
+            throw new CommandException("ERR value is NaN or Infinity");
+        }
         OpenCollection hash = call.collection();
         boolean found = call.open(HASH) && call.finds(2);
         LongDouble value = LongDouble.ZERO;

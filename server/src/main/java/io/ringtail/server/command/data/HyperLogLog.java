@@ -46,6 +46,9 @@ final class HyperLogLog {
     private final long sparseBytesMax;
     private byte[] bytes;
 
+    /** The registers of the sparse form while elements are added. */
+    private byte @Nullable [] unpacked;
+
     /** @param stored becomes this one's own; null for a new one */
     HyperLogLog(byte @Nullable [] stored, long sparseBytesMax) {
         this.sparseBytesMax = Math.min(sparseBytesMax, DENSE_SIZE);
@@ -58,6 +61,9 @@ final class HyperLogLog {
     }
 
     byte[] bytes() {
+        if (unpacked != null) {
+            fill(unpacked, false);
+        }
         return bytes;
     }
 
@@ -74,15 +80,15 @@ final class HyperLogLog {
         long hash = hash(element, offset, size);
         int index = (int) (hash & (REGISTERS - 1));
         int value = Math.min(RANK_BITS, Long.numberOfTrailingZeros(hash >>> INDEX_BITS)) + 1;
-        if (get(index) >= value) {
+        byte[] sparse = isDense() || unpacked != null ? unpacked : registers();
+        unpacked = sparse;
+        if ((sparse == null ? get(index) : sparse[index]) >= value) {
             return false;
         }
-        if (isDense()) {
+        if (sparse == null) {
             set(index, value);
         } else {
-            byte[] registers = registers();
-            registers[index] = (byte) value;
-            fill(registers, false);
+            sparse[index] = (byte) value;
         }
         return true;
     }
@@ -107,14 +113,10 @@ final class HyperLogLog {
 
     // ---- registers
 
+    /** Of the dense form. */
     private int get(int index) {
-        if (isDense()) {
-            int at = HEADER_SIZE + index * BITS / 8;
-            return ((bytes[at] & 0xFF) | bytes[Math.min(at + 1, DENSE_SIZE - 1)] << 8) >> (index * BITS % 8) & MASK;
-        }
-        int[] found = {0};
-        eachRun((first, _, value) -> found[0] = first <= index ? value : found[0]);
-        return found[0];
+        int at = HEADER_SIZE + index * BITS / 8;
+        return ((bytes[at] & 0xFF) | bytes[Math.min(at + 1, DENSE_SIZE - 1)] << 8) >> (index * BITS % 8) & MASK;
     }
 
     private void set(int index, int value) {
@@ -146,6 +148,7 @@ final class HyperLogLog {
     }
 
     byte[] registers() {
+        bytes = bytes();
         byte[] registers = new byte[REGISTERS];
         raise(registers);
         return registers;
@@ -168,6 +171,7 @@ final class HyperLogLog {
 
     /** Takes the given registers, in the sparse form if that is allowed and small enough. */
     void fill(byte[] registers, boolean dense) {
+        unpacked = null;
         byte[] sparse = dense ? null : sparse(registers);
         if (sparse != null) {
             bytes = sparse;

@@ -71,6 +71,10 @@ final class SetCommands {
     }
 
     private static void put(Call call, OpenCollection set, int argument, boolean wasFound) {
+        // In a cluster a member is added again, so that it outlives a concurrent removal.
+        if (wasFound && call.data().isAlone()) {
+            return;
+        }
         Request request = call.request();
         set.put(request.array(), request.offset(argument), request.size(argument), NO_VALUE, 0, 0, 0, wasFound);
     }
@@ -80,11 +84,7 @@ final class SetCommands {
         OpenCollection set = call.collection();
         for (int i = 2; i < call.count(); i++) {
             Call.checkElement(call.key(1), call.request().size(i));
-            boolean isThere = found && call.finds(i);
-            // In a cluster a member is added again, so that it outlives a concurrent removal.
-            if (!isThere || !call.data().isAlone()) {
-                put(call, set, i, isThere);
-            }
+            put(call, set, i, found && call.finds(i));
         }
         set.commit();
         if (set.added() > 0) {
