@@ -55,6 +55,13 @@ class BenchSmokeTest {
     }
 
     @Test
+    void sizesOfTreesAreCompared() {
+        Run run = bench("type-sizes", "--large", "2000", "--passed", "100", "--waiting", "10", "--rounds", "10");
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).contains("ZRANK K R", "many wait", "DEL of the large stream");
+    }
+
+    @Test
     void scriptsAndMessagesAreMeasured() {
         Run run = bench(
                 "scripts", "--unpinned", "--rounds", "1", "--seconds", "0.002", "--warmup-seconds", "0", "--keys", "99");
