@@ -54,6 +54,8 @@ final class Changes {
         @Nullable ValuePatch patch;
         /** Shared by the patches of a value. */
         @Nullable PatchedBytes patched;
+        /** Only the first of these pages shows its tombstone: no root refers to them any more. */
+        @Nullable FreedPages freed;
     }
 
     /** Whether pages of a tree may be among them, in a cluster. */
@@ -107,6 +109,12 @@ final class Changes {
             }
         }
         count++;
+    }
+
+    void addFreed(FreedPages pages) {
+        add(pages.key(0, new Key()), pages.tombstone(), true);
+        changes.get(count - 1).freed = pages;
+        bytes += (long) FreedPages.ID_BYTES * pages.ids().size();
     }
 
     void addPatch(Key key, ValuePatch made, int sizeAfter) {
@@ -285,6 +293,8 @@ final class Changes {
                 Change change = changes.get(i);
                 if (change.patch != null) {
                     to.patch(change.key, change.patch);
+                } else if (change.freed != null) {
+                    to.bury(change.freed);
                 } else if (change.kind == Kind.CLEAR) {
                     to.clear(change.key.database(), change.register.hlc());
                 } else if (change.kind != Kind.SUPERSEDED) {
@@ -323,6 +333,7 @@ final class Changes {
             change.beneath = null;
             change.patch = null;
             change.patched = null;
+            change.freed = null;
         }
         count = first;
         indexed = 0;

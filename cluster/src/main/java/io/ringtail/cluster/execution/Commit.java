@@ -63,6 +63,15 @@ public interface Commit {
         writes.run();
     }
 
+    /** Writes the tombstones of pages. */
+    default void bury(FreedPages pages) {
+        Key key = new Key();
+        Record tombstone = pages.tombstone();
+        for (int i = 0; i < pages.ids().size(); i++) {
+            write(pages.key(i, key), tombstone, true);
+        }
+    }
+
     /** Writes a record. It is whole if it was made of all that is held of the key. */
     void write(Key key, Record record, boolean isWhole);
 

@@ -114,6 +114,11 @@ public final class Execution implements AutoCloseable {
         return Objects.requireNonNull(forwarder);
     }
 
+    boolean isReplicaOf(Key key) {
+        Peers others = peers;
+        return others == null || others.anyReplica(ring(), key, id -> id == others.selfId());
+    }
+
     Ring ring() {
         return Objects.requireNonNull(ring);
     }

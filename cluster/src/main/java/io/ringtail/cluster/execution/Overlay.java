@@ -117,10 +117,21 @@ final class Overlay {
         }
     }
 
-    /** Writes a page of a tree, or its tombstone: either is all there is of its key. */
+    /** Writes a page of a tree, which is all there is of its key. */
     void writePage(Key key, Record record) {
         changes.hasPages = !isAlone;
         write(key, record, true);
+    }
+
+    /** The header of their collection has been written. */
+    void bury(FreedPages pages) {
+        if (commitsAtOnce) {
+            commit.bury(pages);
+        } else {
+            changes.hasPages = !isAlone;
+            changes.addFreed(pages);
+            checkRoom();
+        }
     }
 
     void patch(Key key, ValuePatch patch, int sizeAfter) {
@@ -142,8 +153,8 @@ final class Overlay {
 
     private void checkRoom() {
         if (guard != null && changes.bytes() + changes.borrowedBytes() > GUARDED_BYTES_MAX) {
-            throw new QuorumException("OOM the changes of a script, or of a command beside a long script, may take "
-                    + GUARDED_BYTES_MAX + " bytes (see memory-limit)");
+            throw new QuorumException("OOM the changes of a script, of a command beside a long script, or of SWAPDB"
+                    + " may take " + GUARDED_BYTES_MAX + " bytes (see memory-limit)");
         }
         if (commitsAtOnce || !commit.hasRoom(changes.count(), changes.bytes())) {
             commitEarly();

@@ -143,6 +143,12 @@ final class PageRecords implements PageStore {
             }
             overlay.read(of, record, ValuePart.ALL);
         } else if (!readHere(of, section.mayBlock)) {
+            boolean isWalk = section.mayBlock || attempt.fetchedPages > FETCHED_SINGLY_MAX;
+            if (isWalk && !attempt.writes && !attempt.isOvertaken() && !execution.isReplicaOf(key)) {
+                // It goes to the primary, as a read does that writers overtake.
+                attempt.missedPages = MISSED_UNTIL_LOCKED;
+                throw Restart.Reason.LATER.restart();
+            }
             if (!section.mayBlock && !(attempt.isPlaced && overlay.expect(of))) {
                 attempt.fetchedPages++;
                 attempt.wanted = ValuePart.ALL;
@@ -208,10 +214,9 @@ final class PageRecords implements PageStore {
         if (freed.isEmpty()) {
             return;
         }
-        for (PageId id : freed) {
-            overlay.writePage(keyOf(id), record.setTombstone(hlc, actor));
-            cache.invalidate(id);
-        }
+        Key collection = new Key().setEncoded(key.bytes(), 0, key.size());
+        overlay.bury(new FreedPages(collection, type, List.copyOf(freed), hlc, actor));
+        cache.invalidateAll(freed);
         freed.clear();
         freed.trimToSize();
     }

@@ -55,7 +55,7 @@ final class ReplicaCommit implements Commit {
         }
         check(key);
         execution.storeCommit.checkStore();
-        if (!peers.anyReplica(execution.ring(), key, id -> id == peers.selfId())) {
+        if (!execution.isReplicaOf(key)) {
             throw new QuorumException("NOREPLICAS this node carries the command out and is no replica of one of its"
                     + " keys, whose siblings are kept or which is a set; nothing was written to that");
         }
@@ -136,6 +136,11 @@ final class ReplicaCommit implements Commit {
     }
 
     @Override
+    public void bury(FreedPages pages) {
+        Objects.requireNonNull(steps).add(pages);
+    }
+
+    @Override
     public void write(Key key, Record record, boolean isWhole) {
         ClientState client = execution.client;
         Fetched.Entry entry = client.fetched.find(key);
@@ -147,6 +152,9 @@ final class ReplicaCommit implements Commit {
         boolean isHeld = false;
         if (steps != null) {
             steps.add(key, record, isComputed);
+            if (!isComputed && !record.isCausal()) {
+                client.unsettled.barrier = client.writes();
+            }
         } else if (isComputed) {
             isHeld = quorums.writeComputed(key, record, client.writeLevel(), client.writes(), replyIndex);
         } else {
@@ -205,7 +213,7 @@ final class ReplicaCommit implements Commit {
         ClientState client = execution.client;
         execution.storeCommit.noteWrite();
         quorums.clear(database, hlc, client.writes(), client.attempt.replyIndex);
-        client.unsettled.clearing = client.writes();
+        client.unsettled.barrier = client.writes();
         for (int i = 0; i < client.fetched.count; i++) {
             if (client.fetched.entries[i].key.database() == database) {
                 show(client.fetched.entries[i], outgoing.setTombstone(hlc, ReplicaData.FLOOR_ACTOR));

@@ -6,6 +6,7 @@ import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * their collection is emptied or deleted. Made for one command; confined to its loop.
  */
 final class SteppedWrites {
+    private static final int TOMBSTONES_AT_ONCE = 1024;
+
     private record Write(Key key, Record record, boolean isComputed) {}
 
     private final Execution execution;
@@ -34,7 +37,9 @@ final class SteppedWrites {
     private final int replyIndex;
     private final List<Write> pages = new ArrayList<>();
     private final List<Write> others = new ArrayList<>();
-    private final List<Write> tombstones = new ArrayList<>();
+    private final ArrayDeque<FreedPages> freed = new ArrayDeque<>(1);
+    /** How many pages of the first of them have their tombstones. */
+    private int buried;
 
     SteppedWrites(Execution execution, Peers peers) {
         this.execution = execution;
@@ -47,8 +52,12 @@ final class SteppedWrites {
     void add(Key key, Record record, boolean isComputed) {
         boolean isPage = PageRecords.isPage(key);
         Key copied = new Key().setEncoded(key.bytes(), 0, key.size());
-        List<Write> step = !isPage ? others : record.isCausal() ? pages : tombstones;
+        List<Write> step = isPage ? pages : others;
         step.add(new Write(copied, new Record().copyOf(record), isComputed || isPage));
+    }
+
+    void add(FreedPages replaced) {
+        freed.add(replaced);
     }
 
     void begin() {
@@ -60,7 +69,20 @@ final class SteppedWrites {
     }
 
     private void writeOthers() {
-        step(others, client, () -> step(tombstones, new WriteGroup(), () -> {}));
+        step(others, client, this::writeTombstones);
+    }
+
+    private void writeTombstones() {
+        List<Write> tombstones = new ArrayList<>();
+        while (!freed.isEmpty() && tombstones.size() < TOMBSTONES_AT_ONCE) {
+            FreedPages first = freed.element();
+            tombstones.add(new Write(first.key(buried++, new Key()), first.tombstone(), true));
+            if (buried == first.ids().size()) {
+                freed.remove();
+                buried = 0;
+            }
+        }
+        step(tombstones, new WriteGroup(), this::writeTombstones);
     }
 
     private void step(List<Write> writes, WriteGroup waiting, Runnable next) {

@@ -16,8 +16,8 @@ public final class Unsettled {
 
     /** The writes of this turn. */
     @Nullable WriteGroup group;
-    /** The writes among which the client has last cleared a database. */
-    @Nullable WriteGroup clearing;
+    /** The last writes with a clearing among them, or with a blind write that waits for {@link SteppedWrites}. */
+    @Nullable WriteGroup barrier;
     /** Those of earlier turns, oldest first; as many as the connection may hold replies. */
     private final ArrayDeque<WriteGroup> unsettled = new ArrayDeque<>(0);
     /** Keys that are being written without having been read: these writes may yet get a later version. */
@@ -29,9 +29,9 @@ public final class Unsettled {
     /** Those of earlier turns, oldest first. */
     private final ArrayDeque<ReadGroup> shown = new ArrayDeque<>(0);
 
-    /** Whether a clearing may yet be repeated with a later time, which would void what the client writes now. */
-    public boolean hasClearing() {
-        return clearing != null && !clearing.isDone();
+    /** Whether such a write may yet be repeated with a later time, which would void what the client writes now. */
+    public boolean hasBarrier() {
+        return barrier != null && !barrier.isDone();
     }
 
     /** The writes of this turn; null when there are none. */

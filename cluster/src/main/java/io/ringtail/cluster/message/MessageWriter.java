@@ -61,7 +61,9 @@ public final class MessageWriter {
     private int reserve(int count) {
         int at = size;
         if (bytes.length - at < count) {
-            bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(at, count), (int) Math.min(2L * bytes.length, Integer.MAX_VALUE - 16)));
+            // With room for the few bytes that follow a large value, which would else double the array.
+            long wanted = Math.min(Math.max(2L * bytes.length, 256L + at + count), Integer.MAX_VALUE - 16);
+            bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(at, count), (int) wanted));
         }
         size = at + count;
         return at;

@@ -209,7 +209,9 @@ class CausalLawsPropertyTest {
                         || new Context().of(merged).knows(a.hlc(), a.actor());
                 // When it ends may have been put off, or not be known any more: then others of its changes are shown.
                 boolean endsElsewhen = merged.isCausal() && a.causal().collectionEndMillis() != merged.causal().collectionEndMillis();
-                assertThat(newer || isVoid || endsElsewhen || hasLostElements(a, merged)).as("seed %d step %d now %d: %s and %s show %s", seed, step, now, a, b, merged).isTrue();
+                assertThat(newer || isVoid || endsElsewhen || hasLostElements(a, merged) || provesEmpty(a, merged, now))
+                        .as("seed %d step %d now %d: %s and %s show %s", seed, step, now, a, b, merged)
+                        .isTrue();
                 continue;
             }
             Record shown = register(a, now);
@@ -247,6 +249,12 @@ class CausalLawsPropertyTest {
             }
         }
         return false;
+    }
+
+    /** A header that cannot tell whether it has elements is shown until its count of none holds again. */
+    private static boolean provesEmpty(Record before, Record merged, long now) {
+        int latest = merged.causal().latestChange(now);
+        return !before.isSurelyFilled() && latest >= 0 && merged.causal().filled(latest, now) < 0;
     }
 
     /** The write whose value is shown, counts aside. */

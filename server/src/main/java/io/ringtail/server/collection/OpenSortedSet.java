@@ -7,6 +7,7 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.engine.tree.MergeRule;
 import io.ringtail.engine.tree.Tree;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -27,6 +28,7 @@ public final class OpenSortedSet extends OpenTree {
     private static final int BY_HASH = 1;
     private static final int BY_SCORE_PREFIX = 9;
     private static final int BY_HASH_PREFIX = 5;
+    private static final int SORTED_BYTES_MAX = 1 << 20;
     private static final byte[] NOTHING = {};
 
     private static final MergeRule RULE = new MergeRule() {
@@ -165,11 +167,27 @@ public final class OpenSortedSet extends OpenTree {
             tree.removeAll();
             return;
         }
-        for (long left = to - from; left > 0; left--) {
-            at(from).byHash(memberArray(), memberOffset(), memberSize());
-            tree.remove();
+        if (to - from == 1) {
+            removeByScore(from);
             tree.removeUnread(found);
+            return;
         }
+        // In the order of their hashes, many removals reach a page together.
+        for (long left = to - from; left > 0; ) {
+            List<byte[]> hashed = new ArrayList<>();
+            for (long bytes = 0; left > 0 && bytes < SORTED_BYTES_MAX; left--, bytes += found.size()) {
+                removeByScore(from);
+                hashed.add(Arrays.copyOf(found.array(), found.size()));
+            }
+            hashed.sort(Arrays::compareUnsigned);
+            hashed.forEach(each -> tree.removeUnread(found.clear().add(each)));
+        }
+    }
+
+    /** Leaves the member's other key in {@link #found}. */
+    private void removeByScore(long rank) {
+        at(rank).byHash(memberArray(), memberOffset(), memberSize());
+        tree.remove();
     }
 
     /** How many members have a lower hash, which is unsigned. */

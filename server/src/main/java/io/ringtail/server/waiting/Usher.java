@@ -101,7 +101,7 @@ public final class Usher implements Executor {
 
     /** Puts a client in line. It gets no offer from within this call. */
     public Place enter(ClientState client, Want want, long arrivalMillis, Waiter waiter) {
-        Place place = new Place(client, want, new Ticket(arrivalMillis, room.nextNumber(), 0), new Guest(waiter, this));
+        Place place = new Place(client, want, new Ticket(arrivalMillis, room.nextNumber(), 0), waiter);
         room.listenTo(execution);
         places.add(place);
         place.maybeRenew();
@@ -118,12 +118,23 @@ public final class Usher implements Executor {
         private long primary = NOWHERE;
         private long renewalSecond;
 
-        private Place(ClientState client, Want want, Ticket ticket, Guest guest) {
+        private Place(ClientState client, Want want, Ticket ticket, Waiter waiter) {
             this.client = client;
             this.want = want;
             this.key = want.toKey();
             this.ticket = ticket;
-            this.guest = guest;
+            this.guest = new Guest(told -> offerTo(waiter, told), Usher.this);
+        }
+
+        /** A primary that has waited too long for the answer has given the place away. */
+        private void offerTo(Waiter waiter, Consumer<Boolean> told) {
+            long began = second;
+            waiter.offer(leaves -> {
+                if (second != began) {
+                    renewSoon();
+                }
+                told.accept(leaves);
+            });
         }
 
         /** Has its line get an offer within a second. */

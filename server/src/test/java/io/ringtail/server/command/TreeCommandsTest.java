@@ -134,6 +134,19 @@ class TreeCommandsTest {
                 .containsExactly(":500", ":4102444800", "\"v\"", "OK", "\"text\"", ":1");
     }
 
+    /** Dumped by Redis 8.8 after XADD with IDMP, XREADGROUP and XNACK. */
+    @Test
+    void aStreamOfRedis8IsRestoredWithTheEntriesThatNoConsumerHas() throws IOException {
+        String body = "1b0110000001a2abe6c8e400000000000000001d1d0000000a0001010001010181660200010201000100018176"
+                + "020401ff0181000001a2abe6c8e40081000001a2abe6c8e40000000102016781000001a2abe6c8e40001010000"
+                + "01a2abe6c8e40000000000000000000000000000000001010163e4c8e6aba2010000e4c8e6aba2010000000100"
+                + "0001a2abe6c8e400000000000000000168000081ffffffffffffffff0000004064406401025050010249498100"
+                + "0001a2abe6c8e4000100";
+        assertThat(client.askAll(List.of(List.of("RESTORE", "s", "0", SerializationCommandsTest.payload(body, 14)))))
+                .containsExactly("OK");
+        assertThat(client.ask("XAUTOCLAIM s g other 60000 0")).contains("[\"1798180358372-0\" [\"f\" \"v\"]]");
+    }
+
     @Test
     void longMembersAreKeptUpToTheLimit() throws IOException {
         String common = "x".repeat(OpenSortedSet.MEMBER_SIZE_MAX - 2);

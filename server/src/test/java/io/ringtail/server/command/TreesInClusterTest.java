@@ -33,6 +33,9 @@ class TreesInClusterTest {
     @BeforeAll
     static void start() throws IOException {
         cluster = LocalCluster.start(directory, 3, "keyspace", "cut: quorum sloppy");
+        try (RespSocket client = new RespSocket(cluster.port(0))) {
+            succeed(client, "RT.KEYSPACE SET one: replication-factor 1 FORCE");
+        }
     }
 
     @AfterAll
@@ -145,6 +148,30 @@ class TreesInClusterTest {
                     .allMatch(i -> Integer.parseInt(all[i]) == (Integer.parseInt(all[0]) + i) % count);
         } while (!turning.isDone());
         assertThat(turning.get()).noneMatch(reply -> reply.startsWith("-"));
+    }
+
+    @Test
+    void aWriteOfAScriptThatAddsPagesDoesNotOvertakeTheClientsNextOne() throws IOException {
+        String script = "redis.call('rpush', KEYS[1], ARGV[1]) redis.call('set', '{s}text', 'old')";
+        for (int node = 0; node < 3; node++) {
+            try (RespSocket client = new RespSocket(cluster.port(node))) {
+                client.askAll(List.of(
+                        List.of("EVAL", script, "1", "{s}list", "x".repeat(500)), List.of("SET", "{s}text", "new")));
+                assertThat(client.ask("GET {s}text")).isEqualTo("\"new\"");
+            }
+        }
+    }
+
+    @Test
+    void aLongListIsReadAndTrimmedThroughNodesThatLackIt() throws IOException {
+        String padding = "x".repeat(400);
+        for (RespSocket client : List.of(left, right)) {
+            succeed(client, "DEL one:list", "RPUSH one:list" + each(ELEMENTS, padding + "#"));
+            assertThat(client.ask("LRANGE one:list 0 -1").replace(padding, ""))
+                    .isEqualTo("[" + each(ELEMENTS, "\"#\"").strip() + "]");
+            succeed(client, "LTRIM one:list -1 -1");
+            assertThat(client.ask("LRANGE one:list 0 -1").replace(padding, "")).isEqualTo("[\"1999\"]");
+        }
     }
 
     @Test

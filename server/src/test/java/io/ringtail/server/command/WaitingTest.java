@@ -64,13 +64,15 @@ class WaitingTest {
     }
 
     private int places() {
-        return IntStream.range(0, nodes).map(node -> {
-            try (RespSocket socket = new RespSocket(cluster.port(node))) {
-                return Integer.parseInt(socket.ask("INFO clients").replaceAll("(?s).*waiting_places:(\\d+).*", "$1"));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }).sum();
+        return IntStream.range(0, nodes).map(this::placesAt).sum();
+    }
+
+    private int placesAt(int node) {
+        try (RespSocket socket = new RespSocket(cluster.port(node))) {
+            return Integer.parseInt(socket.ask("INFO clients").replaceAll("(?s).*waiting_places:(\\d+).*", "$1"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void awaitPlaces(int count) {
@@ -171,6 +173,23 @@ class WaitingTest {
             assertThat(other.ask("CLIENT UNBLOCK " + id + " ERROR")).isEqualTo(":1");
         }
         assertThat(client.read()).startsWith("-UNBLOCKED");
+    }
+
+    @Test
+    void aClientThatAnswersAnOfferTooLateGetsItsPlaceBack() throws IOException {
+        RespSocket pusher = use(3);
+        List<RespSocket> line = List.of(waits("BLPOP {late}0 20", 1), waits("BLPOP {late}1 20", 1));
+        int late = placesAt(1) > 0 ? 1 : 0;
+        try (RespSocket paused = new RespSocket(line.get(late).port())) {
+            paused.ask("CLIENT PAUSE 60000 WRITE");
+            pusher.ask("RPUSH {late}" + late + " gone");
+            pusher.ask("LPOP {late}" + late);
+            awaitPlaces(1);
+            paused.ask("CLIENT UNPAUSE");
+            awaitPlaces(2);
+            pusher.ask("RPUSH {late}" + late + " job");
+            assertThat(line.get(late).read()).endsWith("\"job\"]");
+        }
     }
 
     @Test

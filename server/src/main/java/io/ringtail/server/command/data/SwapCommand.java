@@ -45,6 +45,8 @@ final class SwapCommand {
             ScratchMemory memory = new ScratchMemory(call);
             List<Moved> all = read(call, (int) first, (int) second, memory);
             all.addAll(read(call, (int) second, (int) first, memory));
+            // Nothing may be committed early: a failure after that would leave the databases cleared.
+            call.execution().guardKeys();
             call.data().clearDatabase((int) first);
             call.data().clearDatabase((int) second);
             all.forEach(moved -> SerializationCommands.store(call, moved.to, moved.value, moved.endMillis));
@@ -52,7 +54,6 @@ final class SwapCommand {
         call.reply().ok();
     }
 
-    /** All that may be refused is refused here, before the first change. */
     private static List<Moved> read(Call call, int from, int to, ScratchMemory memory) {
         List<byte[]> names = new ArrayList<>();
         call.data().eachKey(from, (_, _, _) -> true, key -> names.add(memory.keep(key.userKey())));

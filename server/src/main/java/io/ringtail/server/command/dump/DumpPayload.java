@@ -59,7 +59,7 @@ public final class DumpPayload {
     private static final int HASH_WITH_ENDS = 24;
     private static final int HASH_LISTPACK_WITH_ENDS = 25;
     /** The greatest type byte that is known to stand for a value. */
-    private static final int MAX_TYPE = 25;
+    private static final int MAX_TYPE = 28;
 
     private static final VarHandle LONG_LE = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle SHORT_LE = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);

@@ -18,22 +18,27 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Streams in Redis' dump format: types 15, 19 and 21. Type 21, of Redis 7.2, is written if there are consumers, and
- * else type 19. Numbers and the two parts of ids have the form of lengths unless a size is given. Stateless.
+ * Streams in Redis' dump format: types 15, 19, 21, 26 and 27. Type 21, of Redis 7.2, is written if there are
+ * consumers, and else type 19. Numbers and the two parts of ids have the form of lengths unless a size is given.
+ * Stateless.
  *
  * <pre>
  *   stream    count · { first id (16), in a string · node, in a string } … · length · last id
  *             [ first id · greatest deleted id · entries added ] · count · group …                 from type 19 on
+ *             [ seconds · size · count · { name · count · { name · id } … } … · 2 counts ]       from type 26 on
  *   node      listpack: live · deleted · count · field … · 0 · entry …
  *   entry     flags · id less the first id · { value … | count · { field · value } … } · items before this one
  *   group     name · delivered id · [ entries read ] · count · { id (16) · delivered at (8) · deliveries } …
- *             count · { name · seen at (8) · [ active at (8) ] · count · id (16) … } …             active: type 21
+ *             count · { name · seen at (8) · [ active at (8) ] · count · id (16) … } …             active: from 21 on
+ *             [ count · id (16) … ]                                pending for no consumer, in type 27
  * </pre>
  */
 final class StreamDump {
     private static final int FIRST = 15;
     private static final int WITH_COUNTS = 19;
     private static final int WITH_ACTIVE_TIMES = 21;
+    private static final int WITH_PRODUCERS = 26;
+    private static final int WITH_RELEASED = 27;
 
     private static final int DELETED = 1;
 
@@ -46,7 +51,8 @@ final class StreamDump {
     private StreamDump() {}
 
     static boolean isStream(int type) {
-        return type == FIRST || type == WITH_COUNTS || type == WITH_ACTIVE_TIMES;
+        return type == FIRST || type == WITH_COUNTS || type == WITH_ACTIVE_TIMES
+                || type == WITH_PRODUCERS || type == WITH_RELEASED;
     }
 
     // ---- writing
@@ -157,6 +163,21 @@ final class StreamDump {
             check(stream.group(name) == null);
             readGroup(type, in, stream.createGroup(name, delivered, read));
         }
+        if (type >= WITH_PRODUCERS) {
+            skipProducers(in);
+        }
+    }
+
+    /** What {@code XADD … IDMP} remembers. No command here could ask for it. */
+    private static void skipProducers(RdbReader in) {
+        long ignoredSettings = in.length() + in.length();
+        for (long producers = in.length(); producers > 0; producers--) {
+            RdbReader ignoredProducer = in.string();
+            for (long left = in.length(); left > 0; left--) {
+                StreamId ignoredId = readId(in.string());
+            }
+        }
+        long ignoredCounts = in.length() + in.length();
     }
 
     private static void readNode(StreamId first, RdbReader in, OpenStream stream) {
@@ -201,15 +222,27 @@ final class StreamDump {
             long seen = in.millis();
             in.count(group.name().length);
             group.putConsumer(new ConsumerGroup.Reader(name, seen, type >= WITH_ACTIVE_TIMES ? in.millis() : seen));
-            for (long left = in.length(); left > 0; left--) {
-                Pending entry = unowned.remove(StreamId.read(in.raw(StreamId.SIZE), 0));
-                if (entry == null) {
-                    throw RdbReader.BAD_FORMAT;
-                }
-                group.putPending(new Pending(entry.id(), counted(in, name), entry.deliveredMillis(), entry.deliveries()));
+            readPendingOf(name, in, group, unowned);
+        }
+        if (type >= WITH_RELEASED) {
+            // Here each pending entry has a consumer. Redis, too, shows those that have none under the empty name.
+            byte[] noName = {};
+            if (!unowned.isEmpty()) {
+                group.putConsumer(new ConsumerGroup.Reader(noName, 0, -1));
             }
+            readPendingOf(noName, in, group, unowned);
         }
         check(unowned.isEmpty());
+    }
+
+    private static void readPendingOf(byte[] name, RdbReader in, ConsumerGroup group, Map<StreamId, Pending> unowned) {
+        for (long left = in.length(); left > 0; left--) {
+            Pending entry = unowned.remove(StreamId.read(in.raw(StreamId.SIZE), 0));
+            if (entry == null) {
+                throw RdbReader.BAD_FORMAT;
+            }
+            group.putPending(new Pending(entry.id(), counted(in, name), entry.deliveredMillis(), entry.deliveries()));
+        }
     }
 
     private static byte[] readName(RdbReader in) {

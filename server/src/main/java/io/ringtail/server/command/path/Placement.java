@@ -123,7 +123,7 @@ final class Placement {
         }
         Unsettled unsettled = session.state().unsettled;
         // A clearing and a write may each be repeated with a later time, so one has to end before the other begins.
-        if (unsettled.hasClearing() || (Plan.clears(command) && unsettled.hasWrites())) {
+        if (unsettled.hasBarrier() || (Plan.clears(command) && unsettled.hasWrites())) {
             return Outcome.BEHIND;
         }
         if (transaction != null && !session.isForwarded() && plan.clears(transaction)) {

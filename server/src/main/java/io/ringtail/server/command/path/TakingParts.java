@@ -7,6 +7,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.session.Parts;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ final class TakingParts extends CommandParts.Steps {
 
     /** What undoes a move whose destination has not taken the element. */
     private @Nullable Part putBack;
+    private boolean isPuttingBack;
 
     private TakingParts(Taking taking, Request request, int database) {
         super(database);
@@ -104,9 +106,12 @@ final class TakingParts extends CommandParts.Steps {
 
     @Override
     List<Part> failed(byte[] error, List<byte[]> replies) {
-        Part undo = putBack;
-        putBack = null;
+        if (isPuttingBack) {
+            return end(ascii("-ERR the element was popped and may be lost, because neither list has taken it: "
+                    + new String(error, 1, error.length - 1, StandardCharsets.US_ASCII)));
+        }
+        isPuttingBack = true;
         step = _ -> end(error);
-        return undo == null ? end(error) : List.of(undo);
+        return putBack == null ? end(error) : List.of(putBack);
     }
 }
