@@ -61,7 +61,7 @@
 
     <!-- What a JVM that runs Ringtail needs; the launcher passes the same. -->
     <ringtail.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</ringtail.jvm.flags>
-    <!-- JVMs that share a module's tests. One where tests start processes or threads of their own, and where they would take each other's ports. -->
+    <!-- JVMs that share a module's tests. One where tests keep both cores busy by themselves. -->
     <ringtail.test.forks>1</ringtail.test.forks>
     <!-- What tests and their servers print goes to target/surefire-reports, a file for each class; false shows it as it comes. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
