@@ -102,7 +102,7 @@ class BenchSmokeTest {
                         .verbosity(VerboseMode.SILENT)
                         .build())
                 .run();
-        assertThat(results).hasSize(19).allSatisfy(result -> assertThat(
+        assertThat(results).hasSize(22).allSatisfy(result -> assertThat(
                         result.getPrimaryResult().getScore())
                 .isPositive());
     }

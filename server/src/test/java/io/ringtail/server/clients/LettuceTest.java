@@ -138,8 +138,8 @@ class LettuceTest {
             assertThatThrownBy(() -> redis.incr("text"))
                     .isInstanceOf(RedisCommandExecutionException.class)
                     .hasMessage("ERR value is not an integer or out of range");
-            assertThatThrownBy(() -> redis.lpush("list", "x"))
-                    .hasMessageStartingWith("ERR unknown command 'LPUSH', with args");
+            assertThatThrownBy(() -> redis.replicaofNoOne())
+                    .hasMessageStartingWith("ERR unknown command 'REPLICAOF', with args");
         } finally {
             client.shutdown(0, 2, TimeUnit.SECONDS);
         }

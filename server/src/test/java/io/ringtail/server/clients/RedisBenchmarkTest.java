@@ -46,7 +46,7 @@ class RedisBenchmarkTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-P 16", "--threads 2", "--threads 2 -P 16", "-3", "-k 0"})
-    void theTestsOfWhatIsThereRunWithoutAnError(String variant) throws Exception {
+    void theTestsOfStringsRunWithoutAnError(String variant) throws Exception {
         String fixed = "-t ping,set,get,incr,mset -n 2000 -c 50 -d 100 -r 100000 --csv";
         Program.Result result = benchmark((fixed + " " + variant).strip().split(" ", -1));
         assertThat(result.exitCode()).as(result.output()).isZero();
@@ -67,11 +67,9 @@ class RedisBenchmarkTest {
     }
 
     @Test
-    void aRunOfEverythingEndsAtTheFirstCommandThatIsNotThere() throws Exception {
+    void theDefaultListRunsToItsEnd() throws Exception {
         Program.Result result = benchmark("-n", "200", "-q");
-        assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.output())
-                .contains("PING_INLINE: ", "MBULK: ", "SET: ", "GET: ", "INCR: ")
-                .contains("Error from server: ERR unknown command 'LPUSH', with args beginning with: 'mylist' ");
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        assertThat(result.output()).contains("LPOP: ", "ZPOPMIN: ", "MSET (10 keys): ").doesNotContain("Error");
     }
 }

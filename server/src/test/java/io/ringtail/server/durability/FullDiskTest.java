@@ -31,12 +31,13 @@ final class FullDiskTest {
      * keep without writing it out.
      */
     @ParameterizedTest
-    @CsvSource({"192mb, 64m", "64mb, 128m"})
+    @CsvSource({"192mb, 104m", "64mb, 168m"})
     void writesAreRefusedWhileTheDiskIsFullAndGoOnAfterwards(String memoryLimit, String diskSize) throws Exception {
         String[] options = {"--memory-limit", memoryLimit};
         try (SmallDisk disk = new SmallDisk(directory.resolve("disk"), "size=" + diskSize)) {
             Path filler = disk.path().resolve("filler");
-            Files.write(filler, new byte[24 << 20]);
+            // Room for all memtables that wait: their log can go only when they have been written out.
+            Files.write(filler, new byte[64 << 20]);
             Path data = disk.path().resolve("store");
             int written;
             try (ServerProcess server = ServerProcess.start(data, options);
@@ -77,7 +78,7 @@ final class FullDiskTest {
     private static int fill(WireClient wire) throws Exception {
         int written = 0;
         while (true) {
-            assertThat(written).as("values of 20 kB on a disk of 64 MB").isLessThan(20_000);
+            assertThat(written).as("values of 20 kB on a small disk").isLessThan(20_000);
             wire.add("SET".getBytes(), ("k" + written).getBytes(), value(written));
             wire.flush();
             String answer = WireClient.text(wire.receive());
