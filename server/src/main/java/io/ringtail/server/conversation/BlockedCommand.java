@@ -203,6 +203,7 @@ final class BlockedCommand {
         } else {
             if (Parts.isError(reply)) {
                 context.services.metrics().error(new String(reply, 1, reply.length - 1, US_ASCII));
+                context.dispatcher.threadMetrics().failed(taking.command().index());
             }
             end(reply);
         }
