@@ -64,7 +64,8 @@ class BenchSmokeTest {
     @Test
     void scriptsAndMessagesAreMeasured() {
         Run run = bench(
-                "scripts", "--unpinned", "--rounds", "1", "--seconds", "0.002", "--warmup-seconds", "0", "--keys", "99");
+                "scripts", "--unpinned", "--rounds", "1", "--seconds", "0.002", "--warmup-seconds", "0", "--keys",
+                        "99");
         assertThat(run.code).as(run.output).isZero();
         assertThat(run.output).contains("rate limiter, one by one", "PUBLISH, 1 client", "Script killed");
     }

@@ -217,10 +217,12 @@ public final class RequestDecoder {
         while (into.count() < last.count()) {
             int first = at + 1;
             int size = 0;
-            for (at = first; at < Math.min(limit, first + PEEKED_DIGITS) && array[at] >= '0' && array[at] <= '9'; at++) {
+            for (at = first; at < Math.min(limit, first + PEEKED_DIGITS) && array[at] >= '0'
+                    && array[at] <= '9'; at++) {
                 size = size * 10 + array[at] - '0';
             }
-            if (size == 0 || array[first - 1] != '$' || array[first] == '0' || !endsLine(at) || !endsLine(at + 2 + size)) {
+            if (size == 0 || array[first - 1] != '$' || array[first] == '0' || !endsLine(at)
+                    || !endsLine(at + 2 + size)) {
                 return 0;
             }
             into.add(at + 2, size);

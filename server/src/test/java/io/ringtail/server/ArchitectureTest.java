@@ -133,7 +133,8 @@ class ArchitectureTest {
                     List.of("server.collection", "server.waiting",
                             "protocol", "protocol.client", "engine.record", "cluster.execution", "cluster.memory",
                             "cluster.message", "cluster.quorum", "cluster.topology", "server.command",
-                            "server.command.service", "server.config", "lua", "server.messaging", "server.metrics", "server.script", "server.session")),
+                            "server.command.service", "server.config", "lua", "server.messaging", "server.metrics",
+                                    "server.script", "server.session")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
                     "server.peer",
@@ -228,7 +229,8 @@ class ArchitectureTest {
     @Test
     void recordsAndTheDecisionsAboutThemArePure() {
         noClasses()
-                .that().resideInAnyPackage(ROOT + ".engine.record..", ROOT + ".engine.tree..", ROOT + ".cluster.clock..")
+                .that().resideInAnyPackage(
+                        ROOT + ".engine.record..", ROOT + ".engine.tree..", ROOT + ".cluster.clock..")
                 .should().dependOnClassesThat().resideInAnyPackage("java.nio.file..", "java.util.concurrent..", "io.netty..")
                 .check(CODE);
         noClasses()

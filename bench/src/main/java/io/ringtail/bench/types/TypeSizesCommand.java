@@ -40,7 +40,8 @@ public final class TypeSizesCommand implements Callable<Integer> {
     private static final int SPACE_WAIT_SECONDS = 600;
 
     /**
-     * Commands of one type. {@code K} is the key, {@code N} the number of a new element, {@code R} that of a random one.
+     * Commands of one type. {@code K} is the key, {@code N} the number of a new element, {@code R} that of a random
+     * one.
      */
     private record Type(String name, String add, String take, List<String> reads) {}
 
@@ -77,7 +78,8 @@ public final class TypeSizesCommand implements Callable<Integer> {
         }
         List<String> options = List.of("--maxclients", Integer.toString(waiting + 100));
         try (ServerUnderTest server =
-                        ServerUnderTest.ringtail(Main.class.getName(), -1, TypesCommand.memoryLimitMegabytes(), options);
+                        ServerUnderTest.ringtail(
+                                Main.class.getName(), -1, TypesCommand.memoryLimitMegabytes(), options);
                 TimedClient client = new TimedClient(server.port())) {
             for (Type type : TYPES) {
                 measure(client, type);
@@ -147,7 +149,8 @@ public final class TypeSizesCommand implements Callable<Integer> {
     }
 
     private static void row(TextTable table, String name, double... micros) {
-        table.row(name, TextTable.number(micros[0]), TextTable.number(micros[1]), TypesCommand.ratio(micros[1] / micros[0]));
+        table.row(name, TextTable.number(micros[0]), TextTable.number(micros[1]),
+                TypesCommand.ratio(micros[1] / micros[0]));
     }
 
     private void measureWaiting(ServerUnderTest server, TimedClient client) throws IOException {
@@ -156,7 +159,8 @@ public final class TypeSizesCommand implements Callable<Integer> {
         try {
             for (int i = 0; i < waiting; i++) {
                 sockets.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
-                sockets.getLast().getOutputStream().write(("BLPOP w" + i + " 0\r\n").getBytes(StandardCharsets.US_ASCII));
+                sockets.getLast().getOutputStream().write(
+                        ("BLPOP w" + i + " 0\r\n").getBytes(StandardCharsets.US_ASCII));
             }
             TextTable table = new TextTable().row("microseconds", "nobody waits", "many wait", "ratio");
             row(table, "RPUSH K N", without, micros(client, List.of("newlist"), "LPOP K", "RPUSH K N")[0]);
@@ -172,7 +176,8 @@ public final class TypeSizesCommand implements Callable<Integer> {
         long before = info(server, "everything", "table_bytes");
         for (Type type : TYPES) {
             long ignored = client.run("DEL", "small" + type.name);
-            tell("DEL of the large " + type.name + ": " + client.run("DEL", "large" + type.name) / 1000 + " microseconds");
+            tell("DEL of the large " + type.name + ": " + client.run("DEL", "large" + type.name) / 1000
+                    + " microseconds");
         }
         int seconds = 0;
         long now = before;

@@ -69,7 +69,8 @@ public final class TypesCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "redis-server and redis-benchmark have to be on the path");
         }
         int core = pins ? SERVER_CORE : -1;
-        try (ServerUnderTest ours = ServerUnderTest.ringtail(Main.class.getName(), core, memoryLimitMegabytes(), List.of());
+        try (ServerUnderTest ours =
+                ServerUnderTest.ringtail(Main.class.getName(), core, memoryLimitMegabytes(), List.of());
                 ServerUnderTest redis = ServerUnderTest.redis(core, List.of())) {
             for (int i = 0; i < warmupRounds * tests.size(); i++) {
                 double ignored = rate(ours, tests.get(i % tests.size()), Collections.max(pipelines));
@@ -95,7 +96,8 @@ public final class TypesCommand implements Callable<Integer> {
             cpuSeconds[test][turn % 2] += server.cpuSeconds() - before;
             other.resume();
         }
-        TextTable table = new TextTable().row("requests/s by " + pipeline, "Ringtail", "Redis", "ratio", "per CPU second");
+        TextTable table =
+                new TextTable().row("requests/s by " + pipeline, "Ringtail", "Redis", "ratio", "per CPU second");
         for (int test = 0; test < tests.size(); test++) {
             table.row(tests.get(test),
                     TextTable.number(Median.of(rates[test][0])),
@@ -112,12 +114,14 @@ public final class TypesCommand implements Callable<Integer> {
 
     private double rate(ServerUnderTest server, String test, int pipeline) throws IOException {
         // Long replies take long in redis-benchmark itself.
-        long count = test.startsWith("lrange") ? Math.max(1000, requests / 5) : pipeline > 1 ? 10L * requests : requests;
+        long count =
+                test.startsWith("lrange") ? Math.max(1000, requests / 5) : pipeline > 1 ? 10L * requests : requests;
         List<String> options = new ArrayList<>(List.of("-t", test, "-P", "" + pipeline, "-n", "" + count));
         if (random > 0) {
             options.addAll(List.of("-r", "" + random));
         }
-        List<String> lines = client.output(server.port(), options).lines().filter(line -> line.startsWith("\"")).toList();
+        List<String> lines =
+                client.output(server.port(), options).lines().filter(line -> line.startsWith("\"")).toList();
         if (lines.size() < 2) {
             throw new ParameterException(spec.commandLine(), "redis-benchmark has no test " + test);
         }

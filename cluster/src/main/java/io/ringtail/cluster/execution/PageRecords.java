@@ -123,7 +123,8 @@ final class PageRecords implements PageStore {
 
     private void count(int bytes) {
         ClientState client = execution.client;
-        if (readBytes > LOOP_BYTES_MAX && !client.attempt.writes && !client.staysOnLoop && !execution.section.isHeld()) {
+        if (readBytes > LOOP_BYTES_MAX && !client.attempt.writes && !client.staysOnLoop
+                && !execution.section.isHeld()) {
             execution.section.checkMayWait();
         }
         readBytes += bytes;

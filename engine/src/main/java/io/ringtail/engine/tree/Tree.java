@@ -314,7 +314,8 @@ public final class Tree {
         System.arraycopy(other.summary, 0, summary, 0, summary.length);
         for (long rank = 0; rank < other.count; rank++) {
             byte[] value = other.seek(rank).valueArray();
-            write(0, other.keyArray(), other.keyOffset(), other.keySize(), value, other.valueOffset(), other.valueSize());
+            write(0, other.keyArray(), other.keyOffset(), other.keySize(), value, other.valueOffset(),
+                    other.valueSize());
         }
     }
 

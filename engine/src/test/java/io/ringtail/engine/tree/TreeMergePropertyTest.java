@@ -97,7 +97,8 @@ class TreeMergePropertyTest {
             }
             // What is freed or void may still be read for a while.
             replica.stored.keySet().removeIf(id ->
-                    (replica.freed.contains(id) || replica.voided.contains(id.hlc())) && random.nextInt(10) < goneInTen);
+                    (replica.freed.contains(id) || replica.voided.contains(id.hlc()))
+                            && random.nextInt(10) < goneInTen);
             readWithPagesMissing(replica, random);
             replica.open(hlc, actor);
             assertEquals(replica.expected(), TreePropertyTest.contents(replica.tree).keySet());

@@ -64,7 +64,8 @@ class TreePropertyTest {
             } else {
                 boolean isFirst = random.nextBoolean();
                 String value = (isFirst ? model.pollFirstEntry() : model.pollLastEntry()).getValue();
-                assertEquals(value, new String(tree.seek(isFirst ? 0 : model.size()).value(), US_ASCII), "seed " + seed);
+                assertEquals(
+                        value, new String(tree.seek(isFirst ? 0 : model.size()).value(), US_ASCII), "seed " + seed);
                 tree.remove();
             }
             assertEquals(model.headMap(key).size(), tree.rank(bytes(key)), "seed " + seed);

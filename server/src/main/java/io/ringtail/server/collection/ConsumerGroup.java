@@ -197,7 +197,8 @@ public final class ConsumerGroup {
     /** Makes an entry pending, in place of what was noted of it. */
     public void putPending(Pending entry) {
         boolean ignored = acknowledge(entry.id);
-        byte[] value = new EntryBytes().addLong(entry.deliveredMillis).addLong(entry.deliveries).add(entry.consumer).copy();
+        byte[] value =
+                new EntryBytes().addLong(entry.deliveredMillis).addLong(entry.deliveries).add(entry.consumer).copy();
         tree.add(entry.id.writeTo(prefix(PENDING)), value, 0, value.length);
         tree.add(entry.id.writeTo(pendingPrefix(entry.consumer)), value, 0, 0);
     }

@@ -103,7 +103,8 @@ final class BlockedCommand {
         byte[][] fixed = IntStream.range(0, request.count()).mapToObj(request::bytes).toArray(byte[][]::new);
         int[] missing = {keys.length};
         for (int key : keys) {
-            Request last = Request.of(ascii("XREVRANGE"), fixed[key], ascii("+"), ascii("-"), ascii("COUNT"), ascii("1"));
+            Request last =
+                    Request.of(ascii("XREVRANGE"), fixed[key], ascii("+"), ascii("-"), ascii("COUNT"), ascii("1"));
             beside(last, false, (_, _) -> {}, reply -> {
                 // *1 · *2 · $size · id
                 String[] lines = new String(reply, 0, Math.min(reply.length, 64), US_ASCII).split("\r\n", -1);
@@ -223,7 +224,8 @@ final class BlockedCommand {
      */
     private void beside(
             Request command, boolean isFirst, BiConsumer<Session, ReplyWriter> ranHere, Consumer<byte[]> replied) {
-        SideRun run = new SideRun(context, client.peer(), client.database(), client.protocolVersion(), new SideRun.Task() {
+        SideRun run =
+                new SideRun(context, client.peer(), client.database(), client.protocolVersion(), new SideRun.Task() {
             @Override
             public Outcome run(Session session, ReplyWriter reply) {
                 Outcome outcome = Outcome.ANSWERED;

@@ -52,7 +52,8 @@ final class SideBySide {
         slots.set(slot);
         count++;
         bytes += size;
-        SideRun run = new SideRun(context, client.peer(), client.database(), client.protocolVersion(), new SideRun.Task() {
+        SideRun run =
+                new SideRun(context, client.peer(), client.database(), client.protocolVersion(), new SideRun.Task() {
             @Override
             public Outcome run(Session session, ReplyWriter out) {
                 return context.dispatcher.run(session, request, out);

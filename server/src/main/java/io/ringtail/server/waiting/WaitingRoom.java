@@ -105,7 +105,8 @@ public final class WaitingRoom implements KeyListener {
 
     /** How many places in lines are taken. */
     public synchronized int placeCount() {
-        return lines.values().stream().flatMap(ofKey -> ofKey.values().stream()).mapToInt(line -> line.guests.size()).sum();
+        return lines.values().stream().flatMap(ofKey -> ofKey.values().stream()).mapToInt(line -> line.guests.size())
+                .sum();
     }
 
     @Override

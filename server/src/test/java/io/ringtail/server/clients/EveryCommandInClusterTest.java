@@ -478,7 +478,8 @@ class EveryCommandInClusterTest {
                 .map(line -> line.replace("{port}", "" + cluster.port(0)).replace("{id}", cluster.id(0)))
                 .forEach(line -> {
                     String[] words = line.toLowerCase(Locale.ROOT).split(" ");
-                    boolean isSubcommand = List.of("object", "xgroup", "xinfo", "memory", "client", "command", "config", "module", "slowlog", "latency", "debug", "cluster",
+                    boolean isSubcommand = List.of("object", "xgroup", "xinfo", "memory", "client", "command", "config",
+                            "module", "slowlog", "latency", "debug", "cluster",
                                     "pubsub", "script", "function")
                             .contains(words[0]) && words.length > 1;
                     requests.computeIfAbsent(isSubcommand ? words[0] + "|" + words[1] : words[0], each -> new ArrayList<>()).add(line);

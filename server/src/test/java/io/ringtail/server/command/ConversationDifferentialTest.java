@@ -92,7 +92,8 @@ class ConversationDifferentialTest {
      * so.
      */
     private static final Set<String> ARITY_DIFFERS = Set.of(
-            "zrank", "zrevrank", "cluster|addslotsrange", "cluster|delslotsrange", "cluster|setslot", "cluster|replicate");
+            "zrank", "zrevrank", "cluster|addslotsrange", "cluster|delslotsrange", "cluster|setslot",
+                    "cluster|replicate");
 
     @TempDir
     static Path directory;

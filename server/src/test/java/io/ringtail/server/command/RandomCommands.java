@@ -11,8 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Commands of all types from the templates in {@code random-commands.txt}. {@code <a|b>} is one of them, {@code [a]} may
- * be left out, {@code (a)} comes up to five times, and {@code %word} is a random argument. A few commands are spoilt.
+ * Commands of all types from the templates in {@code random-commands.txt}. {@code <a|b>} is one of them, {@code [a]}
+ * may be left out, {@code (a)} comes up to five times, and {@code %word} is a random argument. A few commands are
+ * spoilt.
  */
 final class RandomCommands {
     static final List<String> KINDS = List.of("list", "zset", "stream", "set", "hash", "string");

@@ -110,7 +110,8 @@ class TreeCommandsTest {
     void randomMembersComeOnceUnlessTheCountIsNegative() throws IOException {
         repeat(1000, "ZADD z # m#");
         for (int count : new int[] {10, 900, 2000}) {
-            assertThat(words(client.ask("ZRANDMEMBER z " + count))).hasSize(Math.min(count, 1000)).doesNotHaveDuplicates();
+            assertThat(words(client.ask("ZRANDMEMBER z " + count))).hasSize(Math.min(count, 1000))
+                    .doesNotHaveDuplicates();
         }
         assertThat(words(client.ask("ZRANDMEMBER z -2000"))).hasSize(2000).allMatch(word -> word.startsWith("m"));
     }

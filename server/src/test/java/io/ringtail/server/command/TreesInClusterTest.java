@@ -56,7 +56,8 @@ class TreesInClusterTest {
     }
 
     private static String each(int count, String template) {
-        return IntStream.range(0, count).mapToObj(i -> " " + template.replace("#", "" + i)).collect(Collectors.joining());
+        return IntStream.range(0, count).mapToObj(i -> " " + template.replace("#", "" + i))
+                .collect(Collectors.joining());
     }
 
     private static void succeed(RespSocket client, String... commands) throws IOException {

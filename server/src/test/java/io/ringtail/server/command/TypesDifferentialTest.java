@@ -37,7 +37,8 @@ class TypesDifferentialTest {
 
     /** Times, and the shape of Redis' memory. */
     private static final Pattern OWN_NUMBERS =
-            Pattern.compile("(\"(?:idle|inactive|radix-tree-\\w+)\"|-\\d+\" \"(?!entries-)[\\w-]+\") :\\d+|:\\d{13}(?!\\d)");
+            Pattern.compile(
+                    "(\"(?:idle|inactive|radix-tree-\\w+)\"|-\\d+\" \"(?!entries-)[\\w-]+\") :\\d+|:\\d{13}(?!\\d)");
 
     private interface Asked {
         List<String> askAll(List<List<String>> requests) throws IOException;

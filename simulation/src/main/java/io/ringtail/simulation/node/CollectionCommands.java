@@ -17,7 +17,8 @@ enum CollectionCommands {
     STREAM;
 
     static CollectionCommands of(long seed, byte[] key) {
-        return values()[Math.floorMod(Long.hashCode(seed * 0x9E3779B97F4A7C15L) + key[key.length - 1], values().length)];
+        return values()[Math.floorMod(
+                Long.hashCode(seed * 0x9E3779B97F4A7C15L) + key[key.length - 1], values().length)];
     }
 
     List<String> add(String key, String member) {

@@ -133,7 +133,8 @@ final class ClientCommands {
             throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         }
         long id = call.integer(2);
-        List<Session> found = services.sessions().all().stream().filter(each -> each.id() == id && each.isBlocked()).toList();
+        List<Session> found =
+                services.sessions().all().stream().filter(each -> each.id() == id && each.isBlocked()).toList();
         found.forEach(waiting -> waiting.connection().unblock(call.count() == 4 && call.is(3, "ERROR")));
         call.reply().integer(found.size());
     }

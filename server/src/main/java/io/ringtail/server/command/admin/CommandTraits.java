@@ -70,7 +70,8 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
                 flags,
                 categories(flags, ""),
                 List.of(),
-                command.firstKey() <= 0 ? List.of() : List.of(new KeyGroup("", command.firstKey(), last, command.keyStep(), false, done)));
+                command.firstKey() <= 0 ? List.of() : List.of(
+                        new KeyGroup("", command.firstKey(), last, command.keyStep(), false, done)));
     }
 
     /**

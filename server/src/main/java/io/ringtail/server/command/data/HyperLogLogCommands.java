@@ -160,7 +160,8 @@ final class HyperLogLogCommands {
         for (int count = 1; count <= TESTED_COUNT; count++) {
             boolean ignored = counter.add(element.clear().addInt(count).array(), 0, element.size());
             // Six standard errors are 5 %.
-            if (Integer.bitCount(count) == 1 && Math.abs(HyperLogLog.estimate(counter.registers()) - count) > count / 20) {
+            if (Integer.bitCount(count) == 1
+                    && Math.abs(HyperLogLog.estimate(counter.registers()) - count) > count / 20) {
                 throw new CommandException("ERR TESTFAILED the estimate of " + count + " elements is wrong");
             }
         }

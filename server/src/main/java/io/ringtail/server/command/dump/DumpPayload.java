@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Redis' serialization of one value, as {@code DUMP} writes and {@code RESTORE} reads it: type (1) · value · footer. The
- * bytes of strings are {@link RdbWriter}'s, the packed forms of small collections {@link PackedElements}'. Lists, sorted
- * sets and streams are in {@link TreeDump}.
+ * bytes of strings are {@link RdbWriter}'s, the packed forms of small collections {@link PackedElements}'. Lists,
+ * sorted sets and streams are in {@link TreeDump}.
  *
  * <pre>
  *   0   string     string
@@ -195,7 +195,8 @@ public final class DumpPayload {
     }
 
     private static CommandException unsupported(int type) {
-        return new CommandException("ERR RESTORE of values of this type is not supported (serialized type " + type + ")");
+        return new CommandException(
+                "ERR RESTORE of values of this type is not supported (serialized type " + type + ")");
     }
 
     private static ElementChanges ofValkey(RdbReader in) {

@@ -71,7 +71,8 @@ public final class Dispatcher {
                 call.limits(settings.integer(Settings.DATABASES), settings.integer(Settings.PROTO_MAX_BULK_LEN)));
         for (Setting each : List.of(Settings.HLL_SPARSE_MAX_BYTES, Settings.STREAM_NODE_MAX_ENTRIES)) {
             services.configuration().whenChanged(each, settings -> call.typeSettings(new TypeSettings(
-                    settings.number(Settings.HLL_SPARSE_MAX_BYTES), settings.number(Settings.STREAM_NODE_MAX_ENTRIES))));
+                    settings.number(Settings.HLL_SPARSE_MAX_BYTES),
+                            settings.number(Settings.STREAM_NODE_MAX_ENTRIES))));
         }
     }
 

@@ -12,7 +12,8 @@ record GeoArea(GeoPoint center, boolean isBox, double eastMeters, double northMe
     private static final double HALF_EQUATOR_METERS = 20_037_726.37;
 
     /** The cell of the center and its neighbours, as steps to the east and north, in the order of Redis' replies. */
-    private static final int[][] AROUND = {{0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}};
+    private static final int[][] AROUND = {{0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1,
+            -1}};
 
     /** The scores {@code [from, to)}. */
     record Cell(double from, double to) {}

@@ -31,7 +31,8 @@ final class GeoCommands {
                 .keys(1, 1, 1)
                 .docs("geo", "3.2.0", "O(log N) for each place", "Answers where places are.",
                         "key [member [member ...]]");
-        table.add("geohash", -2, call -> each(call, point -> call.reply().bulk(point.geohash()), call.reply()::nullBulk))
+        table.add("geohash", -2, call ->
+                each(call, point -> call.reply().bulk(point.geohash()), call.reply()::nullBulk))
                 .flags(READONLY)
                 .keys(1, 1, 1)
                 .docs("geo", "3.2.0", "O(log N) for each place", "Answers the geohashes of places.",

@@ -212,7 +212,8 @@ final class GeoSearch {
 
     private void checkStored(String what) {
         if (destination > 0 && (withDistance || withHash || withPoint)) {
-            throw new CommandException("ERR " + what + " is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
+            throw new CommandException(
+                    "ERR " + what + " is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
         }
     }
 

@@ -164,7 +164,8 @@ final class StreamInfoCommands {
             field("name").bulk(consumer.name());
             field("pending").integer(group.pendingOf(consumer.name()).size());
             field("idle").integer(PendingCommands.idleMillis(call, consumer.seenMillis()));
-            field("inactive").integer(active == ConsumerGroup.NEVER ? active : PendingCommands.idleMillis(call, active));
+            field("inactive")
+                    .integer(active == ConsumerGroup.NEVER ? active : PendingCommands.idleMillis(call, active));
         });
     }
 }
