@@ -8,8 +8,11 @@ import io.ringtail.engine.compaction.TableInfo;
 import io.ringtail.engine.compaction.VoidMembers;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.ThreadNice;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.TokenRanges;
+import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.sstable.Sstable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 final class Compactor {
     private static final long IDLE_MILLIS = 1_000;
     private static final long RETRY_MILLIS = 10_000;
+    /** A memtable with the deletion of a large collection is written out so many times sooner. */
+    private static final int SOONER_TIMES = 10;
 
     private final Store store;
     private final @Nullable Thread thread;
@@ -63,6 +68,7 @@ final class Compactor {
     private @Nullable MemtableHandle aging;
 
     private long agingSinceNanos;
+    private boolean isAwaited;
 
     private volatile boolean running;
     private volatile long compactions;
@@ -71,7 +77,7 @@ final class Compactor {
 
     Compactor(Store store, StoreOptions storeOptions) {
         this.store = store;
-        this.voidMembers = new VoidMembers(store.compactionOptions());
+        this.voidMembers = new VoidMembers(store.compactionOptions(), this::voidsInMemory);
         this.nanos = storeOptions.sources().nanos();
         this.memtableAgeNanos = TimeUnit.MILLISECONDS.toNanos(storeOptions.memtableAgeMillis());
         this.nextLookNanos = nanos.getAsLong();
@@ -259,13 +265,25 @@ final class Compactor {
         return false;
     }
 
+    private boolean voidsInMemory(Key header, Record member) {
+        View view = store.retainView();
+        try {
+            Record held = new Record();
+            return view.active.memtable.get(header, held, ValuePart.NONE) && held.voids(member);
+        } finally {
+            store.releaseView(view);
+        }
+    }
+
     /** Has the active memtable written out when it has held something for long. */
     private void rotateWhenOld() {
         MemtableHandle active = store.view().active;
+        isAwaited = (voidMembers.takeAwaitsFlush() || isAwaited) && active == aging;
+        long ageNanos = isAwaited ? memtableAgeNanos / SOONER_TIMES : memtableAgeNanos;
         if (active != aging) {
             aging = active.memtable.isEmpty() ? null : active;
             agingSinceNanos = nanos.getAsLong();
-        } else if (aging != null && store.view().full.isEmpty() && nanos.getAsLong() - agingSinceNanos >= memtableAgeNanos) {
+        } else if (aging != null && store.view().full.isEmpty() && nanos.getAsLong() - agingSinceNanos >= ageNanos) {
             store.rotateIfActive(active);
             aging = null;
         }

@@ -255,7 +255,7 @@ public final class CompactionPicker {
         for (TableInfo table : level) {
             boolean within = false;
             for (TableInfo member : crowd) {
-                within |= member != table && member.holdsToken(table.minToken()) && member.holdsToken(table.maxToken());
+                within |= member != table && member.spans(table);
             }
             if (within && !crowd.contains(table)) {
                 inputs.add(table);
@@ -265,16 +265,19 @@ public final class CompactionPicker {
         return inputs.subList(0, Math.min(inputs.size(), options.maxInputs()));
     }
 
-    /** The tables at the token where most of them overlap; the first such token. */
+    /**
+     * The tables at the key where most of them overlap; the first such key. By tokens, the tables of one large
+     * collection would overlap however often they are merged.
+     */
     private static List<TableInfo> mostOverlapping(List<TableInfo> tables) {
         List<TableInfo> byStart = new ArrayList<>(tables);
-        byStart.sort((a, b) -> Long.compareUnsigned(a.minToken(), b.minToken()));
+        byStart.sort((a, b) -> TableInfo.compare(a.minKey(), b.minKey()));
         // Overlap grows only where a table begins, so the fullest point is one of those. Open tables are few: a level
         // is compacted before many overlap.
         List<TableInfo> open = new ArrayList<>();
         List<TableInfo> fullest = new ArrayList<>();
         for (TableInfo table : byStart) {
-            open.removeIf(other -> Long.compareUnsigned(other.maxToken(), table.minToken()) < 0);
+            open.removeIf(other -> TableInfo.compare(other.maxKey(), table.minKey()) < 0);
             open.add(table);
             if (open.size() > fullest.size()) {
                 fullest = new ArrayList<>(open);

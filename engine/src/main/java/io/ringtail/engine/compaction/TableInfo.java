@@ -1,5 +1,6 @@
 package io.ringtail.engine.compaction;
 
+import io.ringtail.engine.record.Key;
 import io.ringtail.engine.sstable.Sstable;
 import io.ringtail.engine.sstable.SstableProperties;
 
@@ -16,8 +17,8 @@ import io.ringtail.engine.sstable.SstableProperties;
 public record TableInfo(
         long fileId,
         long bytes,
-        long minToken,
-        long maxToken,
+        byte[] minKey,
+        byte[] maxKey,
         long entries,
         long tombstones,
         long expiring,
@@ -38,8 +39,8 @@ public record TableInfo(
         return new TableInfo(
                 table.fileId(),
                 table.bytes(),
-                properties.minToken(),
-                properties.maxToken(),
+                properties.minKey(),
+                properties.maxKey(),
                 properties.entries(),
                 properties.tombstones(),
                 properties.expiring(),
@@ -54,17 +55,35 @@ public record TableInfo(
 
     TableInfo withVoidMembers(long count) {
         return new TableInfo(
-                fileId, bytes, minToken, maxToken, entries, tombstones, expiring, expiryUpdates, minExpireAtMillis,
+                fileId, bytes, minKey, maxKey, entries, tombstones, expiring, expiryUpdates, minExpireAtMillis,
                 maxExpireAtMillis, minHlc, maxHlc, databases, count);
     }
 
+    public long minToken() {
+        return Key.token(minKey, 0);
+    }
+
+    public long maxToken() {
+        return Key.token(maxKey, 0);
+    }
+
+    static int compare(byte[] key, byte[] other) {
+        return Key.compare(key, 0, key.length, other, 0, other.length);
+    }
+
+    /** Whether all keys of the other lie between this one's first and last. */
+    boolean spans(TableInfo other) {
+        return compare(minKey, other.minKey) <= 0 && compare(other.maxKey, maxKey) <= 0;
+    }
+
+    /** By tokens: a header concerns all tables with members of its collection. */
     boolean overlaps(TableInfo other) {
-        return Long.compareUnsigned(minToken, other.maxToken) <= 0
-                && Long.compareUnsigned(other.minToken, maxToken) <= 0;
+        return Long.compareUnsigned(minToken(), other.maxToken()) <= 0
+                && Long.compareUnsigned(other.minToken(), maxToken()) <= 0;
     }
 
     boolean holdsToken(long token) {
-        return Long.compareUnsigned(minToken, token) <= 0 && Long.compareUnsigned(token, maxToken) <= 0;
+        return Long.compareUnsigned(minToken(), token) <= 0 && Long.compareUnsigned(token, maxToken()) <= 0;
     }
 
     /** Bytes this table would have if the whole ring were as densely filled as its own part of it. */
@@ -72,9 +91,20 @@ public record TableInfo(
         if (entries < FEW_ENTRIES) {
             return bytes;
         }
-        long span = maxToken - minToken;
-        double share = ((span >>> 1) * 2.0 + (span & 1)) / RING * (entries + 1) / (entries - 1);
-        return bytes / Math.min(1, Math.max(share, SMALLEST_SHARE));
+        if (minToken() != maxToken()) {
+            return bytes / share(maxToken() - minToken());
+        }
+        // A collection that fills tables is a ring of its own, of the hashes of its members.
+        return bytes / SMALLEST_SHARE / share(place(maxKey) - place(minKey));
+    }
+
+    private double share(long span) {
+        return Math.clamp(((span >>> 1) * 2.0 + (span & 1)) / RING * (entries + 1) / (entries - 1), SMALLEST_SHARE, 1);
+    }
+
+    private static long place(byte[] encoded) {
+        Key key = new Key().setEncoded(encoded, 0, encoded.length);
+        return key.hasSubkey() ? key.subkeyPlace() : 0;
     }
 
     /** How many entries a reader at {@code nowMillis} would find expired: exact at both ends, in between a guess. */

@@ -1,6 +1,8 @@
 package io.ringtail.engine.compaction;
 
 import io.ringtail.engine.record.HeaderAbove;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.TokenRanges;
 import io.ringtail.engine.sstable.Sstable;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /**
  * Finds tables with many members that compaction would drop. One small header in another table can make a million
@@ -25,23 +28,38 @@ import java.util.Map;
 public final class VoidMembers {
     private static final int BLOCKS = 64;
     private static final int ENTRIES_OF_BLOCK = 16;
+    /** A large member is long to read: one stands for all of its table, at one of so many looks. */
+    private static final int LOOKS_PER_LARGE_MEMBER = 8;
 
     private final long clockSkewMillis;
     private final Map<Long, Sample> samples = new HashMap<>();
+    private final BiPredicate<Key, Record> voidsInMemory;
     private long looks;
+    private boolean awaitsFlush;
 
     /**
-     * Of the entries looked at, how many were members, and how many of these are of no use. @param look when it was
-     * taken, in looks
+     * Of the entries looked at, how many were members, and how many of these are of no use.
+     *
+     * @param look when it was taken, in looks
+     * @param times how often the table was looked into before
      */
-    private record Sample(int entries, int members, int voided, long look) {
+    private record Sample(int entries, int members, int voided, long look, long times) {
         boolean mayComeToMatter() {
             return (long) members * CompactionPicker.REWRITTEN_PER_GARBAGE >= entries;
         }
     }
 
-    public VoidMembers(CompactionOptions options) {
+    /** @param voidsInMemory whether what the memtable has of a header makes a member void */
+    public VoidMembers(CompactionOptions options, BiPredicate<Key, Record> voidsInMemory) {
         this.clockSkewMillis = options.clockSkewMillis();
+        this.voidsInMemory = voidsInMemory;
+    }
+
+    /** Whether a table was found, since the last call, that is worth writing again once the memtable is on disk. */
+    public boolean takeAwaitsFlush() {
+        boolean awaited = awaitsFlush;
+        awaitsFlush = false;
+        return awaited;
     }
 
     /** What the picker is to know of a table. */
@@ -90,49 +108,80 @@ public final class VoidMembers {
     public void done(CompactionResult result) {
         long expected = result.task().inputs().stream().mapToLong(TableInfo::voidMembers).sum();
         if (2 * (result.entriesRead() - result.entriesWritten()) < expected) {
-            result.outputs().forEach(output -> samples.put(output.fileId(), new Sample(1, 0, 0, ++looks)));
+            result.outputs().forEach(output -> samples.put(output.fileId(), new Sample(1, 0, 0, ++looks, 0)));
         }
     }
 
     private boolean lookInto(Sstable table, List<Sstable> tables, Horizon horizon) throws IOException {
         Sample before = samples.get(table.fileId());
-        Sample now = sample(table, tables, horizon);
+        Sample now = sample(table, tables, horizon, before == null ? 0 : before.times + 1);
         samples.put(table.fileId(), now);
         return now.voided > (before == null ? 0 : before.voided);
     }
 
-    private Sample sample(Sstable table, List<Sstable> tables, Horizon horizon) throws IOException {
+    private Sample sample(Sstable table, List<Sstable> tables, Horizon horizon, long times) throws IOException {
         List<Sstable> outside = new ArrayList<>(tables);
         outside.remove(table);
         Purge purge =
                 new Purge(horizon, outside, new SetHeaders(tables, horizon.inMemtables()), clockSkewMillis, TokenRanges.NONE);
-        int entries = 0;
-        int members = 0;
-        int voided = 0;
+        Tally tally = new Tally(table, purge);
         int blocks = table.properties().blocks();
         int looked = Math.min(BLOCKS, blocks);
+        int large = 0;
         try {
             for (int i = 0; i < looked; i++) {
                 int block = (int) ((long) blocks * i / looked);
                 if (table.isLargeValue(block)) {
-                    // No member, and long to read: on a busy machine this thread would hold up a collection meanwhile.
-                    entries++;
-                    continue;
+                    large++;
+                } else {
+                    tally.read(block, ENTRIES_OF_BLOCK, 1);
                 }
-                try (RecordCursor cursor = table.cursorFrom(block)) {
-                    for (int entry = 0; entry < ENTRIES_OF_BLOCK && cursor.next(); entry++) {
-                        entries++;
-                        boolean isMember = HeaderAbove.isMember(cursor.key()) && cursor.record().isCausal();
-                        // Removed one by one they are counted as tombstones.
-                        boolean isCounted = isMember && !cursor.record().isTombstone();
-                        members += isMember ? 1 : 0;
-                        voided += purge.apply(cursor.key(), cursor.record()) == null && isCounted ? 1 : 0;
-                    }
-                }
+            }
+            byte[] last = table.properties().maxKey();
+            boolean endsInMember = HeaderAbove.isMember(new Key().setEncoded(last, 0, last.length));
+            if (large > 0 && endsInMember && times % LOOKS_PER_LARGE_MEMBER == 0) {
+                tally.read(blocks - 1, 1, large);
+            } else {
+                tally.entries += large;
+                tally.members += endsInMember ? large : 0;
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        return new Sample(entries, members, voided, ++looks);
+        awaitsFlush |= tally.voidInMemory * CompactionPicker.REWRITTEN_PER_GARBAGE >= tally.entries;
+        return new Sample(tally.entries, tally.members, tally.voided, ++looks, times);
+    }
+
+    /** A {@link Sample} while it is taken. */
+    private final class Tally {
+        private final Sstable table;
+        private final Purge purge;
+        int entries;
+        int members;
+        int voided;
+        int voidInMemory;
+
+        Tally(Sstable table, Purge purge) {
+            this.table = table;
+            this.purge = purge;
+        }
+
+        /** Counts each of some entries {@code weight} times. */
+        void read(int block, int count, int weight) {
+            try (RecordCursor cursor = table.cursorFrom(block)) {
+                for (int entry = 0; entry < count && cursor.next(); entry++) {
+                    boolean isMember = HeaderAbove.isMember(cursor.key()) && cursor.record().isCausal();
+                    // Removed one by one they are counted as tombstones.
+                    boolean isCounted = isMember && !cursor.record().isTombstone();
+                    entries += weight;
+                    members += isMember ? weight : 0;
+                    if (purge.apply(cursor.key(), cursor.record()) == null) {
+                        voided += isCounted ? weight : 0;
+                    } else if (isCounted && voidsInMemory.test(purge.headerKey(), cursor.record())) {
+                        voidInMemory += weight;
+                    }
+                }
+            }
+        }
     }
 }

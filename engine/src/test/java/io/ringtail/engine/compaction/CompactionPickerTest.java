@@ -2,7 +2,9 @@ package io.ringtail.engine.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.engine.record.Key;
 import io.ringtail.engine.sstable.SstableOptions;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,8 +40,8 @@ class CompactionPickerTest {
         TableInfo table = new TableInfo(
                 nextFileId++,
                 mib * MIB,
-                width * part,
-                width * part + width - 1,
+                keyAt(width * part),
+                keyAt(width * part + width - 1),
                 mib * 8192,
                 tombstones,
                 expiring,
@@ -52,6 +54,10 @@ class CompactionPickerTest {
                 0);
         tables.add(table);
         return table;
+    }
+
+    private static byte[] keyAt(long token) {
+        return ByteBuffer.allocate(Key.PREFIX_SIZE + 1).putLong(token).array();
     }
 
     private String pick(CompactionOptions options, Set<Long> inProgress) {
@@ -257,8 +263,8 @@ class CompactionPickerTest {
             tables.add(new TableInfo(
                     nextFileId++,
                     task.inputBytes() / parts,
-                    from + width * part,
-                    from + width * (part + 1) - 1,
+                    keyAt(from + width * part),
+                    keyAt(from + width * (part + 1) - 1),
                     task.inputBytes() / parts / 128,
                     0,
                     0,

@@ -266,7 +266,7 @@ class SetPurgeTest {
 
     @Test
     void aTableOfMembersThatAreVoidIsFoundAndAnotherIsNot() throws IOException {
-        VoidMembers found = new VoidMembers(OPTIONS);
+        VoidMembers found = new VoidMembers(OPTIONS, (_, _) -> false);
         Record header = withMembers(new Record(), 10, 1, true);
         memtable.put(header(), header);
         Sstable members = flushMembers(10, 1);
@@ -283,7 +283,7 @@ class SetPurgeTest {
         byte[] value = new byte[LARGE_VALUE_BYTES];
         Sstable large = flush(header(), new Record().setValue(10, 1, 0, value, 0, value.length));
         assertThat(large.isLargeValue(0)).isTrue();
-        VoidMembers found = new VoidMembers(OPTIONS);
+        VoidMembers found = new VoidMembers(OPTIONS, (_, _) -> false);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         assertThat(pick(found)).isEmpty();

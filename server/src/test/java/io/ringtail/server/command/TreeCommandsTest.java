@@ -128,6 +128,12 @@ class TreeCommandsTest {
     }
 
     @Test
+    void aGroupBeyondTheEndOfAnEmptiedStreamHasNoLag() throws IOException {
+        assertThat(pipeline(Stream.of("XADD s 1 f v", "XGROUP CREATE s g 9", "XDEL s 1", "XINFO GROUPS s")).getLast())
+                .endsWith("\"lag\" :0]]");
+    }
+
+    @Test
     void databasesAreSwappedWithAllTypesAndExpiries() throws IOException {
         repeat(500, "RPUSH k #");
         pipeline(Stream.of("EXPIREAT k 4102444800", "HSET h f v", "SELECT 1", "SET k text", "SWAPDB 0 1"));

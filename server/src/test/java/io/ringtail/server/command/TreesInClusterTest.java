@@ -176,6 +176,18 @@ class TreesInClusterTest {
     }
 
     @Test
+    void aRefusedReadOfStreamsOfTwoSlotsChangesNeither() throws IOException {
+        succeed(left, "XADD first 1 f v", "XGROUP CREATE first g 0");
+        assertThat(left.ask("XREADGROUP GROUP g c STREAMS first second > >"))
+                .isEqualTo("-NOGROUP No such key 'second' or consumer group 'g' in XREADGROUP with GROUP option");
+        succeed(left, "XGROUP CREATE second g 0 MKSTREAM");
+        for (String id : List.of("wrong", "$", "+")) {
+            assertThat(left.ask("XREADGROUP GROUP g c STREAMS first second > " + id)).startsWith("-ERR");
+        }
+        assertThat(left.ask("XINFO CONSUMERS first g")).isEqualTo("[]");
+    }
+
+    @Test
     void aTransactionThatAddsPagesKeepsTheOrderOfItsOtherWrites() throws IOException {
         succeed(left, "MULTI", "SET {t}text " + "x".repeat(9000), "RPUSH {t}list" + each(ELEMENTS, "#"),
                 "APPEND {t}text y", "LTRIM {t}list -2 -1", "EXEC");

@@ -8,12 +8,15 @@ import io.ringtail.server.command.Taking;
 import io.ringtail.server.session.Parts;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** How a command that is {@link Taking} is carried out when its keys lie in several slots. Made for one request. */
 final class TakingParts extends CommandParts.Steps {
+    private static final byte[] ONE = {'1'};
+
     private final Taking taking;
     private final Request request;
     private final int[] sources;
@@ -50,15 +53,26 @@ final class TakingParts extends CommandParts.Steps {
         return List.of(ofSource(which));
     }
 
-    /** Nothing is delivered unless all streams have the group: nobody has pending entries behind this id. */
+    /** Nothing is changed unless all streams have the group and all ids are valid. */
     private List<Part> checkGroups() {
+        int option = Taking.readOption(request, "GROUP");
+        if (option < 0) {
+            return readAll();
+        }
+        List<Part> checks = new ArrayList<>();
+        for (int which = 0; which < sources.length; which++) {
+            byte[] key = request.bytes(sources[which]);
+            int id = sources[which] + sources.length;
+            checks.add(part(database, ascii("XPENDING"), key, request.bytes(option + 1), ascii("0"), ascii("0"), ONE));
+            if (request.is(id, "$") || request.is(id, "+")) {
+                // XREAD would take these.
+                checks.add(ofSource(which));
+            } else if (!request.is(id, ">")) {
+                checks.add(part(database, ascii("XREAD"), ascii("COUNT"), ONE, ascii("STREAMS"), key, request.bytes(id)));
+            }
+        }
         step = _ -> readAll();
-        return IntStream.range(0, sources.length).mapToObj(which -> {
-            Request read = taking.ofSource(request, sources, which);
-            byte[][] arguments = IntStream.range(0, read.count()).mapToObj(read::bytes).toArray(byte[][]::new);
-            arguments[arguments.length - 1] = ascii(Long.toUnsignedString(-1));
-            return part(database, arguments);
-        }).toList();
+        return checks;
     }
 
     /** Each reply is an array or a map of one stream. */
@@ -106,9 +120,12 @@ final class TakingParts extends CommandParts.Steps {
 
     @Override
     List<Part> failed(byte[] error, List<byte[]> replies) {
+        String text = new String(error, 1, error.length - 3, StandardCharsets.ISO_8859_1);
+        if (text.startsWith("NOGROUP") && text.endsWith("'")) {
+            return end(("-" + text + " in XREADGROUP with GROUP option\r\n").getBytes(StandardCharsets.ISO_8859_1));
+        }
         if (isPuttingBack) {
-            return end(ascii("-ERR the element was popped and may be lost, because neither list has taken it: "
-                    + new String(error, 1, error.length - 1, StandardCharsets.US_ASCII)));
+            return end(ascii("-ERR the element was popped and may be lost: neither list has taken it: " + text + "\r\n"));
         }
         isPuttingBack = true;
         step = _ -> end(error);

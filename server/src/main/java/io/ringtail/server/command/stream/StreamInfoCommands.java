@@ -132,7 +132,7 @@ final class StreamInfoCommands {
         boolean mayHaveMissed = stream.size() == 0 || group.deliveredId().isBefore(stream.firstId());
         long read = isCounted && !mayHaveMissed && !stream.hasHoleFrom(group.deliveredId())
                 ? group.entriesRead()
-                : stream.addedThrough(group.deliveredId());
+                : stream.addedThrough(stream.size() == 0 ? stream.lastId() : group.deliveredId());
         field("last-delivered-id").bulk(group.deliveredId().toString());
         numberIf(isCounted, "entries-read", group.entriesRead());
         numberIf(read != OpenStream.UNKNOWN, "lag", stream.entriesAdded() - read);
