@@ -23,8 +23,8 @@ final class RandomCommands {
     private final Random random;
     private final List<String> templates = new ArrayList<>();
     private int lastId = 1;
-    private String template = "PING";
-    private List<String> last = List.of("PING");
+    private String template = "EXISTS list0";
+    private List<String> last = List.of("EXISTS", "list0");
 
     RandomCommands(Random random, boolean isOtherVersion) throws IOException {
         this.random = random;
