@@ -75,7 +75,10 @@ public enum MessageType {
     AWAIT(52),
     /** It is a waiting client's turn. */
     OFFER(54),
-    OFFER_REPLY(55);
+    OFFER_REPLY(55),
+    /** Users and the secret of the cluster. */
+    USERS(56),
+    USERS_REPLY(57);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[64];
 

@@ -10,7 +10,7 @@ public final class ProtocolVersion {
     public static final int OLDEST = 1;
 
     /** The newest that there is. */
-    public static final int LATEST = 10;
+    public static final int LATEST = 11;
 
     /**
      * From which on a record for several replicas of another data center is sent to one of them, which passes it on.
@@ -40,6 +40,9 @@ public final class ProtocolVersion {
 
     /** From which on there are lists, sorted sets and streams, and clients wait for their elements. */
     public static final int TREES = 10;
+
+    /** From which on nodes exchange users and secrets, and a forwarded script carries the permissions of its user. */
+    public static final int USERS = 11;
 
     private static final String PROPERTY = "ringtail.protocol.version";
 
