@@ -13,6 +13,7 @@ import io.ringtail.bench.load.RedisBenchmark;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SiblingsBenchCommand;
 import io.ringtail.bench.load.SystemUnderTest;
+import io.ringtail.bench.load.TlsBenchCommand;
 import io.ringtail.bench.scripts.ScriptsCommand;
 import io.ringtail.bench.sets.SetsBenchCommand;
 import io.ringtail.bench.types.TypeSizesCommand;
@@ -44,7 +45,8 @@ import picocli.CommandLine.Spec;
             GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, SetsBenchCommand.class,
             HashSizesCommand.class,
             TypesCommand.class,
-            TypeSizesCommand.class, SiblingsBenchCommand.class, ValuesBenchCommand.class, ScriptsCommand.class
+            TypeSizesCommand.class, SiblingsBenchCommand.class, TlsBenchCommand.class, ValuesBenchCommand.class,
+            ScriptsCommand.class
         },
         description = {
             "Measures a server under load, beside Redis where a redis-server is installed.",

@@ -15,6 +15,7 @@ import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.SlowLog;
 import io.ringtail.server.net.Listener;
 import io.ringtail.server.script.Scripts;
+import io.ringtail.server.security.Security;
 import io.ringtail.server.session.Pause;
 import io.ringtail.server.session.Sessions;
 import io.ringtail.server.waiting.WaitingRoom;
@@ -68,6 +69,7 @@ public final class Server implements AutoCloseable {
                 sessions,
                 new Messaging(configuration, sessions),
                 new Scripts(configuration, data.functions()),
+                new Security(configuration, table, sessions, data.users()),
                 new WaitingRoom(),
                 new Pause(),
                 new Metrics(),
@@ -120,6 +122,8 @@ public final class Server implements AutoCloseable {
      * @throws IOException naming the address that cannot be listened on
      */
     public int open() throws IOException {
+        services.security().open();
+        data.secure(services.security());
         services.scripts().open();
         int port = listener.reserve();
         ClusterView cluster = data.cluster();
@@ -127,10 +131,14 @@ public final class Server implements AutoCloseable {
             cluster.node().clusterClientPort(listener.clusterClientPort());
         }
         data.start(port);
+        services.security().awaitHeard();
         if (data.othersServe()) {
             listener.warmUp(() -> skipsWarmUp);
         }
         listener.serve();
+        if (tlsPort() != 0) {
+            LOG.info("clients are served with TLS on port {}", tlsPort());
+        }
         return port;
     }
 
@@ -163,6 +171,11 @@ public final class Server implements AutoCloseable {
         return listener.clusterClientPort();
     }
 
+    /** Where clients are served with TLS, once it is {@linkplain #open open}; 0 for nowhere. */
+    public int tlsPort() {
+        return listener.tlsPort();
+    }
+
     /** Lets {@link #awaitStop} return. Safe for concurrent use, from a signal's thread too. */
     public void requestStop() {
         stopAsked.countDown();
@@ -175,6 +188,7 @@ public final class Server implements AutoCloseable {
             return;
         }
         services.messaging().close();
+        services.security().tls().close();
         try {
             services.scripts().threads().close();
             listener.close();

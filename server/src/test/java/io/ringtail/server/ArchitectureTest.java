@@ -105,6 +105,12 @@ class ArchitectureTest {
                     List.of("protocol", "lua", "cluster.clock", "cluster.execution", "cluster.gossip",
                             "cluster.message", "cluster.node", "cluster.quorum", "cluster.ring", "cluster.topology",
                             "cluster.transport", "server.command", "server.config", "server.session")),
+            Map.entry(
+                    "server.security",
+                    List.of("protocol", "cluster.message", "cluster.node", "cluster.quorum", "cluster.ring",
+                            "cluster.topology", "cluster.transport", "server.command", "server.config",
+                            "server.session", "server.tls")),
+            Map.entry("server.tls", List.of("server.config")),
             Map.entry("server.config", List.of()),
             Map.entry("server.metrics", List.of()),
             Map.entry("server.session", List.of("protocol", "engine.record", "cluster.execution", "cluster.message")),
@@ -134,18 +140,19 @@ class ArchitectureTest {
                             "protocol", "protocol.client", "engine.record", "cluster.execution", "cluster.memory",
                             "cluster.message", "cluster.quorum", "cluster.topology", "server.command",
                             "server.command.service", "server.config", "lua", "server.messaging", "server.metrics",
-                                    "server.script", "server.session")),
+                                    "server.script", "server.security", "server.session")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
                     "server.peer",
-                    List.of("cluster.transport", "cluster.topology", "cluster.message", "server.config", "server.loop")),
+                    List.of("cluster.transport", "cluster.topology", "cluster.message", "server.config", "server.loop",
+                            "server.tls")),
             Map.entry(
                     "server.net",
                     List.of("protocol", "protocol.client", "cluster.execution", "cluster.memory", "cluster.quorum",
                             "cluster.transport",
                             "server.config", "server.loop", "server.metrics", "server.session",
-                                    "server.command.service", "server.conversation",
-                            "server.command")));
+                                    "server.command.service", "server.conversation", "server.command",
+                            "server.security", "server.tls")));
 
     /** What {@code docs/architecture.md} draws: a module knows those its arrows lead to. */
     private static final Map<String, Set<String>> MODULES = Map.of(

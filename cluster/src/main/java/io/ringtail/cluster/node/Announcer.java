@@ -39,6 +39,11 @@ public final class Announcer<K> {
     public interface Table<K> {
         Collection<K> names();
 
+        /** Members that speak an older version of the protocol are told nothing. */
+        default int sinceVersion() {
+            return ProtocolVersion.MESSAGES;
+        }
+
         /** Writes an item as it is now, also if it is gone. */
         void write(K name, MessageWriter out);
 
@@ -157,7 +162,7 @@ public final class Announcer<K> {
             int version = links.calls().version(id);
             return version == 0
                     ? !node.liveness().isDown(id)
-                    : version >= ProtocolVersion.MESSAGES && links.reaches(id);
+                    : version >= table.sinceVersion() && links.reaches(id);
         }
 
         long toldThrough() {
@@ -169,7 +174,7 @@ public final class Announcer<K> {
         }
 
         void send() {
-            boolean begins = needsAll && links.calls().version(id) >= ProtocolVersion.MESSAGES && links.reaches(id);
+            boolean begins = needsAll && links.calls().version(id) >= table.sinceVersion() && links.reaches(id);
             if (underWay >= 0 || (!begins && untold.isEmpty())) {
                 return;
             }

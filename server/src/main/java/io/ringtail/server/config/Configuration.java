@@ -1,5 +1,6 @@
 package io.ringtail.server.config;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,6 +29,7 @@ public final class Configuration {
     private final Map<Setting, Ceiling> ceilings = new ConcurrentHashMap<>();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private @Nullable ConfigurationFile file;
+    private volatile List<List<String>> users = List.of();
 
     /** The value in its canonical form. */
     public String text(Setting setting) {
@@ -138,7 +140,7 @@ public final class Configuration {
         }
     }
 
-    static ConfigurationException failed(String name, String reason) {
+    public static ConfigurationException failed(String name, String reason) {
         return new ConfigurationException(
                 "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + reason);
     }
@@ -177,5 +179,48 @@ public final class Configuration {
     /** Whether the value is not the default one. */
     public boolean differs(Setting setting) {
         return !text(setting).equals(setting.defaultText());
+    }
+
+    /** A copy on which {@link #change} has been tried. */
+    public Configuration with(Map<String, String> changes) {
+        Configuration copy = new Configuration();
+        copy.values.putAll(values);
+        copy.ceilings.putAll(ceilings);
+        copy.change(changes);
+        return copy;
+    }
+
+    /** The file that a setting names. A relative name is first looked for in the data directory, as in Redis. */
+    public Path path(Setting setting) {
+        try {
+            Path inData = Path.of(text(Settings.DATA_DIR)).resolve(text(setting));
+            return Files.exists(inData) ? inData : Path.of(text(setting));
+        } catch (IllegalArgumentException e) {
+            throw failed(setting.name(), "that is no name of a file");
+        }
+    }
+
+    /** The words behind {@code user}, of each such line. */
+    public List<List<String>> users() {
+        return users;
+    }
+
+    public void users(List<List<String>> lines) {
+        users = List.copyOf(lines);
+    }
+
+    /** Whether clients have no port without TLS. */
+    public boolean isTlsOnly() {
+        return integer(Settings.PORT) == 0 && differs(Settings.TLS_PORT);
+    }
+
+    /** The port for TLS, if there is one; 0 for any. */
+    public int tlsPort() {
+        return text(Settings.TLS_PORT).equals("auto") ? 0 : integer(Settings.TLS_PORT);
+    }
+
+    /** The port that the node is known by, and that its other ports follow from; 0 for any. */
+    public int clientPort() {
+        return isTlsOnly() ? tlsPort() : integer(Settings.PORT);
     }
 }

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +46,16 @@ public final class ConfigurationFile {
 
         List<String> lines = new ArrayList<>();
         Set<Setting> written = new HashSet<>();
+        boolean changesUsers = !said.users().equals(configuration.users());
+        int ownUsers = 0;
         for (String line : before.length == 0 ? List.<String>of() : ConfigurationText.lines(before)) {
             Directive directive = parsed(line);
+            if (directive != null && directive.name().equalsIgnoreCase("user")) {
+                ownUsers++;
+                if (changesUsers) {
+                    continue;
+                }
+            }
             Setting setting = directive == null ? null : Settings.find(RedisDirectives.settingName(directive.name()));
             boolean stays = setting == null || !setting.isSettable() || said.text(setting).equals(configuration.text(setting));
             if (directive == null || setting == null || stays) {
@@ -60,7 +69,18 @@ public final class ConfigurationFile {
                 lines.add(line(setting.name(), configuration, setting));
             }
         }
-        replace(real, ConfigurationText.bytes(lines, before));
+        if (changesUsers) {
+            if (ownUsers < said.users().size()) {
+                throw new IOException("an included file has 'user' lines; move them to this file or to an aclfile");
+            }
+            configuration.users().forEach(words -> lines.add(ConfigurationText.line(
+                    words.stream().map(Directive::quoted).collect(Collectors.joining(" ", "user ", "")))));
+        }
+        byte[] after = ConfigurationText.bytes(lines, before);
+        if (after.length > ConfigurationText.SIZE_MAX) {
+            throw new IOException("it would be too large to be read again; keep the users in an aclfile");
+        }
+        replace(real, after);
     }
 
     /** Null for a line that says nothing, or nothing that can be understood. */
@@ -72,7 +92,9 @@ public final class ConfigurationFile {
         }
     }
 
-    private static void replace(Path file, byte[] bytes) throws IOException {
+    /** Replaces a file, or the file that a link names, in one step. It keeps its permissions. */
+    public static void replace(Path named, byte[] bytes) throws IOException {
+        Path file = Files.exists(named) ? named.toRealPath() : named;
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(temporary);
         Files.createFile(temporary);

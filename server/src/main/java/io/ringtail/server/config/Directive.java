@@ -118,7 +118,9 @@ record Directive(String name, List<String> values, int commentIndex, boolean isO
 
     /** Passwords are what clients send, in whatever encoding. */
     private static boolean isSecret(String name) {
-        return name.equalsIgnoreCase(Settings.REQUIREPASS.name()) || name.equalsIgnoreCase(Settings.CLUSTER_SECRET.name());
+        return name.equalsIgnoreCase("user")
+                || name.equalsIgnoreCase(Settings.REQUIREPASS.name())
+                || name.equalsIgnoreCase(Settings.CLUSTER_SECRET.name());
     }
 
     private static String utf8(byte[] bytes) {

@@ -24,18 +24,11 @@ final class RedisDirectives {
             "commandlog-execution-slower-than", "slowlog-log-slower-than",
             "commandlog-slow-execution-max-len", "slowlog-max-len");
 
-    private static final String NO_USERS = "there are no users here but one, whose password is 'requirepass'";
-    private static final String NO_TLS = "there is no TLS here: everything would travel unencrypted";
     private static final String NO_MASTER = "no node has a master here; 'join HOST:NODE-PORT' makes it a member of a cluster";
     private static final String NO_MASTER_PASSWORD = "no node has a master here; nodes prove with 'cluster-secret' that they belong together";
 
     private static final Map<String, Promise> PROMISES = Map.ofEntries(
-            Map.entry("user", new Promise(NO_USERS, List.of())),
-            Map.entry("aclfile", new Promise(NO_USERS, List.of(""))),
-            Map.entry("rename-command", new Promise("commands cannot be renamed here: what it hides would be open", List.of())),
-            Map.entry("tls-port", new Promise(NO_TLS, List.of("0"))),
-            Map.entry("tls-cluster", new Promise(NO_TLS, List.of("no"))),
-            Map.entry("tls-replication", new Promise(NO_TLS, List.of("no"))),
+            Map.entry("rename-command", new Promise("commands cannot be renamed here; deny them by ACL", List.of())),
             Map.entry("replicaof", new Promise(NO_MASTER, List.of("", "no one"))),
             Map.entry("slaveof", new Promise(NO_MASTER, List.of("", "no one"))),
             Map.entry("masterauth", new Promise(NO_MASTER_PASSWORD, List.of(""))),
@@ -46,7 +39,7 @@ final class RedisDirectives {
 
     private static final Set<String> WITHOUT_EFFECT = Set.of(
             """
-            acl-pubsub-default acllog-max-len active-expire-effort activedefrag activerehashing always-show-logo
+            active-expire-effort activedefrag activerehashing always-show-logo
             active-defrag-cycle-max active-defrag-cycle-min active-defrag-cycle-us active-defrag-ignore-bytes
             active-defrag-max-scan-fields active-defrag-threshold-lower active-defrag-threshold-upper
             aof-disable-auto-gc aof-load-truncated aof-load-corrupt-tail-max-size aof-rewrite-cpulist aof_rewrite_cpulist
@@ -69,7 +62,7 @@ final class RedisDirectives {
             enable-debug-command enable-module-command enable-protected-configs extended-redis-compatibility
             gopher-enabled hash-max-listpack-entries hash-max-listpack-value hash-max-ziplist-entries hash-max-ziplist-value
             hide-user-data-from-log hz ignore-warnings import-mode io-threads-do-reads jemalloc-bg-thread
-            key-memory-histograms latency-tracking latency-tracking-info-percentiles
+            key-memory-histograms
             lazyexpire-nested-arbitrary-keys lazyfree-lazy-eviction lazyfree-lazy-expire lazyfree-lazy-server-del
             lazyfree-lazy-user-del lazyfree-lazy-user-flush lfu-decay-time lfu-log-factor
             list-compress-depth list-max-listpack-size list-max-ziplist-entries list-max-ziplist-size list-max-ziplist-value
@@ -94,9 +87,7 @@ final class RedisDirectives {
             slave-serve-stale-data slot-migration-max-failover-repl-bytes slowlog-entry-max-argc socket-mark-id
             stop-writes-on-bgsave-error stream-node-max-bytes
             syslog-enabled syslog-facility syslog-ident tcp-keepalive-probes
-            tls-auth-clients tls-auth-clients-user tls-ca-cert-dir tls-ca-cert-file tls-cert-file tls-ciphers tls-ciphersuites
-            tls-client-cert-file tls-client-key-file tls-client-key-file-pass tls-dh-params-file tls-key-file
-            tls-key-file-pass tls-prefer-server-ciphers tls-protocols tls-session-cache-size tls-session-cache-timeout
+            tls-auth-clients-user tls-dh-params-file tls-session-cache-size tls-session-cache-timeout
             tls-session-caching
             unixsocket unixsocketgroup unixsocketperm vset-force-single-threaded-execution
             zset-max-listpack-entries zset-max-listpack-value zset-max-ziplist-entries zset-max-ziplist-value

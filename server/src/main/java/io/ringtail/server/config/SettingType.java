@@ -1,9 +1,12 @@
 package io.ringtail.server.config;
 
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What texts a setting takes, and the one form in which it keeps them.
@@ -119,6 +122,19 @@ public interface SettingType {
             }
             return String.join(" ", words);
         });
+    }
+
+    /** Numbers from 0 to 100; perhaps none. */
+    static SettingType percentiles() {
+        SettingType words = words("PERCENT ...", 100);
+        return of(words.placeholder(), text -> text.isBlank() ? "" : Stream.of(words.canonical(text).split(" ", -1))
+                .map(word -> {
+                    if (!word.matches("[0-9]{1,3}(\\.[0-9]{1,9})?") || Double.parseDouble(word) > 100) {
+                        throw new IllegalArgumentException("percentiles are numbers from 0 to 100");
+                    }
+                    return new BigDecimal(word).stripTrailingZeros().toPlainString();
+                })
+                .collect(Collectors.joining(" ")));
     }
 
     /** A value the server has and nobody can change; asked for by clients of Redis. */

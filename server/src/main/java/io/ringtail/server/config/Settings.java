@@ -140,6 +140,12 @@ public final class Settings {
             SettingType.number(0, Integer.MAX_VALUE, "MILLISECONDS"),
             "0",
             "events slower than this are kept in LATENCY; 0 is none");
+    public static final Setting LATENCY_TRACKING = changeable(
+            "latency-tracking", SettingType.yesNo(), "yes",
+            "whether INFO latencystats and LATENCY HISTOGRAM show commands");
+    public static final Setting LATENCY_TRACKING_INFO_PERCENTILES = changeable(
+            "latency-tracking-info-percentiles", SettingType.percentiles(), "50 99 99.9",
+            "what INFO latencystats shows");
     public static final Setting SHUTDOWN_TIMEOUT = changeable(
             "shutdown-timeout",
             SettingType.number(0, 3600, "SECONDS"),
@@ -162,6 +168,58 @@ public final class Settings {
             "3600",
             "how long that may take; then it stops as it is");
 
+    // Users and TLS.
+    public static final Setting REQUIREPASS_GRACE = changeable(
+            "requirepass-grace", SettingType.number(0, 31_536_000, "SECONDS"), "0",
+            "how long the former requirepass stays valid after CONFIG SET");
+    public static final Setting CLUSTER_SECRET_GRACE = changeable(
+            "cluster-secret-grace", SettingType.number(0, 31_536_000, "SECONDS"), "3600",
+            "how long the former cluster-secret stays valid after CONFIG SET");
+    public static final Setting ACLFILE = fixedAtStart(
+            "aclfile", SettingType.text("FILE"), "", "the users, one on each line");
+    public static final Setting ACL_PUBSUB_DEFAULT = changeable(
+            "acl-pubsub-default", SettingType.oneOf("resetchannels", "allchannels"), "resetchannels",
+            "the channels of a new user");
+    public static final Setting ACLLOG_MAX_LEN = changeable(
+            "acllog-max-len", SettingType.number(0, 1_000_000, "COUNT"), "128", "entries that ACL LOG keeps");
+    public static final Setting TLS_PORT = fixedAtStart(
+            "tls-port", SettingType.numberOrAuto(0, 65535, "PORT"), "0",
+            "TCP port for clients with TLS; 0 is none, auto any free one; with it, port 0 is none");
+    public static final Setting TLS_CLUSTER = fixedAtStart(
+            "tls-cluster", SettingType.yesNo(), "no", "whether nodes use TLS between them");
+    public static final Setting TLS_REPLICATION = fixedAtStart(
+            "tls-replication", SettingType.yesNo(), "no", "the same as tls-cluster");
+    public static final Setting TLS_CERT_FILE = changeable(
+            "tls-cert-file", SettingType.text("FILE"), "", "the node's certificate, followed by intermediate ones");
+    public static final Setting TLS_KEY_FILE = changeable(
+            "tls-key-file", SettingType.text("FILE"), "", "the private key of tls-cert-file");
+    public static final Setting TLS_KEY_FILE_PASS = add(new Setting(
+            "tls-key-file-pass", SettingType.text("PASSWORD"), "", true, true, "decrypts tls-key-file"));
+    public static final Setting TLS_CLIENT_CERT_FILE = changeable(
+            "tls-client-cert-file", SettingType.text("FILE"), "",
+            "the certificate for connecting to other nodes, in place of tls-cert-file");
+    public static final Setting TLS_CLIENT_KEY_FILE = changeable(
+            "tls-client-key-file", SettingType.text("FILE"), "", "the private key of tls-client-cert-file");
+    public static final Setting TLS_CLIENT_KEY_FILE_PASS = add(new Setting(
+            "tls-client-key-file-pass", SettingType.text("PASSWORD"), "", true, true, "decrypts tls-client-key-file"));
+    public static final Setting TLS_CA_CERT_FILE = changeable(
+            "tls-ca-cert-file", SettingType.text("FILE"), "",
+            "the authorities that sign certificates of clients and nodes");
+    public static final Setting TLS_CA_CERT_DIR = changeable(
+            "tls-ca-cert-dir", SettingType.text("DIRECTORY"), "", "a directory with more authorities");
+    public static final Setting TLS_AUTH_CLIENTS = changeable(
+            "tls-auth-clients", SettingType.oneOf("yes", "no", "optional"), "yes",
+            "whether clients need a certificate");
+    public static final Setting TLS_PROTOCOLS = changeable(
+            "tls-protocols", SettingType.text("PROTOCOL ..."), "", "TLSv1.2 or TLSv1.3; empty is both");
+    public static final Setting TLS_CIPHERS = changeable(
+            "tls-ciphers", SettingType.text("LIST"), "", "the ciphers of TLS 1.2, in OpenSSL's notation");
+    public static final Setting TLS_CIPHERSUITES = changeable(
+            "tls-ciphersuites", SettingType.text("LIST"), "", "the ciphers of TLS 1.3, separated by colons");
+    public static final Setting TLS_PREFER_SERVER_CIPHERS = changeable(
+            "tls-prefer-server-ciphers", SettingType.yesNo(), "no",
+            "whether the order of tls-ciphers counts, and not the client's");
+
     // The other nodes of the cluster.
     public static final Setting CLUSTER_NAME = fixedAtStart(
             "cluster-name",
@@ -172,7 +230,7 @@ public final class Settings {
             "cluster-secret",
             SettingType.text("SECRET"),
             "",
-            false,
+            true,
             true,
             "what nodes prove to each other that they know; empty asks for none"));
     public static final Setting NODE_PORT = fixedAtStart(
@@ -319,6 +377,7 @@ public final class Settings {
     public static final Setting MAXMEMORY = compatible("maxmemory", "0", "data are limited by the disk, see memory-limit");
     public static final Setting MAXMEMORY_POLICY = compatible("maxmemory-policy", "noeviction", "nothing is evicted");
     public static final Setting CLUSTER_ENABLED = compatible("cluster-enabled", "yes", "told to clients that have come by cluster-client-port; others are told no");
+    public static final Setting MASTERAUTH = compatible("masterauth", "", "no node has a master");
     public static final Setting REPLICA_READ_ONLY = compatible("replica-read-only", "yes", "there are no replicas");
 
     /** Redis' older name of {@link #BUSY_REPLY_THRESHOLD}. */

@@ -28,7 +28,7 @@ public final class SettingsReader {
     private final List<String> problems = new ArrayList<>();
     private final Set<String> withoutEffect = new LinkedHashSet<>();
     private final List<String> remarks = new ArrayList<>();
-    private final List<DefaultUser> users = new ArrayList<>();
+    private final List<List<String>> users = new ArrayList<>();
     private long maxmemoryBytes;
     private boolean hasUnixSocket;
     private boolean hasMemoryLimit;
@@ -130,8 +130,9 @@ public final class SettingsReader {
             return;
         }
         String value = String.join(" ", directive.values());
-        if (name.equals("user") && DefaultUser.of(directive.values()) instanceof DefaultUser user) {
-            users.add(user);
+        if (name.equals("user")) {
+            // An option or a program may give the whole line as one value.
+            users.add(directive.values().size() > 1 ? directive.values() : List.of(value.strip().split("\\s+", -1)));
             return;
         }
         String refusal = RedisDirectives.refusal(name, value);
@@ -224,12 +225,8 @@ public final class SettingsReader {
             configuration.start(Settings.MEMORY_LIMIT.name(), Long.toString(limit));
             remarks.add("maxmemory is taken as memory-limit, " + (limit >> 20) + "mb: memory for caches and new data; what is more is on disk, and nothing is refused or evicted for it");
         }
-        for (DefaultUser user : users) {
-            if (!user.hasPassword(configuration.text(Settings.REQUIREPASS))) {
-                problems.add("'user default' cannot be ignored: its password is not the one of 'requirepass', which is the only one here");
-            }
-        }
-        if (hasUnixSocket && configuration.integer(Settings.PORT) == 0) {
+        configuration.users(users);
+        if (hasUnixSocket && configuration.integer(Settings.PORT) == 0 && !configuration.isTlsOnly()) {
             problems.add("'port 0' with 'unixsocket' cannot be had: there are no Unix sockets here, and port 0 is any free one");
         }
     }

@@ -157,6 +157,11 @@ final class BlockedCommand {
     }
 
     private void goOn() {
+        if (!isRunning && !isOver && lastWord == null && !offers.isEmpty()) {
+            // The user may have changed while the client waited.
+            String refusal = context.services.security().refusal(client, taking.command(), request);
+            lastWord = refusal == null ? null : ascii("-" + refusal + "\r\n");
+        }
         if (!isRunning && !isOver && lastWord != null) {
             end(lastWord);
         }
@@ -260,6 +265,10 @@ final class BlockedCommand {
     /** Ends the wait as its timeout would, or with an error. */
     void unblock(boolean withError) {
         if (lastWord == null) {
+            if (withError) {
+                context.services.metrics().error("UNBLOCKED");
+                context.dispatcher.threadMetrics().failed(taking.command().index());
+            }
             lastWord = withError ? UNBLOCKED : ascii(client.protocolVersion() == 3 ? "_\r\n" : "*-1\r\n");
         }
         goOn();

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -1004,6 +1005,15 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     @Override
     public void kill() {
         wire.close();
+    }
+
+    @Override
+    public void killIf(BooleanSupplier condition) {
+        EventLoopLoop.execute(context.loop, () -> {
+            if (condition.getAsBoolean()) {
+                wire.close();
+            }
+        });
     }
 
     @Override

@@ -109,6 +109,7 @@ public final class EventLoopContext {
         this.data = loopData.execution();
         this.post = services.messaging().openLoop(loop, this::beginTurn, loopData.links());
         services.scripts().openLoop(loopData.links());
+        services.security().openLoop(loopData.links());
         this.usher = new Usher(services.waiting(), loop, data, loopData.links());
         this.busyNanos = services.metrics().newLoop();
         this.dispatcher = new Dispatcher(services, data);

@@ -33,6 +33,10 @@ final class ForwardedCommand implements SideRun.Task {
         this.run = new SideRun(context, "node", forwarded.database(), forwarded.protocolVersion(), this);
         Session session = run.session();
         session.forwarded();
+        ForwardedRequest.Caller caller = forwarded.caller();
+        if (caller != null) {
+            session.principal(context.services.security().forwardedUser(caller.name(), caller.permissions()));
+        }
         session.state().staysOnLoop(true);
         session.state().countFor(acceptances);
         session.state().readLevel(forwarded.readLevel());

@@ -38,7 +38,6 @@ public final class Limits {
         configuration.whenChanged(
                 Settings.TCP_KEEPALIVE, settings -> keepAliveSeconds = settings.integer(Settings.TCP_KEEPALIVE));
         configuration.whenChanged(Settings.PROTECTED_MODE, this::readProtection);
-        configuration.whenChanged(Settings.REQUIREPASS, this::readProtection);
     }
 
     private void readProtocol(Configuration settings) {
@@ -60,8 +59,7 @@ public final class Limits {
     }
 
     private void readProtection(Configuration settings) {
-        protectedMode = settings.isYes(Settings.PROTECTED_MODE)
-                && settings.text(Settings.REQUIREPASS).isEmpty();
+        protectedMode = settings.isYes(Settings.PROTECTED_MODE);
     }
 
     /** What an authenticated client's requests may bring. */
@@ -91,7 +89,7 @@ public final class Limits {
         return keepAliveSeconds;
     }
 
-    /** Whether only clients on this machine are served. */
+    /** Whether only clients on this machine are served while no password is needed. */
     public boolean protectedMode() {
         return protectedMode;
     }

@@ -73,6 +73,7 @@ final class PartedCommand {
         });
         Session session = run.session();
         session.name(client.name());
+        session.principal(client.principal());
         session.announced(true);
         session.state().actFor(client.state());
         if (part.transaction()) {

@@ -31,6 +31,7 @@ import io.ringtail.server.command.service.DataStatistics;
 import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.loop.ControlLoop;
 import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.loop.OffloadPool;
@@ -41,7 +42,7 @@ import io.ringtail.server.peer.PeerFaults;
 import io.ringtail.server.peer.PeerMetrics;
 import io.ringtail.server.peer.PeerNetwork;
 import io.ringtail.server.peer.PeerOptions;
-import io.ringtail.server.script.FunctionStorage;
+import io.ringtail.server.security.Security;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -98,7 +99,8 @@ public final class ClusterDataSource implements DataSource {
     private volatile long missesBefore;
     private final MemoryBudget memory;
     private final LoadReport load;
-    private final FunctionFile functions;
+    private final NodeFile functions;
+    private final NodeFile users;
 
     private ClusterDataSource(
             Configuration configuration,
@@ -116,14 +118,15 @@ public final class ClusterDataSource implements DataSource {
         this.events = events;
         this.hintEvents = hintEvents;
         load = new LoadReport(options.directory());
-        functions = new FunctionFile(options.fileSystem(), options.directory(), store.nodeId());
+        functions = new NodeFile(options.fileSystem(), options.directory(), store.nodeId(), "functions", "RFUN", false);
+        users = new NodeFile(options.fileSystem(), options.directory(), store.nodeId(), "users", "RUSR", true);
         memory = MemoryBudget.of(
                 Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory(), options.blockCacheBytes());
         Sockets sockets = Sockets.best();
         pool = new OffloadPool(OFFLOAD_THREADS, ClusterDataSource::giveWay);
         control = new ControlLoop(sockets, pool);
         PeerOptions peerOptions = PeerOptions.of(
-                configuration, store.nodeId(), System.currentTimeMillis(), configuration.integer(Settings.PORT));
+                configuration, store.nodeId(), System.currentTimeMillis(), configuration.clientPort());
         network = new PeerNetwork(
                 peerOptions, sockets, control.loop(), pool, new PeerFaults(), new PeerMetrics());
         QuorumOptions quorums = new QuorumOptions(
@@ -410,8 +413,18 @@ public final class ClusterDataSource implements DataSource {
     }
 
     @Override
-    public FunctionStorage functions() {
+    public SmallFile functions() {
         return functions;
+    }
+
+    @Override
+    public SmallFile users() {
+        return users;
+    }
+
+    @Override
+    public void secure(Security security) {
+        network.secure(security::clusterSecrets, security.tls());
     }
 
     @Override

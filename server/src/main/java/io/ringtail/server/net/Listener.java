@@ -25,6 +25,7 @@ import io.ringtail.server.conversation.Limits;
 import io.ringtail.server.conversation.WorkerPool;
 import io.ringtail.server.loop.Addresses;
 import io.ringtail.server.loop.Sockets;
+import io.ringtail.server.security.Accounts;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Sessions;
 import java.io.IOException;
@@ -186,7 +187,10 @@ public final class Listener {
     private void accept(Channel channel) {
         services.metrics().connectionsReceived.increment();
         Sessions sessions = services.sessions();
-        if (limits.protectedMode() && !Addresses.isLoopback(channel.remoteAddress())) {
+        maybeEncrypt(channel);
+        Accounts accounts = services.security().accounts();
+        boolean isOpen = accounts.isOpen();
+        if (limits.protectedMode() && isOpen && !Addresses.isLoopback(channel.remoteAddress())) {
             refuse(channel, PROTECTED);
             return;
         }
@@ -195,10 +199,26 @@ public final class Listener {
             return;
         }
         keepAlive(channel);
-        Session session = serve(channel, services.configuration().text(Settings.REQUIREPASS).isEmpty());
+        Session session = serve(channel, isOpen);
+        session.principal(accounts.defaultAccount());
         if (reserved.isForClusterClients(channel.localAddress())) {
             session.state().answeredTokens(services.maps()::ownTokens);
         }
+    }
+
+    /** The port of cluster clients is announced to all of them, so it speaks whatever the other ports speak. */
+    private void maybeEncrypt(Channel channel) {
+        int tlsPort = reserved.tlsPort();
+        boolean isRequired = tlsPort == reserved.port()
+                || (channel.localAddress() instanceof InetSocketAddress local && local.getPort() == tlsPort);
+        if (tlsPort != 0 && (isRequired || reserved.isForClusterClients(channel.localAddress()))) {
+            TlsGate.install(channel, services.security().tls(), isRequired);
+        }
+    }
+
+    /** Where clients are served with TLS, from {@link #reserve} on; 0 for nowhere. */
+    public int tlsPort() {
+        return reserved.tlsPort();
     }
 
     private Session serve(Channel channel, boolean authenticated) {
@@ -206,7 +226,10 @@ public final class Listener {
         if (context == null) {
             throw new IllegalStateException("a connection on an unknown event loop");
         }
-        channel.config().setRecvByteBufAllocator(context.receiveBuffer);
+        if (channel.pipeline().get(TlsGate.class) == null) {
+            // TLS may keep what was read until a record is whole, so it cannot share the loop's buffer.
+            channel.config().setRecvByteBufAllocator(context.receiveBuffer);
+        }
         SocketWire handler = new SocketWire(context, channel, authenticated);
         channel.pipeline().addLast(handler);
         return handler.session();

@@ -75,7 +75,8 @@ final class ReadingWatch {
         }
         long taken = taken();
         boolean wasSilent = isSilent;
-        isSilent = taken == takenBefore;
+        // What TLS adds to the replies that wait makes it less.
+        isSilent = taken <= takenBefore;
         takenBefore = taken;
         schedule();
         if (isSilent && !wasSilent) {

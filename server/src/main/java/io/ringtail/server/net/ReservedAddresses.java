@@ -19,13 +19,15 @@ import org.slf4j.LoggerFactory;
  * sockets that are bound and no more. Confined to the thread that starts the server.
  *
  * @param port the one of all clients
+ * @param tlsPort 0 for none; the same as {@code port} when all clients need TLS
  * @param clusterClientPort the one of clients that know clusters; the same as {@code port} when they have none of their
  * own
  * @param addresses in the order of the configuration, those of {@code port} first, without those that may be missing
  * and are
  */
-record ReservedAddresses(int port, int clusterClientPort, List<Reserved> addresses) implements AutoCloseable {
-    static final ReservedAddresses NONE = new ReservedAddresses(0, 0, List.of());
+record ReservedAddresses(int port, int tlsPort, int clusterClientPort, List<Reserved> addresses)
+        implements AutoCloseable {
+    static final ReservedAddresses NONE = new ReservedAddresses(0, 0, 0, List.of());
 
     private static final Logger LOG = LoggerFactory.getLogger(ReservedAddresses.class);
     private static final int PORT_DISTANCE = 5_000;
@@ -41,10 +43,12 @@ record ReservedAddresses(int port, int clusterClientPort, List<Reserved> address
     static ReservedAddresses of(Configuration configuration) throws IOException {
         List<String> hosts = configuration.words(Settings.BIND);
         List<Reserved> taken = new ArrayList<>();
-        int port = take(hosts, configuration.integer(Settings.PORT), taken);
+        int port = take(hosts, configuration.clientPort(), taken);
+        int tlsPort = configuration.isTlsOnly() ? port
+                : configuration.differs(Settings.TLS_PORT) ? take(hosts, configuration.tlsPort(), taken) : 0;
         String wanted = configuration.text(Settings.CLUSTER_CLIENT_PORT);
         if (wanted.equals("off")) {
-            return new ReservedAddresses(port, port, taken);
+            return new ReservedAddresses(port, tlsPort, port, taken);
         }
         boolean isAuto = wanted.equals("auto");
         int clusterClientPort = isAuto ? besides(port, configuration) : Integer.parseInt(wanted);
@@ -52,7 +56,7 @@ record ReservedAddresses(int port, int clusterClientPort, List<Reserved> address
             List<Reserved> more = new ArrayList<>();
             clusterClientPort = take(hosts, clusterClientPort, more);
             taken.addAll(more);
-            return new ReservedAddresses(port, clusterClientPort, taken);
+            return new ReservedAddresses(port, tlsPort, clusterClientPort, taken);
         } catch (IOException e) {
             if (!isAuto) {
                 close(taken);
@@ -60,7 +64,7 @@ record ReservedAddresses(int port, int clusterClientPort, List<Reserved> address
             }
             LOG.warn("{}: clients that know clusters are sent to port {} like all others, and count every key once for each node;"
                     + " cluster-client-port gives them another", e.getMessage(), port);
-            return new ReservedAddresses(port, port, taken);
+            return new ReservedAddresses(port, tlsPort, port, taken);
         }
     }
 
@@ -69,7 +73,7 @@ record ReservedAddresses(int port, int clusterClientPort, List<Reserved> address
      * was any.
      */
     private static int besides(int port, Configuration configuration) {
-        if (configuration.integer(Settings.PORT) == 0) {
+        if (configuration.clientPort() == 0) {
             return 0;
         }
         return port + PORT_DISTANCE <= 65535 ? port + PORT_DISTANCE : port - PORT_DISTANCE;

@@ -28,6 +28,7 @@ final class Admission implements PeerSocket.User {
     private final long deadlineNanos;
     private State state = State.HELLO_AWAITED;
     private int version;
+    private String secret = "";
     private byte[] helloBytes = new byte[0];
     private byte[] challengeBytes = new byte[0];
     private Handshake.@Nullable Hello hello;
@@ -82,11 +83,11 @@ final class Admission implements PeerSocket.User {
             refuse(Refusal.OWN_ID);
         } else if (clusterId != 0 && peer.clusterId() != 0 && clusterId != peer.clusterId()) {
             refuse(Refusal.OTHER_CLUSTER);
-        } else if (received.hasSecret() == options.secret().isEmpty()) {
+        } else if (received.hasSecret() != network.secrets().isRequired()) {
             refuse(Refusal.SECRET_MISSING);
         } else {
             challengeBytes = Handshake.encode(new Handshake.Challenge(
-                    version, !options.secret().isEmpty(), network.identity(), network.nonce()));
+                    version, received.hasSecret(), network.identity(), network.nonce()));
             state = State.PROOF_AWAITED;
             socket.queue(challengeBytes, 0, challengeBytes.length);
         }
@@ -94,15 +95,16 @@ final class Admission implements PeerSocket.User {
 
     private void proved(byte[] proof) {
         Handshake.Hello from = java.util.Objects.requireNonNull(hello);
-        String secret = network.options().secret();
         if (!socket.isQuiet()) {
             throw new FrameException("PROOF before CHALLENGE, or something behind it");
         }
-        if (!Handshake.equal(Handshake.proofOfConnecting(secret, helloBytes, challengeBytes), proof)) {
+        String known = network.secrets().proved(from.identity().nodeId(), proof, helloBytes, challengeBytes);
+        if (known == null) {
             refuse(Refusal.SECRET);
         } else if (!acceptor.enter(from.identity().nodeId())) {
             refuse(Refusal.TOO_MANY);
         } else {
+            secret = known;
             state = State.MOVING;
             acceptor.forget(this);
             LoopLinks chosen = acceptor.assign(from.purpose());
@@ -143,7 +145,7 @@ final class Admission implements PeerSocket.User {
         chosen.accept(socket, from.identity().nodeId(), version);
         network.metrics().link(from.identity().nodeId()).protocolVersion = from.versionMax();
         byte[] ready = Handshake.encodeReady(
-                Handshake.proofOfAccepting(network.options().secret(), helloBytes, challengeBytes));
+                Handshake.proofOfAccepting(secret, helloBytes, challengeBytes));
         socket.queue(ready, 0, ready.length);
         socket.channel().config().setAutoRead(true);
         network.peerContacted(from.identity().nodeId());

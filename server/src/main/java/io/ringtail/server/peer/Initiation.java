@@ -43,6 +43,7 @@ final class Initiation implements PeerSocket.User {
     private byte[] challenge = new byte[0];
     private Handshake.@Nullable Identity peer;
     private int version;
+    private String secret = "";
     private long helloNanos;
     private long clockAheadMillis;
 
@@ -130,7 +131,7 @@ final class Initiation implements PeerSocket.User {
                 Handshake.VERSION_MIN,
                 Handshake.VERSION_MAX,
                 links.isControl() ? Handshake.Purpose.CONTROL : Handshake.Purpose.DATA,
-                !options.secret().isEmpty(),
+                links.network().secrets().isRequired(),
                 reached == null ? links.network().identity() : links.network().identity().ofNoCluster(),
                 links.network().nonce(),
                 options.clusterName()));
@@ -170,7 +171,7 @@ final class Initiation implements PeerSocket.User {
             return;
         }
         OutgoingLink known = link;
-        String secret = links.network().options().secret();
+        secret = links.network().secrets().toProve(other.nodeId());
         if (version < Handshake.VERSION_MIN || version > Handshake.VERSION_MAX) {
             refuse(Refusal.VERSION);
         } else if (known != null && known.memberId != other.nodeId()) {
@@ -189,7 +190,6 @@ final class Initiation implements PeerSocket.User {
     }
 
     private void ready(byte[] proof) {
-        String secret = links.network().options().secret();
         if (!Handshake.equal(Handshake.proofOfAccepting(secret, hello, challenge), proof)) {
             refuse(Refusal.SECRET);
             return;
@@ -219,6 +219,9 @@ final class Initiation implements PeerSocket.User {
     private void refused(Handshake.Refused by) {
         Refusal refusal = Refusal.of(by.code());
         String text = refusal == null ? "for reason " + by.code() : refusal.text();
+        if (refusal == Refusal.SECRET && peer != null) {
+            links.network().secrets().refused(peer.nodeId(), secret);
+        }
         if (refusal == Refusal.VERSION) {
             text += " (it speaks " + by.versionMin() + " to " + by.versionMax() + ", this node "
                     + Handshake.VERSION_MIN + " to " + Handshake.VERSION_MAX + ")";
@@ -267,6 +270,6 @@ final class Initiation implements PeerSocket.User {
 
     @Override
     public void closed() {
-        fail("the connection broke in the handshake", false);
+        fail("the connection broke in the handshake; do tls-cluster and the certificates agree?", false);
     }
 }

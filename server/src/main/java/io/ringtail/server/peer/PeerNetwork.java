@@ -8,6 +8,7 @@ import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.loop.OffloadPool;
 import io.ringtail.server.loop.RateLimitedLog;
 import io.ringtail.server.loop.Sockets;
+import io.ringtail.server.tls.Tls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +53,8 @@ public final class PeerNetwork implements Links {
     private final RateLimitedLog clocks = new RateLimitedLog(LOG);
     private final Map<Refusal, RateLimitedLog> refusals = new EnumMap<>(Refusal.class);
     private volatile long clusterId;
+    private volatile PeerSecrets secrets;
+    private volatile @Nullable Tls tls;
 
     /** @param control the control loop's, made of {@code sockets} as all other loops are */
     public PeerNetwork(
@@ -60,6 +65,7 @@ public final class PeerNetwork implements Links {
             PeerFaults faults,
             PeerMetrics metrics) {
         this.options = options;
+        this.secrets = new PeerSecrets(() -> List.of(options.secret()));
         this.sockets = sockets;
         this.pool = pool;
         this.faults = faults;
@@ -79,6 +85,12 @@ public final class PeerNetwork implements Links {
         LoopLinks links = new LoopLinks(this, new EventLoopLoop(eventLoop, pool), false);
         data.add(links);
         return links;
+    }
+
+    /** Before {@link #open}: the secrets that are valid at any time, in place of that of the options, and TLS. */
+    public void secure(Supplier<List<String>> validSecrets, Tls encryption) {
+        secrets = new PeerSecrets(validSecrets);
+        tls = encryption;
     }
 
     /** The links of the control loop. */
@@ -140,6 +152,14 @@ public final class PeerNetwork implements Links {
 
     PeerOptions options() {
         return options;
+    }
+
+    PeerSecrets secrets() {
+        return secrets;
+    }
+
+    @Nullable Tls tls() {
+        return tls;
     }
 
     Sockets sockets() {

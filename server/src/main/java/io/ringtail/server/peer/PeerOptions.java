@@ -84,7 +84,7 @@ public record PeerOptions(
         if (!port.equals("auto")) {
             return Integer.parseInt(port);
         }
-        if (configuration.integer(Settings.PORT) == 0) {
+        if (configuration.clientPort() == 0) {
             return 0;
         }
         return clientPort + PORT_DISTANCE <= 65535 ? clientPort + PORT_DISTANCE : clientPort - PORT_DISTANCE;

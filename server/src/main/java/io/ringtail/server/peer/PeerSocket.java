@@ -10,9 +10,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.netty.handler.ssl.SslHandler;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.server.loop.Addresses;
 import io.ringtail.server.loop.SharedReceiveBuffer;
+import io.ringtail.server.tls.Tls;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -93,8 +95,14 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-        channel.config().setRecvByteBufAllocator(socket.new ReceiveBuffer());
-        // TLS has its place here, before the frames.
+        Tls tls = links.network().tls();
+        SslHandler encryption = tls == null ? null : tls.forNode(channel.alloc(), channel.parent() != null);
+        if (encryption == null) {
+            channel.config().setRecvByteBufAllocator(socket.new ReceiveBuffer());
+        } else {
+            // It may keep what was read until a record is whole, so it cannot share the loop's buffer.
+            channel.pipeline().addLast(encryption);
+        }
         channel.pipeline().addLast(socket);
         return socket;
     }
@@ -468,7 +476,10 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof IOException) {
+        String failure = Tls.failure(cause);
+        if (failure != null) {
+            fail(failure);
+        } else if (cause instanceof IOException) {
             LOG.debug("the connection with {} broke: {}", this, cause.toString());
         } else {
             LOG.error("the connection with {} failed", this, cause);

@@ -6,6 +6,7 @@ import io.ringtail.lua.Interpreter;
 import io.ringtail.lua.Library;
 import io.ringtail.lua.ScriptException;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.config.SmallFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,14 +51,14 @@ public final class Libraries {
     /** The library is null for a deletion or a flush, and for code that this node could not load. */
     private record Held(CodeEntry entry, @Nullable Library library) {}
 
-    private final FunctionStorage storage;
+    private final SmallFile storage;
     private final Supplier<Interpreter> interpreters;
     private final Consumer<String> changed;
     private volatile Map<String, Held> byName = Map.of();
     private volatile Map<String, Callable> functions = Map.of();
 
     /** @param changed told the names that other nodes should learn */
-    Libraries(FunctionStorage storage, Supplier<Interpreter> interpreters, Consumer<String> changed) {
+    Libraries(SmallFile storage, Supplier<Interpreter> interpreters, Consumer<String> changed) {
         this.storage = storage;
         this.interpreters = interpreters;
         this.changed = changed;

@@ -10,6 +10,7 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.session.Session;
 import java.io.IOException;
 import java.util.Set;
@@ -39,7 +40,7 @@ public final class Scripts {
     /** There from the first loop on, if the data are those of a node. */
     private volatile @Nullable ScriptExchange exchange;
 
-    public Scripts(Configuration configuration, FunctionStorage storage) {
+    public Scripts(Configuration configuration, SmallFile storage) {
         memoryBytes = Math.min(configuration.number(Settings.SCRIPT_MEMORY_LIMIT), HEAP_BYTES / 12);
         cache = new ScriptCache(Math.min(HEAP_BYTES / 32, 32 << 20), name -> announce(false, name));
         libraries = new Libraries(storage, this::newInterpreter, name -> announce(true, name));

@@ -1,11 +1,15 @@
 package io.ringtail.server.session;
 
 import io.ringtail.protocol.Request;
+import java.util.function.BooleanSupplier;
 
 /** A session's socket, as far as commands may act on it. Safe for concurrent use. */
 public interface Connection {
     /** Closes it at once; what was not sent is lost. */
     void kill();
+
+    /** Closes it if a condition holds, which is tested on the connection's loop. */
+    default void killIf(BooleanSupplier condition) {}
 
     /**
      * Sends bytes that are encoded already, between two replies; closes the connection when its peer has left too much

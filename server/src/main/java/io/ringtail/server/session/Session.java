@@ -25,6 +25,7 @@ public final class Session {
     private String libraryVersion = "";
     private int database;
     private boolean authenticated;
+    private volatile @Nullable Principal principal;
     private int protocolVersion = 2;
     private ReplyMode replyMode = ReplyMode.ON;
     private boolean monitor;
@@ -138,6 +139,25 @@ public final class Session {
 
     public void authenticated(boolean isSo) {
         authenticated = isSo;
+    }
+
+    /** Null for what the server runs by itself, and for what was checked in the client's own session. */
+    public @Nullable Principal principal() {
+        return principal;
+    }
+
+    public void principal(@Nullable Principal user) {
+        principal = user;
+    }
+
+    public boolean isRestricted() {
+        Principal user = principal;
+        return user != null && user.isRestricted();
+    }
+
+    public String userName() {
+        Principal user = principal;
+        return user == null ? Principal.DEFAULT_NAME : user.name();
     }
 
     /** 2 or 3; the handler that changes it tells the reply writer too. */

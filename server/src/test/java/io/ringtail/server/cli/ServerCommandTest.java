@@ -90,12 +90,12 @@ class ServerCommandTest {
     @Test
     void allThatIsWrongIsSaidAtOnce() throws IOException {
         Path file = directory.resolve("my.conf");
-        Files.writeString(file, "prot 7000\ntls-port 6380\n");
+        Files.writeString(file, "prot 7000\nmasterauth x\n");
         assertThat(run(file.toString(), "--timeout", "soon", "--bogus", "1")).isEqualTo(1);
         assertThat(said().lines())
                 .hasSize(4)
                 .allMatch(line -> line.startsWith("ringtail: "))
-                .anyMatch(line -> line.startsWith("ringtail: " + file + ", line 2: 'tls-port' cannot be ignored"));
+                .anyMatch(line -> line.startsWith("ringtail: " + file + ", line 2: 'masterauth' cannot be ignored"));
     }
 
     @Test

@@ -297,7 +297,20 @@ class EveryCommandInClusterTest {
             SLOWLOG GET
             SLOWLOG LEN
             SLOWLOG RESET
+            ACL CAT
+            ACL SETUSER someone
+            ACL GETUSER someone
+            ACL DRYRUN someone PING
+            ACL DELUSER someone
+            ACL GENPASS
+            ACL LIST
+            ACL LOAD
+            ACL LOG
+            ACL SAVE
+            ACL USERS
+            ACL WHOAMI
             LATENCY DOCTOR
+            LATENCY GRAPH command
             LATENCY HISTOGRAM
             LATENCY HISTORY command
             LATENCY LATEST
@@ -478,7 +491,8 @@ class EveryCommandInClusterTest {
                 .map(line -> line.replace("{port}", "" + cluster.port(0)).replace("{id}", cluster.id(0)))
                 .forEach(line -> {
                     String[] words = line.toLowerCase(Locale.ROOT).split(" ");
-                    boolean isSubcommand = List.of("object", "xgroup", "xinfo", "memory", "client", "command", "config",
+                    boolean isSubcommand = List.of("object", "xgroup", "xinfo", "memory", "acl", "client",
+                            "command", "config",
                             "module", "slowlog", "latency", "debug", "cluster",
                                     "pubsub", "script", "function")
                             .contains(words[0]) && words.length > 1;

@@ -143,6 +143,10 @@ public final class LocalCluster implements AutoCloseable {
         return node(index).clusterClientPort();
     }
 
+    public Server server(int index) {
+        return servers.get(index);
+    }
+
     /** Stops one; the others find out. */
     public void stop(int index) throws IOException {
         servers.get(index).close();

@@ -159,17 +159,13 @@ class RedisConfTest {
     void everyPromiseThatWouldBeBrokenStopsTheStartWithItsLine() {
         read("""
                 port 7000
-                user alice on >secret ~* +@all
                 rename-command CONFIG ""
-                tls-port 6380
-                aclfile /etc/redis/users.acl
                 masterauth secret
                 replicaof 10.0.0.1 6379
-                tls-cluster yes
                 sentinel monitor mymaster 127.0.0.1 6379 2
                 """);
-        assertThat(reader.problems()).hasSize(8);
-        for (int line = 2; line <= 9; line++) {
+        assertThat(reader.problems()).hasSize(4);
+        for (int line = 2; line <= 5; line++) {
             assertThat(reader.problems().get(line - 2)).startsWith("redis.conf, line " + line + ": ").contains("cannot be ignored");
         }
         assertThat(String.join("", reader.problems())).doesNotContain("secret ");
@@ -179,24 +175,6 @@ class RedisConfTest {
     void portZeroWithAUnixSocketWouldOpenAPortThatWasToBeShut() {
         read("port 0\nunixsocket /run/redis.sock\n");
         assertThat(reader.problems()).singleElement().asString().contains("unixsocket");
-    }
-
-    @Test
-    void userThatConfigRewriteOfRedisLeavesIsTheOneWithRequirepass() {
-        // SHA-256 of "foobared".
-        String hash = "1b58ee375b42e41f0e48ef2ff27d10a5b1f6924a9acdcdba7cae868e7adce6bf";
-        read("user default on #" + hash + " ~* &* +@all\nrequirepass foobared\nuser default on nopass sanitize-payload ~* &* +@all\n");
-        assertThat(reader.problems()).isEmpty();
-
-        SettingsReader other = new SettingsReader(new Configuration());
-        other.text("redis.conf", ("user default on #" + hash + " ~* &* +@all\nrequirepass another\n").getBytes(StandardCharsets.UTF_8));
-        other.finish();
-        assertThat(other.problems()).singleElement().asString().contains("'user default'");
-
-        SettingsReader lesser = new SettingsReader(new Configuration());
-        lesser.text("redis.conf", "user default on nopass ~app:* +@all\nuser default off\n".getBytes(StandardCharsets.UTF_8));
-        lesser.finish();
-        assertThat(lesser.problems()).hasSize(2);
     }
 
     @Test

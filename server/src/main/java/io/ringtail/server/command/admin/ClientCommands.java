@@ -13,6 +13,8 @@ import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.security.Account;
+import io.ringtail.server.session.ClientLine;
 import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Sessions;
@@ -140,7 +142,7 @@ final class ClientCommands {
     }
 
     private void info(Call call) {
-        call.reply().verbatim("txt", describe(call.session()) + "\n");
+        call.reply().verbatim("txt", ClientLine.of(call.session()) + "\n");
     }
 
     private void list(Call call) {
@@ -159,7 +161,7 @@ final class ClientCommands {
         StringBuilder text = new StringBuilder();
         for (Session session : sessions.all()) {
             if (wanted.test(session)) {
-                text.append(describe(session)).append('\n');
+                text.append(ClientLine.of(session)).append('\n');
             }
         }
         call.reply().verbatim("txt", text.toString());
@@ -186,36 +188,6 @@ final class ClientCommands {
             return session -> false;
         }
         throw new CommandException("ERR Unknown client type '" + call.text(index) + "'");
-    }
-
-    private String describe(Session session) {
-        long now = System.currentTimeMillis();
-        var transaction = session.transaction();
-        var connection = session.connection();
-        long multiBytes = transaction == null ? 0 : transaction.bytes();
-        int capacity = connection.queryCapacityBytes();
-        int queried = connection.queryBytes();
-        long output = connection.outputBytes();
-        String flags = (session.isMonitor() ? "O" : "") + (session.isSubscribed() ? "P" : "")
-                + (transaction != null ? "x" : "")
-                + (session.isPostponed() || session.isBlocked() ? "b" : "")
-                + TrackingCommands.flags(session)
-                + (session.isClosing() ? "c" : "")
-                + (session.noEvict() ? "e" : "")
-                + (session.noTouch() ? "T" : "");
-        return "id=" + session.id() + " addr=" + session.peer() + " laddr=" + session.local() + " fd=" + session.id()
-                + " name=" + session.name() + " age=" + (now - session.createdMillis()) / 1000 + " idle="
-                + Math.max(0, now - session.activeMillis()) / 1000 + " flags=" + (flags.isEmpty() ? "N" : flags) + " db="
-                + session.database() + " sub=" + session.subscriptionCount(Topic.Kind.CHANNEL)
-                + " psub=" + session.subscriptionCount(Topic.Kind.PATTERN)
-                + " ssub=" + session.subscriptionCount(Topic.Kind.SHARD_CHANNEL)
-                + " multi="
-                + (transaction == null ? -1 : transaction.queue().size()) + " qbuf=" + queried + " qbuf-free="
-                + Math.max(0, capacity - queried) + " argv-mem=0 multi-mem=" + multiBytes + " rbs=0 rbp=0 obl=0 oll=0 omem="
-                + output + " tot-mem=" + (capacity + output + multiBytes) + " events=r cmd=" + session.lastCommand()
-                + " user=default redir=" + TrackingCommands.redirect(session)
-                + " resp=" + session.protocolVersion() + " lib-name=" + session.libraryName()
-                + " lib-ver=" + session.libraryVersion();
     }
 
     private void kill(Call call) {
@@ -249,9 +221,11 @@ final class ClientCommands {
                 String address = call.text(value);
                 wanted = wanted.and(session -> session.local().equals(address));
             } else if (call.is(i, "USER")) {
-                if (!call.text(value).equals("default")) {
-                    throw new CommandException("ERR No such user '" + call.text(value) + "'");
+                Account account = services.security().accounts().find(Topic.text(call.bytes(value)));
+                if (account == null) {
+                    throw new CommandException("ERR No such user '" + call.quoted(value) + "'");
                 }
+                wanted = wanted.and(session -> account.equals(session.principal()));
             } else if (call.is(i, "MAXAGE")) {
                 long seconds = clientId(call, value, "ERR maxage is not an integer or out of range");
                 long now = System.currentTimeMillis();

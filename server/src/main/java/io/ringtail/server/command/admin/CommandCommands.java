@@ -11,10 +11,10 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandIndex;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.CommandTraits;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.KeyPositions;
-import io.ringtail.server.command.Numbers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -192,7 +192,9 @@ final class CommandCommands {
         List<Integer> keys = new ArrayList<>();
         KeyPositions.forEach(command, request, keys::add);
         CommandTraits traits = CommandTraits.of(command);
-        if (traits.keys().stream().anyMatch(group -> group.counted() && !isCount(request, group.first(), keys.size()))) {
+        boolean lacksCounted = traits.keys().stream()
+                .anyMatch(group -> group.counted() && !isCount(request, group.first(), keys));
+        if (lacksCounted && !traits.flags().contains("no_mandatory_keys")) {
             throw new CommandException("ERR Invalid arguments specified for command");
         }
         ReplyWriter reply = call.reply();
@@ -206,12 +208,6 @@ final class CommandCommands {
                 names(reply, traits.doneTo(command, request, key));
             }
         }
-    }
-
-    private static boolean isCount(Request request, int argument, int found) {
-        return Numbers.isLong(request.array(), request.offset(argument), request.size(argument))
-                && Numbers.parseLong(request.array(), request.offset(argument), request.size(argument)) == found
-                && found > 0;
     }
 
     private @Nullable Command commandOf(Request request) {
@@ -302,5 +298,11 @@ final class CommandCommands {
             reply.arrayHeader(argument.arguments().size());
             argument.arguments().forEach(inner -> argument(reply, inner));
         }
+    }
+
+    /** Whether an argument is the number of the keys behind it. */
+    private static boolean isCount(Request request, int argument, List<Integer> keys) {
+        long found = keys.stream().filter(index -> index > argument).count();
+        return found > 0 && request.is(argument, Long.toString(found));
     }
 }

@@ -6,6 +6,7 @@ import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
+import io.ringtail.cluster.execution.Restart;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
@@ -17,24 +18,25 @@ import io.ringtail.server.config.ByteText;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.ConfigurationException;
 import io.ringtail.server.config.ConfigurationFile;
-import io.ringtail.server.config.EncodingLimits;
+import io.ringtail.server.config.InertSettings;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.security.Security;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** {@code CONFIG}. Safe for concurrent use. */
 final class ConfigCommands {
     private static final String GROUP = "server";
 
     private final Services services;
-    private final EncodingLimits encodingLimits = new EncodingLimits();
+    private final InertSettings inert = new InertSettings();
 
     private ConfigCommands(Services services) {
         this.services = services;
@@ -60,23 +62,14 @@ final class ConfigCommands {
     }
 
     private void get(Call call) {
-        List<Setting> found = new ArrayList<>();
-        for (Setting setting : Settings.all()) {
-            if (setting.secret()) {
-                continue;
-            }
-            byte[] name = setting.name().getBytes(StandardCharsets.UTF_8);
-            for (int i = 2; i < call.count(); i++) {
-                byte[] pattern = call.text(i).toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
-                if (new GlobPattern(pattern).matches(name, 0, name.length)) {
-                    found.add(setting);
-                    break;
-                }
-            }
-        }
+        List<Setting> found =
+                Settings.all().stream().filter(setting -> !setting.secret() && asksFor(call, setting.name())).toList();
         boolean asksByOldName = IntStream.range(2, call.count()).anyMatch(i -> call.is(i, "LUA-TIME-LIMIT"));
-        List<String> limits = IntStream.range(2, call.count()).mapToObj(call::quoted).distinct()
-                .filter(name -> encodingLimits.get(name) != null)
+        List<String> limits = Stream.concat(
+                        IntStream.range(2, call.count()).mapToObj(i -> call.quoted(i).toLowerCase(Locale.ROOT)),
+                        inert.names().filter(name -> asksFor(call, name)))
+                .distinct()
+                .filter(name -> inert.get(name) != null)
                 .toList();
         call.reply().mapHeader(found.size() + limits.size() + (asksByOldName ? 1 : 0));
         if (asksByOldName) {
@@ -85,7 +78,7 @@ final class ConfigCommands {
         }
         for (String name : limits) {
             call.reply().bulk(name);
-            call.reply().bulk(String.valueOf(encodingLimits.get(name)));
+            call.reply().bulk(String.valueOf(inert.get(name)));
         }
         for (Setting setting : found) {
             call.reply().bulk(setting.name());
@@ -95,6 +88,13 @@ final class ConfigCommands {
                 call.reply().bulk(ByteText.bytes(services.configuration().text(setting)));
             }
         }
+    }
+
+    private static boolean asksFor(Call call, String setting) {
+        byte[] name = setting.getBytes(StandardCharsets.UTF_8);
+        return IntStream.range(2, call.count())
+                .mapToObj(i -> call.text(i).toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8))
+                .anyMatch(pattern -> new GlobPattern(pattern).matches(name, 0, name.length));
     }
 
     private void set(Call call) {
@@ -109,8 +109,19 @@ final class ConfigCommands {
                         "ERR CONFIG SET failed (possibly related to argument '" + name + "') - duplicate parameter");
             }
         }
+        Security security = services.security();
+        boolean usesFiles = changes.keySet().stream().anyMatch(Security::governs);
+        if (usesFiles && !call.execution().mayBlock()) {
+            if (call.session().transaction() != null) {
+                throw new CommandException("ERR secrets and TLS settings cannot be changed in a transaction");
+            }
+            throw Restart.Reason.WORKER.restart();
+        }
         try {
-            encodingLimits.change(changes, services.configuration()::change);
+            inert.change(changes, usesFiles ? security::change : services.configuration()::change);
+            if (changes.keySet().stream().anyMatch(Security::isSecret)) {
+                security.awaitTold();
+            }
             if (changes.containsKey(Settings.NOTIFY_KEYSPACE_EVENTS.name())) {
                 services.messaging().replyWhenAnnounced(call);
             }
@@ -127,7 +138,7 @@ final class ConfigCommands {
             throw new CommandException("ERR The server is running without a config file");
         }
         try {
-            file.rewrite(configuration);
+            services.security().users().rewrite(file);
         } catch (IOException | ConfigurationException e) {
             throw new CommandException("ERR Rewriting config file: " + e.getMessage());
         }

@@ -14,12 +14,12 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.Services;
-import io.ringtail.server.config.ByteText;
-import io.ringtail.server.config.Settings;
+import io.ringtail.server.security.Account;
+import io.ringtail.server.session.ClientLine;
+import io.ringtail.server.session.Principal;
 import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
+import io.ringtail.server.session.Topic;
 
 /** The commands about the connection itself: who is there, which database, which protocol. Safe for concurrent use. */
 final class ConnectionCommands {
@@ -90,33 +90,22 @@ final class ConnectionCommands {
         if (call.count() > 3) {
             throw CommandException.SYNTAX;
         }
-        if (call.count() == 2 && password().isEmpty()) {
+        if (call.count() == 2 && !services.security().accounts().defaultAccount().user().needsPassword()) {
             throw new CommandException("ERR AUTH <password> called without any password configured for the default user. "
                     + "Are you sure your configuration is correct?");
         }
-        if (call.count() == 3 && !isDefaultUser(call, 1)) {
-            throw WRONG_PASSWORD;
-        }
-        checkPassword(call, call.count() - 1);
+        byte[] name = call.count() == 3 ? call.bytes(1) : Topic.bytes(Principal.DEFAULT_NAME);
+        call.session().principal(authenticate(call, name, call.bytes(call.count() - 1)));
         call.session().authenticated(true);
         call.reply().ok();
     }
 
-    private String password() {
-        return services.configuration().text(Settings.REQUIREPASS);
-    }
-
-    private static boolean isDefaultUser(Call call, int index) {
-        return call.equal(index, "default".getBytes(StandardCharsets.US_ASCII));
-    }
-
-    /** In a time that does not tell how much of it was right. */
-    private void checkPassword(Call call, int index) {
-        String password = password();
-        if (!password.isEmpty()
-                && !MessageDigest.isEqual(ByteText.bytes(password), call.bytes(index))) {
+    private Account authenticate(Call call, byte[] name, byte[] password) {
+        Account account = services.security().authenticate(name, password, () -> ClientLine.of(call.session()));
+        if (account == null) {
             throw WRONG_PASSWORD;
         }
+        return account;
     }
 
     private void hello(Call call) {
@@ -135,13 +124,11 @@ final class ConnectionCommands {
             version = (int) asked;
         }
         boolean authenticated = session.isAuthenticated();
+        Principal user = session.principal();
         String name = null;
         for (int i = 2; i < call.count(); i++) {
             if (call.is(i, "AUTH") && i + 2 < call.count()) {
-                if (!isDefaultUser(call, i + 1)) {
-                    throw WRONG_PASSWORD;
-                }
-                checkPassword(call, i + 2);
+                user = authenticate(call, call.bytes(i + 1), call.bytes(i + 2));
                 authenticated = true;
                 i += 2;
             } else if (call.is(i, "SETNAME") && i + 1 < call.count()) {
@@ -156,6 +143,7 @@ final class ConnectionCommands {
                     + " HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP"
                     + " protocol version at the same time");
         }
+        session.principal(user);
         session.authenticated(true);
         if (name != null) {
             session.name(name);
@@ -210,7 +198,8 @@ final class ConnectionCommands {
         session.noTouch(false);
         session.replyMode(ReplyMode.ON);
         session.protocolVersion(2);
-        session.authenticated(password().isEmpty());
+        session.principal(services.security().accounts().defaultAccount());
+        session.authenticated(services.security().accounts().isOpen());
         call.reply().protocolVersion(2);
         call.reply().simpleString("RESET");
     }

@@ -15,6 +15,7 @@ public final class ControlCommands {
     public static void register(CommandTable table, Services services) {
         ConnectionCommands.register(table, services);
         ClientCommands.register(table, services);
+        AclCommands.register(table, services.security());
         TransactionCommands.register(table);
         PubSubCommands.register(table, services);
         ScriptCommands.register(table, services.scripts());

@@ -16,12 +16,14 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.service.DataStatistics;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.config.Settings;
 import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.LatencyHistogram;
 import io.ringtail.server.metrics.SlowLog;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -30,6 +32,7 @@ import java.util.Map;
  */
 final class DiagnosticCommands {
     private static final String GROUP = "server";
+    private static final int BAR_COLUMNS = 50;
 
     private final Services services;
 
@@ -47,6 +50,7 @@ final class DiagnosticCommands {
 
         Command latency = table.container("latency").docs(GROUP, "2.8.13", "Depends on the subcommand", "About slow events.", "");
         add(latency, "doctor", 2, commands::latencyDoctor, "2.8.13", "Says in words what was slow.", "");
+        add(latency, "graph", 3, commands::latencyGraph, "2.8.13", "Draws the newest slow events of a kind.", "event");
         add(latency, "histogram", -2, commands::latencyHistogram, "7.0.0", "Answers how long commands took.", "[command [command ...]]");
         add(latency, "history", 3, commands::latencyHistory, "2.8.13", "Answers the newest slow events of a kind.", "event");
         add(latency, "latest", 2, commands::latencyLatest, "2.8.13", "Answers the newest slow event of each kind.", "");
@@ -134,6 +138,22 @@ final class DiagnosticCommands {
         }
     }
 
+    private void latencyGraph(Call call) {
+        List<LatencyEvents.Sample> samples = services.latencyEvents().history(call.text(2));
+        if (samples.isEmpty()) {
+            throw new CommandException("ERR No samples available for event '" + call.quoted(2) + "'");
+        }
+        var millis = samples.stream().mapToLong(LatencyEvents.Sample::millis).summaryStatistics();
+        StringBuilder text = new StringBuilder(
+                call.text(2) + " - high " + millis.getMax() + " ms, low " + millis.getMin() + " ms\n");
+        for (LatencyEvents.Sample sample : samples) {
+            text.append(String.format(Locale.ROOT, "%7d s ago %6d ms %s\n",
+                    System.currentTimeMillis() / 1000 - sample.unixSeconds(), sample.millis(),
+                    "#".repeat((int) Math.ceilDiv(sample.millis() * BAR_COLUMNS, Math.max(1, millis.getMax())))));
+        }
+        call.reply().verbatim("txt", text.toString());
+    }
+
     private void latencyReset(Call call) {
         int count = 0;
         if (call.count() == 2) {
@@ -192,7 +212,7 @@ final class DiagnosticCommands {
 
     private void addHistogram(Map<Command, LatencyHistogram> found, Command command) {
         LatencyHistogram histogram = services.metrics().histogram(command.index());
-        if (histogram.count() > 0) {
+        if (histogram.count() > 0 && services.configuration().isYes(Settings.LATENCY_TRACKING)) {
             found.put(command, histogram);
         }
     }

@@ -36,10 +36,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * {@code INFO}: one method a section, each line a number that was counted or measured. What Redis has and Ringtail has
@@ -281,6 +283,10 @@ final class InfoCommand {
                 .add("block_cache_misses", data.cacheMisses())
                 .add("cold_reads", metrics.coldReads.sum())
                 .add("total_error_replies", errors)
+                .add("acl_access_denied_auth", services.security().log().count("auth"))
+                .add("acl_access_denied_cmd", services.security().log().count("command"))
+                .add("acl_access_denied_key", services.security().log().count("key"))
+                .add("acl_access_denied_channel", services.security().log().count("channel"))
                 .add("protocol_errors", metrics.protocolErrors.sum())
                 .add("client_query_buffer_limit_disconnections", metrics.queryLimitDisconnections.sum())
                 .add("client_output_buffer_limit_disconnections", metrics.outputLimitDisconnections.sum())
@@ -491,17 +497,19 @@ final class InfoCommand {
     }
 
     private void latencyStats(Lines lines, Call call) {
+        List<String> percents = services.configuration().words(Settings.LATENCY_TRACKING_INFO_PERCENTILES);
+        if (!services.configuration().isYes(Settings.LATENCY_TRACKING) || percents.getFirst().isEmpty()) {
+            return;
+        }
         for (Command command : services.table().indexed()) {
             LatencyHistogram histogram = services.metrics().histogram(command.index());
             if (histogram.count() > 0) {
                 lines.add(
                         "latency_percentiles_usec_" + command.fullName(),
-                        String.format(
-                                Locale.ROOT,
-                                "p50=%.3f,p99=%.3f,p99.9=%.3f",
-                                histogram.percentileNanos(50) / 1000.0,
-                                histogram.percentileNanos(99) / 1000.0,
-                                histogram.percentileNanos(99.9) / 1000.0));
+                        percents.stream()
+                                .map(percent -> String.format(Locale.ROOT, "p%s=%.3f", percent,
+                                        histogram.percentileNanos(Double.parseDouble(percent)) / 1000.0))
+                                .collect(Collectors.joining(",")));
             }
         }
     }

@@ -6,6 +6,7 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.messaging.Messaging;
+import io.ringtail.server.session.ClientLine;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Topic;
 import io.ringtail.server.session.Tracker;
@@ -39,25 +40,13 @@ final class TrackingCommands {
     static void addTo(Command client, Services services) {
         ClientCommands.add(client, "caching", 3, TrackingCommands::caching, "6.0.0",
                 "Says whether the keys of the next command are tracked.", "YES|NO");
-        ClientCommands.add(client, "getredir", 2, call -> call.reply().integer(redirect(call.session())), "6.0.0",
+        ClientCommands.add(client, "getredir", 2,
+                call -> call.reply().integer(ClientLine.redirect(call.session())), "6.0.0",
                 "Answers which client gets the invalidations.", "");
         ClientCommands.add(client, "tracking", -3, new TrackingCommands(services)::tracking, "6.0.0",
                 "Has the client told when keys change.",
                 "ON|OFF [REDIRECT client-id] [PREFIX prefix [PREFIX prefix ...]] [BCAST] [OPTIN] [OPTOUT] [NOLOOP]");
         ClientCommands.add(client, "trackinginfo", 2, TrackingCommands::info, "6.2.0", "Describes the tracking.", "");
-    }
-
-    static long redirect(Session client) {
-        Tracker tracker = client.tracker();
-        return tracker == null ? -1 : tracker.redirect;
-    }
-
-    /** Letters for {@code CLIENT LIST}. */
-    static String flags(Session client) {
-        Tracker tracker = client.tracker();
-        return tracker == null
-                ? ""
-                : "t" + (tracker.isRedirectBroken ? "R" : "") + (tracker.mode == Tracker.Mode.BCAST ? "B" : "");
     }
 
     private void tracking(Call call) {
@@ -185,7 +174,7 @@ final class TrackingCommands {
         reply.setHeader(flags.size());
         flags.forEach(reply::bulk);
         reply.bulk("redirect");
-        reply.integer(redirect(call.session()));
+        reply.integer(ClientLine.redirect(call.session()));
         reply.bulk("prefixes");
         reply.arrayHeader(prefixes.size());
         prefixes.forEach(prefix -> reply.bulk(Topic.bytes(prefix)));

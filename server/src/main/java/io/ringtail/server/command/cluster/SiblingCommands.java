@@ -21,6 +21,7 @@ import io.ringtail.server.command.data.ExpireTime;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,20 @@ public final class SiblingCommands {
         ClusterNode node = NodeIds.member(services);
         return new ContextToken(
                 services.configuration().text(Settings.CLUSTER_SECRET), node.ring().topology().clusterId());
+    }
+
+    /** A context may be older than a change of the cluster's secret. */
+    private Context read(Key key, byte[] token) {
+        try {
+            return tokens().read(key, token);
+        } catch (CommandException e) {
+            List<String> secrets = services.security().clusterSecrets();
+            if (secrets.size() == 1) {
+                throw e;
+            }
+            long clusterId = NodeIds.member(services).ring().topology().clusterId();
+            return new ContextToken(secrets.getLast(), clusterId).read(key, token);
+        }
     }
 
     private void get(Call call) {
@@ -141,7 +156,7 @@ public final class SiblingCommands {
                 throw CommandException.SYNTAX;
             }
             if (call.is(i, "CONTEXT") && seen == null) {
-                seen = tokens().read(key, call.bytes(i + 1));
+                seen = read(key, call.bytes(i + 1));
             } else if ((call.is(i, "EX") || call.is(i, "PX")) && expireAtMillis == 0) {
                 expireAtMillis = ExpireTime.ofOption(call, i + 1, call.is(i, "EX"), true, "rt.set");
             } else if ((call.is(i, "EXAT") || call.is(i, "PXAT")) && expireAtMillis == 0) {
@@ -161,7 +176,7 @@ public final class SiblingCommands {
         if (call.count() != 2 && !(call.count() == 4 && call.is(2, "CONTEXT"))) {
             throw CommandException.SYNTAX;
         }
-        @Nullable Context seen = call.count() == 4 ? tokens().read(key, call.bytes(3)) : null;
+        @Nullable Context seen = call.count() == 4 ? read(key, call.bytes(3)) : null;
         Record record = call.record();
         boolean found = call.data().read(key, record);
         if (found) {

@@ -19,6 +19,7 @@ import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.metrics.ThreadMetrics;
 import io.ringtail.server.script.ScriptThreads;
+import io.ringtail.server.security.Security;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
 import io.ringtail.server.session.Transaction;
@@ -87,7 +88,7 @@ public final class Dispatcher {
         if (subcommands != null && request.count() > 1) {
             Command subcommand = subcommands.find(request.array(), request.offset(1), request.size(1));
             if (subcommand == null) {
-                return reject(session, reply, command, CommandErrors.unknownSubcommand(command, request));
+                return reject(session, reply, command, unknownSubcommand(session, command, request));
             }
             command = subcommand;
         }
@@ -97,10 +98,23 @@ public final class Dispatcher {
         return check(command, session, request, reply);
     }
 
+    /** To Redis, DEBUG is one command, which a user is denied whatever follows. */
+    private String unknownSubcommand(Session session, Command command, Request request) {
+        String refusal = command.name().equals("debug") ? services.security().refusal(session, command, request) : null;
+        return refusal == null ? CommandErrors.unknownSubcommand(command, request) : refusal;
+    }
+
     /** Looks whether the client and the node are in a state for the command. */
     private Outcome check(Command command, Session session, Request request, ReplyWriter reply) {
         if (!session.isAuthenticated() && !command.has(CommandFlag.NO_AUTH)) {
             return reject(session, reply, command, "NOAUTH Authentication required.");
+        }
+        // An announced request has passed, and may hold a lock by now. Sessions with the id 0 run parts of one.
+        if (session.isRestricted() && !session.isAnnounced() && session.id() != 0) {
+            String refusal = services.security().refusal(session, command, request);
+            if (refusal != null) {
+                return reject(session, reply, command, refusal);
+            }
         }
         if (session.isSubscribed() && session.protocolVersion() == 2 && !command.has(CommandFlag.WHILE_SUBSCRIBED)) {
             return reject(session, reply, command, CommandErrors.whileSubscribed(command));
@@ -259,7 +273,9 @@ public final class Dispatcher {
         if (command == null || services.pause().isActive()) {
             return -1;
         }
-        return placement.slotToRunBeside(command, session, request);
+        int slot = placement.slotToRunBeside(command, session, request);
+        // What runs beside the connection is not checked again.
+        return slot >= 0 && Security.check(session, command, request) == null ? slot : -1;
     }
 
     Runner runner() {
@@ -353,6 +369,10 @@ public final class Dispatcher {
         if (!command.usesNamedKeysOnly()) {
             return reject(session, reply, tracing, "ERR " + command.fullName()
                     + " cannot be traced: only commands that read or write the keys they name can");
+        }
+        String refusal = command.takes(traced.count()) ? services.security().refusal(session, command, traced) : null;
+        if (refusal != null) {
+            return reject(session, reply, tracing, refusal);
         }
         if (!session.state().unsettled.isEmpty()) {
             return Outcome.BEHIND;

@@ -8,11 +8,14 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.session.Principal;
 import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Topic;
 import io.ringtail.server.session.Transaction;
 import io.ringtail.server.session.WatchedKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,25 +31,32 @@ public record ForwardedRequest(
         @Nullable ConsistencyLevel writeLevel,
         boolean transaction,
         List<Request> requests,
-        List<WatchedKey> watched) {
+        List<WatchedKey> watched,
+        @Nullable Caller caller) {
+    /** The user of scripts, if it is restricted. */
+    public record Caller(String name, String permissions) {}
+
     /** Text of a level, keys watched, arguments of a request. */
     private static final int MAX_LEVEL_SIZE = 32;
     private static final int MAX_WATCHED = 1 << 20;
     private static final int MAX_ARGUMENTS = 1 << 20;
 
     private static final int FLAG_TRANSACTION = 1;
+    private static final int FLAG_CALLER = 2;
 
     /** Writes what {@code session} has asked for, ready to be sent behind a message's header. */
     static void write(MessageWriter out, Session session, Request request, ReplyWriter reply) {
         Transaction transaction = session.transaction();
         ClientState context = session.state();
+        List<Request> requests = transaction == null ? List.of(request) : transaction.queue();
+        Principal caller = session.isRestricted() && requests.stream().anyMatch(ForwardedRequest::isScript)
+                ? session.principal() : null;
         out.begin(MessageType.FORWARD)
                 .writeByte(reply.protocolVersion())
                 .writeByte(session.database())
                 .writeText(text(context.readLevel()))
                 .writeText(text(context.writeLevel()))
-                .writeByte(transaction == null ? 0 : FLAG_TRANSACTION);
-        List<Request> requests = transaction == null ? List.of(request) : transaction.queue();
+                .writeByte((transaction == null ? 0 : FLAG_TRANSACTION) | (caller == null ? 0 : FLAG_CALLER));
         out.writeVarint(requests.size());
         for (Request each : requests) {
             writeRequest(out, each);
@@ -61,6 +71,16 @@ public record ForwardedRequest(
                     .writeLong(key.actor())
                     .writeLong(key.expiryHlc());
         }
+        if (caller != null) {
+            for (String text : List.of(caller.name(), caller.permissions())) {
+                out.writeBytes(Topic.bytes(text), 0, text.length());
+            }
+        }
+    }
+
+    private static boolean isScript(Request request) {
+        String name = Topic.text(request.bytes(0)).toLowerCase(Locale.ROOT);
+        return name.startsWith("eval") || name.startsWith("fcall");
     }
 
     /** Where, in what {@link #write} has written, the bytes to be sent begin. */
@@ -112,12 +132,15 @@ public record ForwardedRequest(
                     in.readLong(),
                     in.readLong()));
         }
+        Caller caller = (flags & FLAG_CALLER) == 0 ? null
+                : new Caller(Topic.text(in.readBytes(in.remaining())), Topic.text(in.readBytes(in.remaining())));
         in.finish();
         boolean transaction = (flags & FLAG_TRANSACTION) != 0;
         if (!transaction && count != 1) {
             throw new MalformedMessageException(count + " requests forwarded as one");
         }
-        return new ForwardedRequest(protocolVersion, database, readLevel, writeLevel, transaction, requests, watched);
+        return new ForwardedRequest(
+                protocolVersion, database, readLevel, writeLevel, transaction, requests, watched, caller);
     }
 
     /** Writes one request by itself: how many arguments, and each with its length. */

@@ -9,6 +9,7 @@ import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.Message;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.script.LoggingHost;
+import io.ringtail.server.security.Security;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
 import java.nio.ByteBuffer;
@@ -81,12 +82,19 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
         }
         return invocation.isReadOnly() && (command.has(CommandFlag.WRITE) || command.has(CommandFlag.PUBLISHES))
                 ? "ERR Write commands are not allowed from read-only scripts."
-                : null;
+                : services.security().refusalInScript(client, command, called);
     }
 
     @Override
     public Permission permission(Request called) {
-        return services.table().resolve(called) == null ? Permission.UNKNOWN_COMMAND : Permission.ALLOWED;
+        Command command = services.table().resolve(called);
+        if (command == null) {
+            return Permission.UNKNOWN_COMMAND;
+        }
+        // Keys cannot be found among too few arguments.
+        boolean isAllowed = command.takes(called.count())
+                ? Security.check(client, command, called) == null : !client.isRestricted();
+        return isAllowed ? Permission.ALLOWED : Permission.DENIED;
     }
 
     int database() {

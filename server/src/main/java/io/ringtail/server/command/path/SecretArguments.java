@@ -51,6 +51,8 @@ final class SecretArguments {
             case "acl", "sentinel" -> {
                 if (word(request, first).startsWith("set")) {
                     secrets.set(first + 1, count);
+                } else if (name == 0 && word(request, first).equals("dryrun")) {
+                    find(request, first + 2, secrets);
                 }
             }
             // These name a command.

@@ -4,8 +4,9 @@ import io.netty.channel.EventLoop;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ForwardHandler;
+import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.metrics.Metrics;
-import io.ringtail.server.script.FunctionStorage;
+import io.ringtail.server.security.Security;
 import java.io.IOException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +27,16 @@ public interface DataSource extends AutoCloseable {
     /** What one worker runs commands with. The caller closes it. */
     Execution workerExecution();
 
-    default FunctionStorage functions() {
-        return FunctionStorage.NONE;
+    default SmallFile functions() {
+        return SmallFile.NONE;
     }
+
+    default SmallFile users() {
+        return SmallFile.NONE;
+    }
+
+    /** Gives the links between nodes their secrets and their TLS. Called once, before {@link #start}. */
+    default void secure(Security security) {}
 
     /**
      * What one event loop has of the data. Called once for each, before anything else of the loop's.

@@ -7,6 +7,7 @@ import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.SlowLog;
 import io.ringtail.server.script.Scripts;
+import io.ringtail.server.security.Security;
 import io.ringtail.server.session.Pause;
 import io.ringtail.server.session.Sessions;
 import io.ringtail.server.waiting.WaitingRoom;
@@ -28,6 +29,7 @@ public record Services(
         Sessions sessions,
         Messaging messaging,
         Scripts scripts,
+        Security security,
         WaitingRoom waiting,
         Pause pause,
         Metrics metrics,
@@ -42,6 +44,7 @@ public record Services(
     /** Begins to count anew, as {@code CONFIG RESETSTAT} does. */
     public void resetStatistics() {
         metrics.reset();
+        security.log().resetCounts();
         data.resetReads();
     }
 }

@@ -1,8 +1,6 @@
-package io.ringtail.server.command.admin;
+package io.ringtail.server.command;
 
 import io.ringtail.protocol.Request;
-import io.ringtail.server.command.Command;
-import io.ringtail.server.command.CommandFlag;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,7 +25,7 @@ import java.util.stream.Collectors;
  *
  * @param categories with their {@code @}
  */
-record CommandTraits(List<String> flags, Set<String> categories, List<String> tips, List<KeyGroup> keys) {
+public record CommandTraits(List<String> flags, Set<String> categories, List<String> tips, List<KeyGroup> keys) {
     /**
      * Keys to which the same is done.
      *
@@ -35,7 +33,7 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
      * @param first the first argument, or where their number stands if they are {@code counted}
      * @param last counted from the first one; negative: from the end of the request
      */
-    record KeyGroup(String word, int first, int last, int step, boolean counted, List<String> flags) {
+    public record KeyGroup(String word, int first, int last, int step, boolean counted, List<String> flags) {
         boolean has(int argument, int argumentCount) {
             int end = last < 0 ? argumentCount + last : first + last;
             return counted || !word.isEmpty() ? argument > first : argument >= first && argument <= end;
@@ -46,13 +44,19 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
     private static final List<String> OVERWRITES = List.of("OW", "update");
 
     /** Of some there are flags of the same name, from which they follow. */
-    private static final List<String> CATEGORIES = List.of(
+    public static final List<String> CATEGORIES = List.of(
             "keyspace", "read", "write", "set", "sortedset", "list", "hash", "string", "bitmap", "hyperloglog", "geo", "stream", "pubsub", "admin", "fast", "slow", "blocking",
             "dangerous", "connection", "transaction", "scripting");
 
     private static final Map<String, CommandTraits> OF_REDIS = read();
 
-    static CommandTraits of(Command command) {
+    /** The commands and subcommands of a category, which is named without its {@code @}. */
+    public static List<Command> inCategory(CommandTable table, String category) {
+        String name = "@" + category;
+        return table.indexed().stream().filter(command -> of(command).categories.contains(name)).toList();
+    }
+
+    public static CommandTraits of(Command command) {
         CommandTraits known = OF_REDIS.get(command.fullName());
         return known != null ? known : derived(command);
     }
@@ -68,7 +72,8 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
         int last = command.lastKey() < 0 ? command.lastKey() : command.lastKey() - command.firstKey();
         return new CommandTraits(
                 flags,
-                categories(flags, ""),
+                // Permission to read must not bring a command of administrators with it.
+                categories(command.has(CommandFlag.ADMIN) ? List.of("admin") : flags, ""),
                 List.of(),
                 command.firstKey() <= 0 ? List.of() : List.of(
                         new KeyGroup("", command.firstKey(), last, command.keyStep(), false, done)));
@@ -77,7 +82,7 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
     /**
      * What a request does to the key that its argument {@code index} is: where that depends on its options, by these.
      */
-    List<String> doneTo(Command command, Request request, int index) {
+    public List<String> doneTo(Command command, Request request, int index) {
         switch (command.name()) {
             case "set" -> {
                 return hasWord(request, 3, "get") ? List.of("RW", "access", "update") : OVERWRITES;
@@ -93,7 +98,7 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
                         .filter(group -> group.has(index, request.count()))
                         .findFirst()
                         .map(KeyGroup::flags)
-                        .orElse(READS);
+                        .orElse(command.has(CommandFlag.WRITE) ? List.of("RW", "access", "update") : READS);
             }
         }
     }
@@ -109,7 +114,7 @@ record CommandTraits(List<String> flags, Set<String> categories, List<String> ti
 
     private static Map<String, CommandTraits> read() {
         Map<String, CommandTraits> all = new HashMap<>();
-        try (InputStream in = CommandTraits.class.getResourceAsStream("traits.txt")) {
+        try (InputStream in = CommandTraits.class.getResourceAsStream("admin/traits.txt")) {
             if (in == null) {
                 throw new IllegalStateException("traits.txt is missing");
             }

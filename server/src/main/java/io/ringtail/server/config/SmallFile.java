@@ -1,11 +1,11 @@
-package io.ringtail.server.script;
+package io.ringtail.server.config;
 
 import java.io.IOException;
 
-/** Where a node keeps its function libraries. Both methods wait for the disk. */
-public interface FunctionStorage {
+/** Where a node keeps its function libraries, or its users. Both methods wait for the disk. */
+public interface SmallFile {
     /** For data that have no directory. */
-    FunctionStorage NONE = new FunctionStorage() {
+    SmallFile NONE = new SmallFile() {
         @Override
         public byte[] read() {
             return new byte[0];

@@ -1,0 +1,68 @@
+package io.ringtail.server.config;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Redis' settings for how it keeps collections in memory and frees them. They change no reply, and Ringtail does both
+ * in its own way. Programs set them all the same, so {@code CONFIG SET} takes them and {@code CONFIG GET} gives them
+ * back. Safe for concurrent use.
+ */
+public final class InertSettings {
+    private final Map<String, String> values = new ConcurrentHashMap<>(Map.ofEntries(
+            Map.entry("hash-max-listpack-entries", "128"),
+            Map.entry("hash-max-listpack-value", "64"),
+            Map.entry("lazyfree-lazy-eviction", "no"),
+            Map.entry("lazyfree-lazy-expire", "no"),
+            Map.entry("lazyfree-lazy-server-del", "no"),
+            Map.entry("lazyfree-lazy-user-del", "no"),
+            Map.entry("lazyfree-lazy-user-flush", "no"),
+            Map.entry("list-compress-depth", "0"),
+            Map.entry("list-max-listpack-size", "-2"),
+            Map.entry("set-max-intset-entries", "512"),
+            Map.entry("set-max-listpack-entries", "128"),
+            Map.entry("set-max-listpack-value", "64"),
+            Map.entry("stream-node-max-bytes", "4096"),
+            Map.entry("zset-max-listpack-entries", "128"),
+            Map.entry("zset-max-listpack-value", "64")));
+
+    private static String current(String name) {
+        return name.toLowerCase(Locale.ROOT).replace("ziplist", "listpack");
+    }
+
+    public Stream<String> names() {
+        return values.keySet().stream().sorted();
+    }
+
+    /** Null if the name is none of them. */
+    public @Nullable String get(String name) {
+        return values.get(current(name));
+    }
+
+    /** Makes those of the changes that are its own, after {@code others} has made the rest without throwing. */
+    public void change(Map<String, String> changes, Consumer<Map<String, String>> others) {
+        Map<String, String> own = new HashMap<>();
+        Map<String, String> rest = new LinkedHashMap<>();
+        changes.forEach((name, value) -> {
+            if (get(name) == null) {
+                rest.put(name, value);
+                return;
+            }
+            SettingType type = current(name).startsWith("lazyfree")
+                    ? SettingType.yesNo() : SettingType.number(Long.MIN_VALUE, Long.MAX_VALUE, "COUNT");
+            try {
+                own.put(current(name), type.canonical(value));
+            } catch (IllegalArgumentException e) {
+                throw Configuration.failed(name, String.valueOf(e.getMessage()));
+            }
+        });
+        others.accept(rest);
+        values.putAll(own);
+    }
+}

@@ -1,0 +1,116 @@
+package io.ringtail.server.security;
+
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.config.ByteText;
+import io.ringtail.server.config.Configuration;
+import io.ringtail.server.config.ConfigurationFile;
+import io.ringtail.server.config.FileFailure;
+import io.ringtail.server.config.Settings;
+import io.ringtail.server.session.Principal;
+import io.ringtail.server.session.Topic;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The users that the settings describe: by {@code requirepass}, and by {@code user} lines or the {@code aclfile}. Users
+ * are given as their rules by their names. Waits for the disk; used by one thread at a time.
+ */
+record ConfiguredUsers(Configuration configuration, CommandTable table) {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfiguredUsers.class);
+
+    boolean hasFile() {
+        return !configuration.text(Settings.ACLFILE).isEmpty();
+    }
+
+    /** @throws IOException naming the place of what is wrong */
+    Map<String, String> read() throws IOException {
+        if (hasFile() && !configuration.users().isEmpty()) {
+            throw new IOException("there are 'user' lines and an 'aclfile'; keep the users in one place");
+        }
+        Map<String, String> users = new HashMap<>();
+        for (List<String> line : configuration.users()) {
+            List<String> words = line.stream().map(word -> Topic.text(ByteText.bytes(word))).toList();
+            add(users, words, "user " + line.getFirst());
+        }
+        if (hasFile()) {
+            readFile(users, configuration.path(Settings.ACLFILE));
+        }
+        users.put(Principal.DEFAULT_NAME,
+                withPassword(users.getOrDefault(Principal.DEFAULT_NAME, UserRules.EVERYTHING)));
+        return users;
+    }
+
+    /** Unlike in Redis, {@code nopass} does not take {@code requirepass} away. */
+    private String withPassword(String rules) {
+        String password = Credential.textOf(configuration, Settings.REQUIREPASS);
+        User user = UserRules.parse(table, rules);
+        if (!user.needsPassword()) {
+            return new UserRules(table, false).from(rules).withPassword(password).user().text();
+        }
+        if (!password.isEmpty() && !user.hasPassword(User.hash(Topic.bytes(password)))) {
+            LOG.warn("requirepass has no effect: the rules of user 'default' say which passwords it has");
+        }
+        return rules;
+    }
+
+    private void readFile(Map<String, String> users, Path path) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(path)) {
+            bytes = in.readNBytes(Users.BYTES_MAX + 1);
+        } catch (IOException e) {
+            throw new IOException("cannot read aclfile " + path + ": " + FileFailure.reason(e), e);
+        }
+        if (bytes.length > Users.BYTES_MAX) {
+            throw new IOException("aclfile " + path + " has more than " + Users.BYTES_MAX + " bytes");
+        }
+        List<String> lines = Topic.text(bytes).lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            List<String> words = UserRules.words(lines.get(i));
+            String place = path + ", line " + (i + 1);
+            if (words.size() > 1 && words.getFirst().equals("user")) {
+                add(users, words.subList(1, words.size()), place);
+            } else if (!words.isEmpty() && !words.getFirst().startsWith("#")) {
+                throw new IOException(place + ": a line begins with 'user' and a name");
+            }
+        }
+    }
+
+    private void add(Map<String, String> users, List<String> words, String place) throws IOException {
+        try {
+            UserRules.checkName(words.getFirst());
+            User user = UserRules.of(table, configuration).with(words.subList(1, words.size())).user();
+            if (users.put(words.getFirst(), user.text()) != null) {
+                throw new IOException(place + ": Duplicate user '" + words.getFirst() + "' found");
+            }
+        } catch (CommandException e) {
+            throw new IOException(place + ": " + String.valueOf(e.getMessage()).substring("ERR ".length()), e);
+        }
+    }
+
+    void writeFile(Collection<Account> accounts) throws IOException {
+        String lines = accounts.stream()
+                .map(account -> "user " + account.name() + " " + account.user().text() + "\n")
+                .collect(Collectors.joining());
+        ConfigurationFile.replace(configuration.path(Settings.ACLFILE), Topic.bytes(lines));
+    }
+
+    /** Makes them the {@code user} lines of the configuration, except for what {@code requirepass} says. */
+    void writeLines(Collection<Account> accounts) {
+        String implied = Principal.DEFAULT_NAME + " " + withPassword(UserRules.EVERYTHING);
+        configuration.users(accounts.stream()
+                .map(account -> account.name() + " " + account.user().text())
+                .filter(line -> !line.equals(implied))
+                .map(line -> UserRules.words(ByteText.of(Topic.bytes(line))))
+                .toList());
+    }
+}

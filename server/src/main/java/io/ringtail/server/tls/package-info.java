@@ -1,0 +1,9 @@
+/**
+ * Makes TLS contexts of the settings and of the files that they name.
+ *
+ * <p>May use {@code config}. Start at {@link io.ringtail.server.tls.Tls}.
+ */
+@NullMarked
+package io.ringtail.server.tls;
+
+import org.jspecify.annotations.NullMarked;
