@@ -56,7 +56,7 @@ slim_jar() {
   case ${1##*/} in
     zstd-jni-*) own='linux/amd64/*.so' ;;
     lz4-java-*) own='net/jpountz/util/linux/amd64/*.so' ;;
-    netty-transport-native-epoll-*) own='META-INF/native/*.so' ;;
+    netty-transport-native-epoll-* | netty-tcnative-boringssl-*) own='META-INF/native/*.so' ;;
     *) cp "$1" "$2"; return ;;
   esac
   local content=$program/content
