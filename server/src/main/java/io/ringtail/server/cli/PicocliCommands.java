@@ -40,7 +40,11 @@ final class PicocliCommands {
         line.addSubcommand("log", new StorageCommands.Log());
         line.addSubcommand("sstable", new StorageCommands.Tables());
         line.addSubcommand("check", new StorageCommands.Check());
+        line.addSubcommand("import", new MigrationTools.ImportTool());
+        line.addSubcommand("export", new MigrationTools.ExportTool());
         new TreeMap<>(others).forEach(line::addSubcommand);
+        // A password may begin with @.
+        line.setExpandAtFiles(false);
         line.setExecutionStrategy(new CommandLine.RunLast());
         // What is wrong with an option is said in one line, as what is wrong in the configuration file is.
         line.setParameterExceptionHandler((wrong, unused) -> {

@@ -18,6 +18,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.Numbers;
+import io.ringtail.server.command.data.ValueDigest;
 import io.ringtail.server.command.service.Services;
 import java.io.IOException;
 
@@ -34,6 +35,9 @@ final class DebugCommands {
         add(debug, "object", 3, DebugCommands::object, "Describes a value.", "key")
                 .flags(READONLY)
                 .keys(2, 2, 1);
+        add(debug, "digest-value", -2, ValueDigest::answer, "Answers Redis' checksum of each value.", "[key ...]")
+                .flags(READONLY)
+                .keys(2, -1, 1);
         add(debug, "protocol", 3, DebugCommands::protocol, "Answers an example of a reply type.",
                 "STRING|INTEGER|DOUBLE|NULL|ARRAY|SET|MAP|ATTRIB|PUSH|VERBATIM|TRUE|FALSE|BIGNUM");
         add(debug, "error", 3, DebugCommands::error, "Answers an error.", "message");

@@ -38,7 +38,12 @@ public final class Crc64 {
     private Crc64() {}
 
     public static long of(byte[] array, int offset, int size) {
-        long crc = 0;
+        return update(0, array, offset, size);
+    }
+
+    /** Goes on from the checksum of the bytes before these. */
+    public static long update(long before, byte[] array, int offset, int size) {
+        long crc = before;
         int at = offset;
         int end = offset + size;
         for (; at <= end - 8; at += 8) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   0   string     string
  *   2   set        length · member …
  *   4   hash       length · field · value …
+ *   9   hash       zipmap, in a string
  *   11  set        intset, in a string
  *   13  hash       ziplist of fields and values, in a string
  *   16  hash       listpack of fields and values, in a string
@@ -45,19 +46,20 @@ public final class DumpPayload {
      */
     static final int MAX_VERSION = 80;
 
-    private static final int FIRST_VERSION_OF_VALKEY = 80;
-    private static final int FOOTER_SIZE = 10;
-    private static final int STRING = 0;
-    private static final int SET = 2;
-    private static final int HASH = 4;
-    private static final int SET_INTSET = 11;
-    private static final int HASH_ZIPLIST = 13;
-    private static final int HASH_LISTPACK = 16;
-    private static final int SET_LISTPACK = 20;
+    static final int FIRST_VERSION_OF_VALKEY = 80;
+    public static final int FOOTER_SIZE = 10;
+    static final int STRING = 0;
+    public static final int SET = 2;
+    public static final int HASH = 4;
+    static final int HASH_ZIPMAP = 9;
+    static final int SET_INTSET = 11;
+    static final int HASH_ZIPLIST = 13;
+    static final int HASH_LISTPACK = 16;
+    static final int SET_LISTPACK = 20;
     /** In versions of Valkey. */
-    private static final int HASH_OF_VALKEY = 22;
-    private static final int HASH_WITH_ENDS = 24;
-    private static final int HASH_LISTPACK_WITH_ENDS = 25;
+    static final int HASH_OF_VALKEY = 22;
+    public static final int HASH_WITH_ENDS = 24;
+    static final int HASH_LISTPACK_WITH_ENDS = 25;
     /** The greatest type byte that is known to stand for a value. */
     private static final int MAX_TYPE = 28;
 
@@ -177,6 +179,7 @@ public final class DumpPayload {
                 }
                 elements = ofValkey(in);
             }
+            case HASH_ZIPMAP -> elements = PackedElements.ofZipmap(in.string());
             case SET_INTSET -> elements = PackedElements.ofIntset(in.string());
             case HASH_ZIPLIST -> elements = PackedElements.ziplist(in.string()).elements(CollectionType.HASH, false);
             case HASH_LISTPACK -> elements = PackedElements.listpack(in.string()).elements(CollectionType.HASH, false);

@@ -74,14 +74,15 @@ final class Lzf {
      * @return how many bytes it took, or 0 when they do not fit
      */
     static int compress(byte[] source, int offset, int size, byte[] into) {
-        int[] last = new int[1 << HASH_BITS];
+        // Filling a large table would take longer than compressing a short string.
+        int[] last = new int[Math.clamp(4L * Integer.highestOneBit(size), 1, 1 << HASH_BITS)];
         Arrays.fill(last, -1);
         int end = offset + size;
         int out = 0;
         int literals = offset;
         int in = offset;
         while (in <= end - MIN_MATCH) {
-            int hash = hash(source, in);
+            int hash = hash(source, in) & last.length - 1;
             int from = last[hash];
             last[hash] = in;
             if (from < 0 || in - from > MAX_DISTANCE || !sameStart(source, from, in)) {

@@ -14,6 +14,7 @@ import java.util.Arrays;
  *
  * <pre>
  *   intset    width (4): 2, 4 or 8 · count (4) · number (width) …                    little endian
+ *   zipmap    count (1) · { size · field · size · unused (1) · value · unused bytes } … · FF
  *   ziplist   size (4) · offset of the last entry (4) · count (2) · entry … · FF
  *             entry = size of the one before (1, or FE · 4) · encoding · bytes
  *   listpack  size (4) · count (2) · entry … · FF
@@ -104,6 +105,28 @@ final class PackedElements {
             check(elements.count() == i + 1);
         }
         return elements;
+    }
+
+    static ElementChanges ofZipmap(RdbReader string) {
+        PackedElements in = new PackedElements(string);
+        int ignoredCount = in.u8();
+        ElementChanges elements = new ElementChanges().begin(CollectionType.HASH);
+        while (in.hasNext()) {
+            in.isString(in.zipmapSize());
+            int nameOffset = in.entryOffset;
+            int nameSize = in.entrySize;
+            int size = in.zipmapSize();
+            int unusedBytes = in.u8();
+            in.isString(size);
+            elements.put(in.array, nameOffset, nameSize, in.array, in.entryOffset, size, 0, false);
+            in.isString(unusedBytes);
+        }
+        return elements;
+    }
+
+    private int zipmapSize() {
+        int first = u8();
+        return first < 0xFE ? first : (int) number(4);
     }
 
     static PackedElements ziplist(RdbReader string) {

@@ -43,7 +43,7 @@ public final class RdbWriter {
     private int size;
 
     /** @param room bytes that will probably be written */
-    RdbWriter(int room) {
+    public RdbWriter(int room) {
         out = new byte[Math.max(64, room)];
     }
 
@@ -53,18 +53,18 @@ public final class RdbWriter {
         }
     }
 
-    void type(int type) {
+    public void type(int type) {
         need(1);
         out[size++] = (byte) type;
     }
 
-    void millis(long time) {
+    public void millis(long time) {
         need(8);
         LONG_LE.set(out, size, time);
         size += 8;
     }
 
-    void length(long length) {
+    public void length(long length) {
         need(MAX_PREFIX);
         if (length >= 0 && length <= Integer.MAX_VALUE) {
             size = putLength((int) length, out, size);
@@ -81,7 +81,7 @@ public final class RdbWriter {
         size += bytes.length;
     }
 
-    void string(byte[] value) {
+    public void string(byte[] value) {
         string(value, 0, value.length);
     }
 
@@ -163,5 +163,9 @@ public final class RdbWriter {
 
     public int size() {
         return size;
+    }
+
+    byte[] copy() {
+        return Arrays.copyOf(out, size);
     }
 }

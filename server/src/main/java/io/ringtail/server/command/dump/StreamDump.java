@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -35,10 +36,10 @@ import java.util.stream.Stream;
  */
 final class StreamDump {
     private static final int FIRST = 15;
-    private static final int WITH_COUNTS = 19;
-    private static final int WITH_ACTIVE_TIMES = 21;
-    private static final int WITH_PRODUCERS = 26;
-    private static final int WITH_RELEASED = 27;
+    static final int WITH_COUNTS = 19;
+    static final int WITH_ACTIVE_TIMES = 21;
+    static final int WITH_PRODUCERS = 26;
+    static final int WITH_RELEASED = 27;
 
     private static final int DELETED = 1;
 
@@ -143,10 +144,10 @@ final class StreamDump {
     // ---- reading
 
     static void read(int type, RdbReader in, OpenStream stream) {
-        for (long nodes = in.length(); nodes > 0; nodes--) {
-            check(in.string().size() == StreamId.SIZE);
-            readNode(StreamId.read(in.array(), in.offset()), in, stream);
-        }
+        readEntries(in, (id, fields) -> {
+            check(!id.isBefore(stream.lastId()));
+            stream.add(id, Request.of(fields.toArray(byte[][]::new)), 0);
+        });
         check(in.length() == stream.size());
         StreamId last = readId(in);
         check(!last.isBefore(stream.lastId()));
@@ -180,7 +181,14 @@ final class StreamDump {
         long ignoredCounts = in.length() + in.length();
     }
 
-    private static void readNode(StreamId first, RdbReader in, OpenStream stream) {
+    static void readEntries(RdbReader in, BiConsumer<StreamId, List<byte[]>> taker) {
+        for (long nodes = in.length(); nodes > 0; nodes--) {
+            check(in.string().size() == StreamId.SIZE);
+            readNode(StreamId.read(in.array(), in.offset()), in, taker);
+        }
+    }
+
+    private static void readNode(StreamId first, RdbReader in, BiConsumer<StreamId, List<byte[]>> taker) {
         PackedElements node = PackedElements.listpack(in.string());
         long entries = node.nextLong() + node.nextLong();
         List<byte[]> common = new ArrayList<>();
@@ -199,8 +207,7 @@ final class StreamDump {
             }
             check(node.nextLong() > 0 && !fields.isEmpty());
             if ((flags & DELETED) == 0) {
-                check(!id.isBefore(stream.lastId()));
-                stream.add(id, Request.of(fields.toArray(byte[][]::new)), 0);
+                taker.accept(id, fields);
             }
         }
         check(!node.hasNext());
@@ -251,7 +258,7 @@ final class StreamDump {
         return name;
     }
 
-    private static StreamId readId(RdbReader in) {
+    static StreamId readId(RdbReader in) {
         return new StreamId(in.unsigned(), in.unsigned());
     }
 }

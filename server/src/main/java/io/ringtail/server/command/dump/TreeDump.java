@@ -10,6 +10,8 @@ import io.ringtail.server.collection.OpenStream;
 import io.ringtail.server.collection.OpenTrees;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Doubles;
+import java.util.function.Consumer;
+import java.util.function.ObjDoubleConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,18 +33,18 @@ public final class TreeDump {
     /** About what an element takes in a tree beside its bytes. */
     static final int ELEMENT_BYTES = 32;
 
-    private static final int LIST = 1;
-    private static final int LIST_ZIPLIST = 10;
-    private static final int LIST_OF_ZIPLISTS = 14;
-    private static final int LIST_OF_LISTPACKS = 18;
-    private static final int SORTED_TEXT = 3;
-    private static final int SORTED = 5;
-    private static final int SORTED_ZIPLIST = 12;
-    private static final int SORTED_LISTPACK = 17;
+    public static final int LIST = 1;
+    static final int LIST_ZIPLIST = 10;
+    static final int LIST_OF_ZIPLISTS = 14;
+    static final int LIST_OF_LISTPACKS = 18;
+    static final int SORTED_TEXT = 3;
+    public static final int SORTED = 5;
+    static final int SORTED_ZIPLIST = 12;
+    static final int SORTED_LISTPACK = 17;
 
     private static final int PLAIN_NODE = 1;
     private static final int PACKED_NODE = 2;
-    private static final int PLUS_INFINITY = 254;
+    static final int PLUS_INFINITY = 254;
 
     private TreeDump() {}
 
@@ -75,49 +77,47 @@ public final class TreeDump {
 
     static void read(int type, RdbReader in, OpenTrees into) {
         if (typeOf(type) == CollectionType.LIST) {
-            readList(type, in, into.list());
+            readList(type, in, element -> {
+                in.count(ELEMENT_BYTES + (long) element.length);
+                into.list().push(false, element, 0, element.length);
+            });
+            check(into.list().size() > 0);
         } else if (typeOf(type) == CollectionType.SORTED_SET) {
-            readSorted(type, in, into.sortedSet());
+            readSorted(type, in, (member, score) -> add(in, into.sortedSet(), member, score));
+            check(into.sortedSet().size() > 0);
         } else {
             StreamDump.read(type, in, into.stream());
         }
     }
 
-    private static void readList(int type, RdbReader in, OpenList list) {
+    static void readList(int type, RdbReader in, Consumer<byte[]> list) {
         for (long nodes = type == LIST_ZIPLIST ? 1 : in.length(); nodes > 0; nodes--) {
             long node = type == LIST ? PLAIN_NODE : type == LIST_OF_LISTPACKS ? in.length() : PACKED_NODE;
             if (node == PLAIN_NODE) {
-                push(in, list, in.stringCopy());
+                list.accept(in.stringCopy());
                 continue;
             }
             check(node == PACKED_NODE);
             for (PackedElements packed = packed(in, type == LIST_OF_LISTPACKS); packed.hasNext(); ) {
-                push(in, list, packed.next());
+                list.accept(packed.next());
             }
         }
-        check(list.size() > 0);
     }
 
     private static PackedElements packed(RdbReader in, boolean isListpack) {
         return isListpack ? PackedElements.listpack(in.string()) : PackedElements.ziplist(in.string());
     }
 
-    private static void push(RdbReader in, OpenList list, byte[] element) {
-        in.count(ELEMENT_BYTES + (long) element.length);
-        list.push(false, element, 0, element.length);
-    }
-
-    private static void readSorted(int type, RdbReader in, OpenSortedSet set) {
+    static void readSorted(int type, RdbReader in, ObjDoubleConsumer<byte[]> set) {
         if (type == SORTED || type == SORTED_TEXT) {
             for (long left = in.length(); left > 0; left--) {
-                add(in, set, in.stringCopy(), type == SORTED ? Double.longBitsToDouble(in.millis()) : sizedScore(in));
+                set.accept(in.stringCopy(), type == SORTED ? Double.longBitsToDouble(in.millis()) : sizedScore(in));
             }
         } else {
             for (PackedElements packed = packed(in, type == SORTED_LISTPACK); packed.hasNext(); ) {
-                add(in, set, packed.next(), score(packed.next()));
+                set.accept(packed.next(), score(packed.next()));
             }
         }
-        check(set.size() > 0);
     }
 
     private static double sizedScore(RdbReader in) {

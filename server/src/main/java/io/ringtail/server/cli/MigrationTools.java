@@ -1,0 +1,135 @@
+package io.ringtail.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringtail.server.migration.Export;
+import io.ringtail.server.migration.FileImport;
+import io.ringtail.server.migration.Importer;
+import io.ringtail.server.migration.LiveImport;
+import io.ringtail.server.migration.Progress;
+import io.ringtail.server.remote.ClientTls;
+import io.ringtail.server.remote.Endpoint;
+import io.ringtail.server.remote.RemoteServer;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ringtail import} and {@code ringtail export}. */
+final class MigrationTools {
+    private static final int SOMETHING_LEFT_OUT = 3;
+
+    private MigrationTools() {}
+
+    @Command(
+            name = "import",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Copies the data of Redis or Valkey into a running Ringtail.",
+            footer = "Exits with 3 if something was left out.")
+    static final class ImportTool extends Tool {
+        @Parameters(
+                paramLabel = "SOURCE",
+                description = "an RDB file, an append-only file or its directory, or a server to follow until Ctrl-C:"
+                        + " redis://[[USER]:PASSWORD@]HOST[:PORT], with TLS rediss://. The password may be in"
+                        + " RINGTAIL_SOURCE_AUTH")
+        String source = "";
+
+        @Mixin
+        ConnectionOptions destination = new ConnectionOptions();
+
+        @Option(names = "--once", description = "end after the snapshot and the writes that came meanwhile")
+        boolean once;
+
+        @Option(names = "--allow-flush", description = "let FLUSHALL of the source delete keys that were here before")
+        boolean mayFlush;
+
+        @Option(names = "--spool-dir", paramLabel = "DIR", description = "where data wait; default: ${DEFAULT-VALUE}")
+        Path spoolDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+
+        @Option(names = "--source-cacert", paramLabel = "FILE", description = "as --cacert, for the source")
+        @Nullable Path authorities;
+
+        @Option(names = "--source-cert", paramLabel = "FILE", description = "as --cert")
+        @Nullable Path certificate;
+
+        @Option(names = "--source-key", paramLabel = "FILE", description = "as --key")
+        @Nullable Path key;
+
+        @Option(names = "--source-sni", paramLabel = "NAME", description = "as --sni")
+        @Nullable String serverName;
+
+        @Option(names = "--source-insecure", description = "as --insecure")
+        boolean isInsecure;
+
+        @Override
+        int run() throws IOException {
+            Endpoint running = source.contains("://") ? sourceEndpoint() : null;
+            Progress progress = new Progress(System.out);
+            try (RemoteServer server = RemoteServer.connect(destination.endpoint());
+                    Importer importer = new Importer(server, mayFlush, progress)) {
+                if (running == null) {
+                    FileImport.run(Path.of(source), importer, catchStop());
+                } else {
+                    new LiveImport(running, importer, catchStop()).run(spoolDirectory, !once);
+                }
+            }
+            return progress.finish() ? 0 : SOMETHING_LEFT_OUT;
+        }
+
+        private Endpoint sourceEndpoint() throws IOException {
+            Matcher url = Pattern.compile("(?:redis|valkey)(?<tls>s)?://(?:(?:(?<user>[^:]+)?:)?(?<password>.+)?@)?"
+                    + "(?<host>[\\w.-]+|\\[[\\w:.]+])(?::(?<port>\\d{1,5}))?(?:/0?)?").matcher(source);
+            if (!url.matches()) {
+                throw new IOException("a source is written redis://[[USER]:PASSWORD@]HOST[:PORT], without a database");
+            }
+            ClientTls files = new ClientTls(authorities, certificate, key, serverName, isInsecure);
+            String password = url.group("password");
+            return new Endpoint(
+                    url.group("host"),
+                    url.group("port") == null ? Endpoint.USUAL_PORT : Integer.parseInt(url.group("port")),
+                    url.group("user") == null ? null : decoded(url.group("user")),
+                    password == null ? System.getenv("RINGTAIL_SOURCE_AUTH") : decoded(password),
+                    url.group("tls") != null || !files.equals(ClientTls.USUAL) ? files : null,
+                    destination.endpoint().timeoutMillis());
+        }
+
+        private static String decoded(String text) {
+            return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
+        }
+    }
+
+    @Command(
+            name = "export",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Writes the data of a running Ringtail to an RDB file for Redis or Valkey.",
+            footer = "Exits with 3 if something was left out.")
+    static final class ExportTool extends Tool {
+        @Parameters(paramLabel = "FILE", description = "such as dump.rdb; it is replaced")
+        Path file = Path.of("");
+
+        @Mixin
+        ConnectionOptions source = new ConnectionOptions();
+
+        @Option(
+                names = "--drop-field-expiry",
+                description = "write fields of hashes without their expiry, for Redis before 7.4 and Valkey")
+        boolean dropsFieldEnds;
+
+        @Override
+        int run() throws IOException {
+            Progress progress = new Progress(System.out);
+            try (RemoteServer server = RemoteServer.connect(source.endpoint())) {
+                Export.run(server, file, !dropsFieldEnds, progress);
+            }
+            return progress.finish() ? 0 : SOMETHING_LEFT_OUT;
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.ringtail.server.cli;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** A command that says in one line why it has failed, and then exits with 1. */
+abstract class Tool implements Callable<Integer> {
+    private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+    private volatile boolean isStopped;
+
+    /** Returns the exit code. */
+    abstract int run() throws IOException;
+
+    /** From now on Ctrl-C and SIGTERM only make the result true, and the process ends when {@link #run} does. */
+    final BooleanSupplier catchStop() {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            if (!exitCode.isDone()) {
+                isStopped = true;
+                Runtime.getRuntime().halt(exitCode.join());
+            }
+        }, "stop"));
+        return () -> isStopped;
+    }
+
+    @Override
+    public final Integer call() {
+        int code = 1;
+        try {
+            code = run();
+        } catch (NoSuchFileException e) {
+            complain(e.getFile() + ": no such file or directory");
+        } catch (AccessDeniedException e) {
+            complain(e.getFile() + ": permission denied");
+        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
+            complain(String.valueOf(e.getMessage()));
+        } catch (OutOfMemoryError e) {
+            complain("out of memory; allow more, as with RINGTAIL_JAVA_OPTS=-Xmx8g");
+        } finally {
+            System.out.flush();
+            exitCode.complete(code);
+        }
+        return code;
+    }
+
+    private static void complain(String reason) {
+        System.err.println("ringtail: " + reason.replaceAll("\\p{Cntrl}", "?"));
+    }
+}

@@ -1,0 +1,155 @@
+package io.ringtail.server.migration;
+
+import io.ringtail.server.command.dump.RdbInput;
+import io.ringtail.server.remote.Endpoint;
+import io.ringtail.server.remote.RemoteServer;
+import io.ringtail.server.remote.Replies;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows a running Redis as its replica. It works in rounds: it asks Redis for its replication offset, and applies
+ * commands up to there. So the time that a round takes is how far the import is behind. Confined to one thread.
+ */
+public final class LiveImport {
+    private static final long IDLE_MILLIS = 100;
+    private static final long CURRENT_MILLIS = 1_000;
+    private static final long ROUND_NANOS_MIN = 2_000_000;
+    private static final Pattern OFFSET = Pattern.compile("master_repl_offset:(\\d{1,18})");
+
+    private final Endpoint source;
+    private final Importer importer;
+    private final BooleanSupplier isStopped;
+    private @Nullable RemoteServer asked;
+
+    /** @param isStopped once it is true, the import applies what Redis has taken until then, and ends */
+    public LiveImport(Endpoint source, Importer importer, BooleanSupplier isStopped) {
+        this.source = source;
+        this.importer = importer;
+        this.isStopped = isStopped;
+    }
+
+    /** @param follows whether to go on after the first round */
+    public void run(Path spoolDirectory, boolean follows) throws IOException {
+        long ignored = sourceOffset();
+        try (Spool spool = new Spool(spoolDirectory);
+                MasterLink link = new MasterLink(source, spool)) {
+            link.start();
+            RdbInput in = new RdbInput(spool, "the data from " + source);
+            copySnapshot(spool, link, in);
+            follow(spool, link, in, follows);
+        } finally {
+            disconnect();
+        }
+    }
+
+    private void copySnapshot(Spool spool, MasterLink link, RdbInput in) throws IOException {
+        Importer.Watcher watcher = () -> {
+            if (isStopped.getAsBoolean()) {
+                throw new IOException("stopped before the end of the snapshot: the import is incomplete");
+            }
+            importer.progress.maybeTell(() -> link.snapshotBytes() == 0
+                    ? "Redis is making its snapshot"
+                    : Progress.percent(in.offset(), link.snapshotBytes()) + " of the snapshot");
+        };
+        while (!spool.await(IDLE_MILLIS)) {
+            watcher.look();
+        }
+        importer.readSnapshot(in, true, watcher);
+        while (link.snapshotBytes() == 0 || in.offset() < link.snapshotBytes()) {
+            int ignoredMark = in.u8();
+        }
+        importer.progress.say("the snapshot is copied");
+    }
+
+    private void follow(Spool spool, MasterLink link, RdbInput in, boolean follows) throws IOException {
+        boolean wasCurrent = false;
+        while (true) {
+            boolean isLast = !follows || isStopped.getAsBoolean();
+            long startNanos = System.nanoTime();
+            long goal;
+            try {
+                goal = sourceOffset();
+            } catch (IOException e) {
+                goOnWithoutSource(spool, in, isLast, e);
+                continue;
+            }
+            while (link.offsetOf(in.offset()) < goal) {
+                importer.command(Words.read(in));
+                importer.progress.maybeTell(() -> behind(startNanos));
+            }
+            importer.destination.drain();
+            link.applied(link.offsetOf(in.offset()));
+            if (isLast) {
+                return;
+            }
+            boolean isCurrent = millisSince(startNanos) < CURRENT_MILLIS;
+            if (isCurrent && !wasCurrent) {
+                importer.progress.say("in sync with " + source + ". To switch over: stop its writers, press Ctrl-C");
+                wasCurrent = true;
+            }
+            importer.progress.maybeTell(() -> behind(startNanos));
+            importer.expiries.isCurrent(isCurrent);
+            if (isCurrent && !importer.expiries.releaseSome()) {
+                LockSupport.parkNanos(ROUND_NANOS_MIN - (System.nanoTime() - startNanos));
+                boolean ignored = in.hasBuffered() || spool.await(IDLE_MILLIS);
+            }
+        }
+    }
+
+    /** Applies all that has come. The link decides when to give Redis up. */
+    private void goOnWithoutSource(Spool spool, RdbInput in, boolean isLast, IOException cause) throws IOException {
+        long startNanos = System.nanoTime();
+        while (in.hasBuffered() || spool.await(millisSince(startNanos) < CURRENT_MILLIS ? IDLE_MILLIS : 0)) {
+            importer.command(Words.read(in));
+        }
+        importer.destination.drain();
+        if (isLast) {
+            throw new IOException("all that Redis has sent is imported, but it cannot confirm that this is all: "
+                    + cause.getMessage(), cause);
+        }
+        importer.progress.maybeTell(() -> String.valueOf(cause.getMessage()));
+    }
+
+    private static long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    }
+
+    private static String behind(long roundStartNanos) {
+        long millis = millisSince(roundStartNanos);
+        return millis < CURRENT_MILLIS ? "following, " + millis + " ms behind" : "catching up";
+    }
+
+    private long sourceOffset() throws IOException {
+        boolean isNew = asked == null;
+        RemoteServer server = asked == null ? RemoteServer.connect(source) : asked;
+        asked = server;
+        try {
+            Matcher offset = OFFSET.matcher(Replies.text(server.call("INFO", "replication")));
+            if (!offset.find()) {
+                throw new IOException(source + " tells no replication offset: it has to be Redis 2.8 or later");
+            }
+            return Long.parseLong(offset.group(1));
+        } catch (IOException e) {
+            disconnect();
+            if (isNew) {
+                throw e;
+            }
+            // Redis may have closed the connection because it was idle.
+            return sourceOffset();
+        }
+    }
+
+    private void disconnect() throws IOException {
+        if (asked != null) {
+            asked.close();
+            asked = null;
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.ringtail.server.migration;
+
+import static io.ringtail.server.remote.RemoteServer.request;
+
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.command.Doubles;
+import io.ringtail.server.command.dump.DumpPayload;
+import io.ringtail.server.command.dump.RdbWriter;
+import io.ringtail.server.command.dump.TreeDump;
+import io.ringtail.server.remote.RemoteServer;
+import io.ringtail.server.remote.Replies;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A collection that is too large for {@code DUMP}, read page by page. Its elements wait in a temporary file, because
+ * an RDB file has their count first. Ringtail's cursors answer no element twice. Confined to one thread.
+ */
+final class PagedValue implements Closeable {
+    private static final int PAGE_ELEMENTS = 256;
+
+    private final RemoteServer server;
+    private final byte[] key;
+    private final FileChannel elements;
+    private int type;
+    private long count;
+    private boolean hasEnds;
+
+    PagedValue(RemoteServer server, byte[] key, Path directory) throws IOException {
+        this.server = server;
+        this.key = key;
+        this.elements = Spool.temporaryFile(directory);
+    }
+
+    /** Returns false for a type that cannot be read in pages. */
+    boolean read(String typeName, boolean keepsFieldEnds) throws IOException {
+        switch (typeName) {
+            case "list" -> readList();
+            case "set" -> scan("SSCAN", DumpPayload.SET);
+            case "zset" -> scan("ZSCAN", TreeDump.SORTED);
+            case "hash" -> {
+                if (keepsFieldEnds) {
+                    scan("HSCAN", DumpPayload.HASH_WITH_ENDS);
+                }
+                if (!hasEnds) {
+                    scan("HSCAN", DumpPayload.HASH);
+                }
+            }
+            default -> {
+                return typeName.equals("none");
+            }
+        }
+        return true;
+    }
+
+    private void readList() throws IOException {
+        type = TreeDump.LIST;
+        for (long from = 0; from == count; from += PAGE_ELEMENTS) {
+            add(Replies.list(server.call("LRANGE", key, from, from + PAGE_ELEMENTS - 1)));
+        }
+    }
+
+    private void scan(String command, int asType) throws IOException {
+        type = asType;
+        count = 0;
+        elements.truncate(0);
+        String cursor = "0";
+        do {
+            Reply page = server.call(command, key, cursor, "COUNT", PAGE_ELEMENTS);
+            cursor = Replies.text(Replies.element(page, 0));
+            add(Replies.list(Replies.element(page, 1)));
+        } while (!cursor.equals("0"));
+    }
+
+    private void add(List<Reply> page) throws IOException {
+        int step = type == TreeDump.LIST || type == DumpPayload.SET ? 1 : 2;
+        for (int i = 0; type == DumpPayload.HASH_WITH_ENDS && i < page.size(); i += step) {
+            server.send(request("HPEXPIRETIME", key, "FIELDS", 1, Replies.bytes(page.get(i))));
+        }
+        RdbWriter out = new RdbWriter(0);
+        for (int i = 0; i + step <= page.size(); i += step) {
+            if (type == DumpPayload.HASH_WITH_ENDS) {
+                long end = Replies.number(Replies.element(server.receive(), 0));
+                if (end == -2) {
+                    continue;
+                }
+                hasEnds |= end > 0;
+                out.length(Math.max(0, end));
+            }
+            out.string(Replies.bytes(page.get(i)));
+            byte[] last = Replies.bytes(page.get(i + step - 1));
+            if (type == TreeDump.SORTED) {
+                out.millis(Double.doubleToLongBits(Doubles.parse(last, 0, last.length)));
+            } else if (step == 2) {
+                out.string(last);
+            }
+            count++;
+        }
+        Channels.newOutputStream(elements).write(out.array(), 0, out.size());
+    }
+
+    boolean isEmpty() {
+        return count == 0;
+    }
+
+    int type() {
+        return type;
+    }
+
+    void writeTo(OutputStream out) throws IOException {
+        RdbWriter head = new RdbWriter(0);
+        if (hasEnds) {
+            // Ends are counted from this time on, beginning with 1.
+            head.millis(1);
+        }
+        head.length(count);
+        out.write(head.array(), 0, head.size());
+        Channels.newInputStream(elements.position(0)).transferTo(out);
+    }
+
+    @Override
+    public void close() throws IOException {
+        elements.close();
+    }
+}

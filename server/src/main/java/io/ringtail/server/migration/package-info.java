@@ -1,0 +1,9 @@
+/**
+ * Data from Redis and back: {@code ringtail import} and {@code ringtail export}. Both are ordinary clients.
+ *
+ * <p>Uses {@code remote} and {@code command.dump}. Start reading at {@link io.ringtail.server.migration.Importer}.
+ */
+@NullMarked
+package io.ringtail.server.migration;
+
+import org.jspecify.annotations.NullMarked;

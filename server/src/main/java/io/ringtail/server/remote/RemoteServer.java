@@ -1,0 +1,162 @@
+package io.ringtail.server.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.ringtail.protocol.ProtocolException;
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.protocol.client.ReplyDecoder;
+import io.ringtail.protocol.client.ReplyLimits;
+import io.ringtail.protocol.client.RequestEncoder;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A blocking connection to Ringtail or Redis, in RESP2. Requests may be sent ahead of their replies. Every exception
+ * names the server. Confined to one thread, except that any thread may {@link #close} it.
+ */
+public final class RemoteServer implements Closeable {
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final Endpoint endpoint;
+    private final Socket plain = new Socket();
+    private final Socket socket;
+    private final byte[] incoming = new byte[BUFFER_BYTES];
+    private final ByteBuf outgoing = Unpooled.buffer();
+    private final ReplyDecoder decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
+
+    private RemoteServer(Endpoint endpoint) throws IOException {
+        this.endpoint = endpoint;
+        try {
+            plain.setTcpNoDelay(true);
+            plain.setSoTimeout(endpoint.timeoutMillis());
+            plain.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), endpoint.timeoutMillis());
+            socket = endpoint.tls() == null ? plain : endpoint.tls().handshake(plain, endpoint.host());
+        } catch (IOException | IllegalArgumentException e) {
+            plain.close();
+            throw new IOException("cannot connect to " + endpoint + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Connects and logs in. */
+    public static RemoteServer connect(Endpoint endpoint) throws IOException {
+        RemoteServer server = new RemoteServer(endpoint);
+        try {
+            if (endpoint.user() != null) {
+                server.call("AUTH", endpoint.user(), Objects.requireNonNullElse(endpoint.password(), ""));
+            } else if (endpoint.password() != null) {
+                server.call("AUTH", endpoint.password());
+            }
+            return server;
+        } catch (IOException e) {
+            server.close();
+            throw e;
+        }
+    }
+
+    /** A request that may be changed. A word is an array of bytes, or stands for its text. */
+    public static List<byte[]> request(Object... words) {
+        List<byte[]> request = new ArrayList<>(words.length);
+        for (Object word : words) {
+            request.add(word instanceof byte[] bytes ? bytes : word.toString().getBytes(UTF_8));
+        }
+        return request;
+    }
+
+    public Endpoint endpoint() {
+        return endpoint;
+    }
+
+    /** Runs one command. An error reply is thrown. */
+    public Reply call(Object... words) throws IOException {
+        Reply reply = ask(words);
+        if (reply instanceof Reply.Failure failure) {
+            throw new IOException(endpoint + " answers " + words[0] + " with " + failure.text());
+        }
+        return reply;
+    }
+
+    /** Runs one command. An error reply is returned. */
+    public Reply ask(Object... words) throws IOException {
+        send(request(words));
+        return receive();
+    }
+
+    /** The request leaves at the latest when a reply has to be waited for. */
+    public void send(List<byte[]> request) throws IOException {
+        RequestEncoder.encode(outgoing, request);
+        if (outgoing.readableBytes() >= BUFFER_BYTES) {
+            flush();
+        }
+    }
+
+    public void flush() throws IOException {
+        while (outgoing.isReadable()) {
+            // A socket has no timeout for writing.
+            CompletableFuture<Boolean> isLate = new CompletableFuture<Boolean>()
+                    .completeOnTimeout(true, endpoint.timeoutMillis(), TimeUnit.MILLISECONDS);
+            var unused = isLate.thenAccept(this::closeIf);
+            try {
+                outgoing.readBytes(socket.getOutputStream(), Math.min(outgoing.readableBytes(), 4 * BUFFER_BYTES));
+            } catch (IOException e) {
+                throw new IOException("cannot write to " + endpoint + ": " + e.getMessage(), e);
+            } finally {
+                isLate.complete(false);
+            }
+        }
+        outgoing.clear();
+    }
+
+    private void closeIf(boolean isLate) {
+        try {
+            if (isLate) {
+                close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The next reply, which may be an error. */
+    public Reply receive() throws IOException {
+        try {
+            Reply reply = decoder.next();
+            while (reply == null) {
+                flush();
+                decoder.feed(Unpooled.wrappedBuffer(incoming, 0, read(incoming, incoming.length)));
+                reply = decoder.next();
+            }
+            return reply;
+        } catch (ProtocolException e) {
+            throw new IOException(endpoint + " does not speak the Redis protocol: " + e.getMessage(), e);
+        }
+    }
+
+    /** Reads at least one byte of what is no reply, such as a snapshot. Another thread may send meanwhile. */
+    public int read(byte[] into, int countMax) throws IOException {
+        int count;
+        try {
+            count = socket.getInputStream().read(into, 0, countMax);
+        } catch (IOException e) {
+            throw new IOException("cannot read from " + endpoint + ": " + e.getMessage(), e);
+        }
+        if (count < 0) {
+            throw new IOException(endpoint + " has closed the connection");
+        }
+        return count;
+    }
+
+    @Override
+    public void close() throws IOException {
+        plain.close();
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Connections to other servers, as their client: for the tools of the command line and for {@code MIGRATE}.
+ *
+ * <p>Uses {@code protocol}. Start reading at {@link io.ringtail.server.remote.RemoteServer}.
+ */
+@NullMarked
+package io.ringtail.server.remote;
+
+import org.jspecify.annotations.NullMarked;
