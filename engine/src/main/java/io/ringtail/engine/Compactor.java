@@ -256,7 +256,7 @@ final class Compactor {
             if (Long.compareUnsigned(ranges.first(i), table.properties().maxToken()) <= 0
                     && Long.compareUnsigned(ranges.last(i), table.properties().minToken()) >= 0) {
                 try (RecordCursor cursor = table.cursor(ranges.first(i), ranges.last(i))) {
-                    if (cursor.next()) {
+                    if (ranges.containsAny(cursor)) {
                         return true;
                     }
                 }

@@ -1056,7 +1056,7 @@ public final class Store implements Closeable {
         try (StoreSession session = session()) {
             for (int i = 0; i < ranges.count(); i++) {
                 try (RecordCursor cursor = session.scanVersions(ranges.first(i), ranges.last(i))) {
-                    if (cursor.next()) {
+                    if (ranges.containsAny(cursor)) {
                         return true;
                     }
                 }

@@ -4,27 +4,39 @@ import io.ringtail.cluster.register.TopologyProposer;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.PartitionAssignment;
 import io.ringtail.cluster.topology.Placement;
+import io.ringtail.cluster.topology.Recount;
 import io.ringtail.cluster.topology.Topology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A change somebody asked for, that must not move data, and where to say what became of it. One that gives keys another
- * number of replicas is made only while there are no data, unless it is forced. Confined to the control loop.
+ * number of replicas becomes a {@link Recount}, unless it is forced or no member holds data.
+ * Confined to the control loop.
  */
 final class AskedChange implements TopologyProposer.Change {
     private final UnaryOperator<Topology> change;
+    private final BinaryOperator<Topology> understood;
     private final boolean forced;
     private final Consumer<ChangeOutcome> answer;
     /** Why it could not be made when it was tried last. */
     private @Nullable String refusal;
 
-    /** @param forced whether keys that are there may be given another number of replicas */
-    AskedChange(UnaryOperator<Topology> change, boolean forced, Consumer<ChangeOutcome> answer) {
+    /**
+     * @param understood returns the second topology, or throws if a member could not read it
+     * @param forced whether keys get another number of replicas without being copied
+     */
+    AskedChange(
+            UnaryOperator<Topology> change,
+            BinaryOperator<Topology> understood,
+            boolean forced,
+            Consumer<ChangeOutcome> answer) {
+        this.understood = understood;
         this.change = change;
         this.forced = forced;
         this.answer = answer;
@@ -34,7 +46,7 @@ final class AskedChange implements TopologyProposer.Change {
     public @Nullable Topology next(Topology now, boolean mayMove) {
         refusal = null;
         try {
-            Topology next = change.apply(now);
+            Topology next = understood.apply(now, change.apply(now));
             if (next == now) {
                 return null;
             }
@@ -42,8 +54,7 @@ final class AskedChange implements TopologyProposer.Change {
                 throw new IllegalArgumentException("the change would move data, or is not one to the next epoch");
             }
             if (!mayMove && hidesData(now, next)) {
-                throw new IllegalArgumentException("it gives keys another number of replicas, and reads could miss what has been written: "
-                        + "that is done only while no member holds data and all of them say so, or with FORCE");
+                return understood.apply(now, Recount.planned(now, next));
             }
             return next;
         } catch (IllegalArgumentException e) {

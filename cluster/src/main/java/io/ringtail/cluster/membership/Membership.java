@@ -592,7 +592,7 @@ public final class Membership {
      * @param answer called once, on the control loop, not before this returns; never when the node is stopped before
      */
     public void propose(UnaryOperator<Topology> change, boolean forced, Consumer<ChangeOutcome> answer) {
-        AskedChange asked = new AskedChange(now -> understood(now, change.apply(now)), forced, answer);
+        AskedChange asked = new AskedChange(change, this::understood, forced, answer);
         boolean isMember = acceptor != null && !isStopped && joining == null;
         if (isMember && changes.size() < MAX_CHANGES) {
             changes.add(asked);

@@ -85,7 +85,7 @@ public final class ReplicaSet {
         }
 
         /** Of a partition that has one list, or is handed over and has two. */
-        ReplicaSet of(Listed before, Listed after) {
+        ReplicaSet of(Listed before, Listed after, boolean allReceive) {
             List<Integer> content = new ArrayList<>(2 + before.preference.length + after.preference.length);
             content.add(before.replicas);
             content.add(after.replicas);
@@ -94,7 +94,7 @@ public final class ReplicaSet {
             }
             if (!before.isSameAs(after)) {
                 // No member has this index: where one list ends and the other begins is told, too.
-                content.add(-1);
+                content.add(allReceive ? -2 : -1);
                 for (int member : after.preference) {
                     content.add(member);
                 }
@@ -103,7 +103,7 @@ public final class ReplicaSet {
                     content,
                     each -> before.isSameAs(after)
                             ? settled(known.size(), before, quorums)
-                            : joint(known.size(), before, after, quorums));
+                            : joint(known.size(), before, after, allReceive, quorums));
         }
 
         /** How many different ones there are. */
@@ -125,7 +125,8 @@ public final class ReplicaSet {
     }
 
     /** For a partition under way: the old replicas, then the new ones, then all other members of both lists. */
-    private static ReplicaSet joint(int index, Listed listBefore, Listed listAfter, DatacenterQuorums.Factory quorums) {
+    private static ReplicaSet joint(
+            int index, Listed listBefore, Listed listAfter, boolean allReceive, DatacenterQuorums.Factory quorums) {
         int[] preferenceBefore = listBefore.preference();
         int[] preferenceAfter = listAfter.preference();
         int before = listBefore.replicas();
@@ -135,8 +136,9 @@ public final class ReplicaSet {
         count = append(joint, count, preferenceAfter, 0, after);
         int size = append(joint, count, preferenceAfter, after, preferenceAfter.length);
         size = append(joint, size, preferenceBefore, before, preferenceBefore.length);
-        int[] receivers =
-                after < before ? Arrays.copyOf(preferenceAfter, after) : Arrays.copyOfRange(joint, before, count);
+        int[] receivers = after < before || allReceive
+                ? Arrays.copyOf(preferenceAfter, after)
+                : Arrays.copyOfRange(joint, before, count);
         return new ReplicaSet(
                 index,
                 Arrays.copyOf(joint, size),

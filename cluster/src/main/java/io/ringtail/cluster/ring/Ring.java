@@ -37,10 +37,10 @@ public final class Ring {
      * counted in all.
      */
     private final ReplicaSet[][] replicaSets;
-    /** Of keyspaces whose replicas are counted by data center: how, and by partition. */
-    private final List<Replication> datacenterReplications;
+    /** Of keyspaces whose replicas are counted by data center, or are to change: how, and by partition. */
+    private final List<Replication> otherReplications;
 
-    private final ReplicaSet[][] datacenterReplicaSets;
+    private final ReplicaSet[][] otherReplicaSets;
     private final int replicaSetCount;
     private final Keyspace[] keyspaces;
     private final byte[][] prefixes;
@@ -56,15 +56,15 @@ public final class Ring {
         Map<Replication, ReplicaSet[]> byDatacenter = new LinkedHashMap<>();
         for (Keyspace keyspace : topology.keyspaces()) {
             Replication replication = keyspace.replication();
-            if (replication.isPerDatacenter()) {
+            if (!isPlain(replication)) {
                 byDatacenter.computeIfAbsent(replication, each -> replicaSets(before, after, each, sets));
             } else if (replicaSets[replication.count()] == null) {
                 replicaSets[replication.count()] = replicaSets(before, after, replication, sets);
             }
         }
         this.replicaSetCount = sets.count();
-        this.datacenterReplications = List.copyOf(byDatacenter.keySet());
-        this.datacenterReplicaSets = byDatacenter.values().toArray(ReplicaSet[][]::new);
+        this.otherReplications = List.copyOf(byDatacenter.keySet());
+        this.otherReplicaSets = byDatacenter.values().toArray(ReplicaSet[][]::new);
         List<Keyspace> longestFirst = new ArrayList<>(topology.keyspaces());
         longestFirst.sort(Comparator.comparingInt((Keyspace keyspace) -> keyspace.prefix().length()).reversed());
         this.keyspaces = longestFirst.toArray(Keyspace[]::new);
@@ -74,12 +74,19 @@ public final class Ring {
                 .toArray(byte[][]::new);
     }
 
-    private static ReplicaSet[] replicaSets(
+    private static boolean isPlain(Replication replication) {
+        return !replication.isPerDatacenter() && replication.change() == null;
+    }
+
+    private ReplicaSet[] replicaSets(
             Preferences before, Preferences after, Replication replication, ReplicaSet.Factory sets) {
+        Replication next = topology.transition().recounts() ? replication.wanted() : replication;
+        // One data center may lose replicas while the sum does not fall.
+        boolean allReceive = !next.equals(replication) && (next.isPerDatacenter() || replication.isPerDatacenter());
         ReplicaSet[] byPartition = new ReplicaSet[before.ofAll().length];
         for (int partition = 0; partition < byPartition.length; partition++) {
             ReplicaSet.Listed old = before.list(replication, partition);
-            byPartition[partition] = sets.of(old, before == after ? old : after.list(replication, partition));
+            byPartition[partition] = sets.of(old, before == after ? old : after.list(next, partition), allReceive);
         }
         return byPartition;
     }
@@ -125,8 +132,8 @@ public final class Ring {
 
     /** The replicas of a partition, for one of the ways in which the keyspaces of the topology replicate. */
     public ReplicaSet replicasOf(Replication replication, int partition) {
-        return replication.isPerDatacenter()
-                ? datacenterReplicaSets[datacenterReplications.indexOf(replication)][partition]
+        return !isPlain(replication)
+                ? otherReplicaSets[otherReplications.indexOf(replication)][partition]
                 : replicaSets[replication.count()][partition];
     }
 

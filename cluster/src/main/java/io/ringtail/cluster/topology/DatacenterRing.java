@@ -32,7 +32,10 @@ public final class DatacenterRing {
     /** The data centers that keyspaces name, sorted. */
     static SortedSet<String> named(List<Keyspace> keyspaces) {
         SortedSet<String> names = new TreeSet<>();
-        keyspaces.forEach(keyspace -> keyspace.replication().shares().forEach(share -> names.add(share.datacenter())));
+        for (Keyspace keyspace : keyspaces) {
+            keyspace.replication().shares().forEach(share -> names.add(share.datacenter()));
+            keyspace.replication().wanted().shares().forEach(share -> names.add(share.datacenter()));
+        }
         return names;
     }
 
@@ -110,7 +113,7 @@ public final class DatacenterRing {
     /** The most replicas that a keyspace has in the data center; those of which its members are to hold even shares. */
     int replication(List<Keyspace> keyspaces) {
         return keyspaces.stream()
-                .flatMap(keyspace -> keyspace.replication().shares().stream())
+                .flatMap(keyspace -> keyspace.replication().wanted().shares().stream())
                 .filter(share -> share.datacenter().equals(datacenter))
                 .mapToInt(Replication.Share::count)
                 .max()

@@ -54,4 +54,8 @@ public record Keyspace(
     public int replicationFactor() {
         return replication.count();
     }
+
+    public Keyspace withReplication(Replication other) {
+        return new Keyspace(prefix, other, readLevel, writeLevel, sloppy, conflict);
+    }
 }

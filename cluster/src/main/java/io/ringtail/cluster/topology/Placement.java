@@ -118,7 +118,7 @@ public final class Placement {
     }
 
     /** How many replicas there really are, by data center; under the empty name those that may be anywhere. */
-    private static Map<String, Integer> replicas(Topology topology, Replication replication) {
+    static Map<String, Integer> replicas(Topology topology, Replication replication) {
         Map<String, Integer> replicas = new TreeMap<>();
         if (!replication.isPerDatacenter()) {
             int[] owners = IntStream.range(0, topology.partitions()).map(topology::owner).distinct().toArray();
@@ -142,10 +142,13 @@ public final class Placement {
     }
 
     private static Replication replication(Topology topology, String key) {
+        return keyspace(topology, key).replication();
+    }
+
+    static Keyspace keyspace(Topology topology, String key) {
         return topology.keyspaces().stream()
                 .filter(keyspace -> key.startsWith(keyspace.prefix()))
                 .max(Comparator.comparingInt(keyspace -> keyspace.prefix().length()))
-                .map(Keyspace::replication)
                 .orElseThrow();
     }
 

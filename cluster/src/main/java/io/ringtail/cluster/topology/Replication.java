@@ -5,8 +5,10 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How many replicas a key has: so many, wherever they are, or so many in each of some data centers. Immutable.
@@ -16,12 +18,20 @@ import java.util.stream.Collectors;
  *
  * @param count of all replicas, as far as there are members
  * @param shares of the data centers, sorted by name; empty when it is a plain number
+ * @param change what it becomes when the data have been copied; null when it stays
  */
-public record Replication(int count, List<Share> shares) {
+public record Replication(int count, List<Share> shares, @Nullable Change change) {
     private static final String SEPARATORS = ":,;\"'";
 
     /** What a data center has of the replicas. */
     public record Share(String datacenter, int count) {}
+
+    /** @param endsKeyspace whether the keyspace is removed afterwards */
+    public record Change(Replication to, boolean endsKeyspace) {}
+
+    public Replication(int count, List<Share> shares) {
+        this(count, shares, null);
+    }
 
     public Replication {
         List<Share> sorted = new ArrayList<>(shares);
@@ -96,6 +106,15 @@ public record Replication(int count, List<Share> shares) {
                 && name.chars().noneMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c) || SEPARATORS.indexOf(c) >= 0);
     }
 
+    public Replication withChange(@Nullable Change next) {
+        return new Replication(count, shares, next);
+    }
+
+    /** What it is to be in the end. */
+    public Replication wanted() {
+        return change == null ? this : change.to;
+    }
+
     public boolean isPerDatacenter() {
         return !shares.isEmpty();
     }
@@ -103,7 +122,8 @@ public record Replication(int count, List<Share> shares) {
     @Override
     public boolean equals(Object other) {
         // Most often it is compared with itself.
-        return this == other || (other instanceof Replication that && count == that.count && shares.equals(that.shares));
+        return this == other || (other instanceof Replication that && count == that.count
+                && shares.equals(that.shares) && Objects.equals(change, that.change));
     }
 
     @Override
@@ -111,9 +131,12 @@ public record Replication(int count, List<Share> shares) {
         return count * 31 + shares.hashCode();
     }
 
-    /** What {@link #parse} reads as this. */
+    /** What {@link #parse} reads as this; during a change, both with an arrow between them. */
     @Override
     public String toString() {
+        if (change != null) {
+            return withChange(null) + "->" + change.to;
+        }
         return shares.isEmpty()
                 ? Integer.toString(count)
                 : shares.stream()

@@ -127,9 +127,11 @@ public final class Topology {
     /** The next epoch, with these members, owners and keyspaces. What is under way goes on. */
     public Topology next(List<Member> nextMembers, int[] nextOwners, List<Keyspace> nextKeyspaces) {
         List<Member> sorted = nextMembers.stream().sorted(Comparator.comparingLong(Member::id)).toList();
+        boolean goesOnRecounting = transition.recounts() && nextKeyspaces.equals(keyspaces);
         List<DatacenterRing> nextRings = DatacenterRing.next(this, sorted, nextOwners, nextKeyspaces);
         return new Topology(
-                clusterId, clusterName, epoch + 1, sorted, nextOwners, nextKeyspaces, nextRings, transition.among(sorted, nextRings));
+                clusterId, clusterName, epoch + 1, sorted, nextOwners, nextKeyspaces, nextRings,
+                transition.among(sorted, nextRings).withRecounts(goesOnRecounting));
     }
 
     /** The next epoch, with something else under way. */
@@ -139,6 +141,9 @@ public final class Topology {
 
     /** The next epoch, in which every partition under way has been handed over. */
     public Topology nextHandedOver() {
+        if (transition.recounts()) {
+            return next(members, owners, Recount.finished(keyspaces));
+        }
         return new Topology(
                 clusterId,
                 clusterName,
@@ -270,6 +275,10 @@ public final class Topology {
     /** What is under way. */
     public Transition transition() {
         return transition;
+    }
+
+    public int movingPartitions() {
+        return transition.recounts() ? partitions() : transition.moves().size();
     }
 
     /** The partition a token lies in. */

@@ -27,9 +27,12 @@ import org.jspecify.annotations.Nullable;
  *   move      = varint partition · varint 0 for the ring of all, or the place of the data center's · varint new owner + 1, or 0 for nobody
  *   in version 5, which is written when a keyspace keeps siblings, all of the above, and:
  *   keyspace  = … · conflict (1): 0 for lww, 1 for siblings
+ *   in version 11, which is written while the replicas of a keyspace are to change, all of the above, and:
+ *   behind a replication factor: changes (1) · [ replication factor · ends the keyspace (1) ]
+ *   at the end: recounts (1)
  * </pre>
  *
- * There is no version 4: versions are those of the protocol between nodes. A text is a varint of its size and its
+ * Versions are those of the protocol between nodes. A text is a varint of its size and its
  * UTF-8. Up to 128 members a partition takes one byte.
  */
 public final class TopologyCodec {
@@ -38,7 +41,8 @@ public final class TopologyCodec {
 
     static final int VERSION_WITHOUT_DATACENTERS = 2;
     static final int VERSION_WITHOUT_SIBLINGS = 3;
-    static final int VERSION = 5;
+    static final int VERSION_WITHOUT_RECOUNTS = 5;
+    static final int VERSION = 11;
     /** UTF-8 of a character of Java's has at most three bytes. */
     private static final int MAX_TEXT_SIZE = 3 * Member.MAX_NAME_SIZE;
 
@@ -56,8 +60,11 @@ public final class TopologyCodec {
      * of the protocol, or a newer one, can read it.
      */
     public static int versionOf(Topology topology) {
-        if (topology.keyspaces().stream().anyMatch(Keyspace::keepsSiblings)) {
+        if (Recount.isPlanned(topology)) {
             return VERSION;
+        }
+        if (topology.keyspaces().stream().anyMatch(Keyspace::keepsSiblings)) {
+            return VERSION_WITHOUT_RECOUNTS;
         }
         if (topology.usesDatacenters()) {
             return VERSION_WITHOUT_SIBLINGS;
@@ -86,10 +93,13 @@ public final class TopologyCodec {
         for (Keyspace keyspace : topology.keyspaces()) {
             out.writeText(keyspace.prefix());
             writeReplication(out, keyspace.replication());
+            if (version == VERSION) {
+                writeChange(out, keyspace.replication().change());
+            }
             out.writeText(keyspace.readLevel().name())
                     .writeText(keyspace.writeLevel().name())
                     .writeBoolean(keyspace.sloppy());
-            if (version == VERSION) {
+            if (version >= VERSION_WITHOUT_RECOUNTS) {
                 out.writeByte(keyspace.conflict().ordinal());
             }
         }
@@ -101,6 +111,21 @@ public final class TopologyCodec {
         if (version != VERSION_SETTLED) {
             writeTransition(out, topology, withDatacenters);
         }
+        if (version == VERSION) {
+            out.writeBoolean(topology.transition().recounts());
+        }
+    }
+
+    private static void writeChange(MessageWriter out, Replication.@Nullable Change change) {
+        out.writeBoolean(change != null);
+        if (change != null) {
+            writeReplication(out, change.to());
+            out.writeBoolean(change.endsKeyspace());
+        }
+    }
+
+    private static Replication.@Nullable Change readChange(MessageReader in) {
+        return in.readBoolean() ? new Replication.Change(readReplication(in, true), in.readBoolean()) : null;
     }
 
     private static void writeReplication(MessageWriter out, Replication replication) {
@@ -219,7 +244,8 @@ public final class TopologyCodec {
      */
     public static Topology read(MessageReader in) {
         int version = in.readByte();
-        if (version < VERSION_SETTLED || version > Math.min(VERSION, ProtocolVersion.NEWEST) || version == ProtocolVersion.RELAYS) {
+        if (version < VERSION_SETTLED || version > Math.min(VERSION, ProtocolVersion.NEWEST)
+                || version == ProtocolVersion.RELAYS || (version > VERSION_WITHOUT_RECOUNTS && version < VERSION)) {
             throw new MalformedMessageException(
                     "topology of version " + version + ", this node reads up to " + Math.min(VERSION, ProtocolVersion.NEWEST));
         }
@@ -257,16 +283,17 @@ public final class TopologyCodec {
         for (int i = 0; i < keyspaceCount; i++) {
             keyspaces.add(new Keyspace(
                     in.readText(MAX_TEXT_SIZE),
-                    readReplication(in, withDatacenters),
+                    readReplication(in, withDatacenters).withChange(version == VERSION ? readChange(in) : null),
                     ConsistencyLevel.of(in.readText(MAX_LEVEL_SIZE)),
                     ConsistencyLevel.of(in.readText(MAX_LEVEL_SIZE)),
                     in.readBoolean(),
-                    version == VERSION ? readConflict(in) : ConflictPolicy.LWW));
+                    version >= VERSION_WITHOUT_RECOUNTS ? readConflict(in) : ConflictPolicy.LWW));
         }
         List<DatacenterRing> rings = withDatacenters ? readRings(in, keyspaces, members, partitions) : List.of();
         List<String> ringNames = withDatacenters ? rings.stream().map(DatacenterRing::datacenter).toList() : null;
         Transition transition = version == VERSION_SETTLED ? Transition.NONE : readTransition(in, members, ringNames);
-        return new Topology(clusterId, clusterName, epoch, members, owners, keyspaces, rings, transition);
+        return new Topology(clusterId, clusterName, epoch, members, owners, keyspaces, rings,
+                transition.withRecounts(version == VERSION && in.readBoolean()));
     }
 
     public static void writeMember(MessageWriter out, Member member) {

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param moves partitions being handed over, sorted by partition and ring, each there once
  * @param departures members that give away what they own and then go, sorted by member
  * @param paused whether no further hand-over is begun
+ * @param recounts whether all partitions are handed over to the replicas that {@link Recount} gives them
  */
-public record Transition(List<Move> moves, List<Departure> departures, boolean paused) {
+public record Transition(List<Move> moves, List<Departure> departures, boolean paused, boolean recounts) {
     /** Partitions that are handed over at a time. */
     public static final int MAX_MOVES = 256;
 
@@ -49,6 +50,10 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
      */
     public record Departure(long memberId, long successor) {}
 
+    public Transition(List<Move> moves, List<Departure> departures, boolean paused) {
+        this(moves, departures, paused, false);
+    }
+
     public Transition {
         List<Move> sortedMoves = new ArrayList<>(moves);
         sortedMoves.sort(Comparator.comparingInt(Move::partition).thenComparing(Move::ring));
@@ -62,15 +67,20 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
     }
 
     public boolean isMoving() {
-        return !moves.isEmpty();
+        return !moves.isEmpty() || recounts;
     }
 
+    public Transition withRecounts(boolean next) {
+        return new Transition(moves, departures, paused, next);
+    }
+
+    /** With nothing else handed over. */
     public Transition withMoves(List<Move> next) {
         return new Transition(next, departures, paused);
     }
 
     public Transition withPaused(boolean next) {
-        return new Transition(moves, departures, next);
+        return new Transition(moves, departures, next, recounts);
     }
 
     /** With a member that is to go, or with another successor of one. */
@@ -78,14 +88,14 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
         List<Departure> next = new ArrayList<>(departures);
         next.removeIf(departure -> departure.memberId() == memberId);
         next.add(new Departure(memberId, successor));
-        return new Transition(moves, next, paused);
+        return new Transition(moves, next, paused, recounts);
     }
 
     /** Without one: the member stays. */
     public Transition withoutDeparture(long memberId) {
         List<Departure> next = new ArrayList<>(departures);
         next.removeIf(departure -> departure.memberId() == memberId);
-        return new Transition(moves, next, paused);
+        return new Transition(moves, next, paused, recounts);
     }
 
     public boolean isLeaving(long memberId) {
@@ -115,11 +125,14 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
                 .filter(departure -> ids.contains(departure.memberId()))
                 .map(departure -> ids.contains(departure.successor()) ? departure : new Departure(departure.memberId(), 0))
                 .toList();
-        return new Transition(movesLeft, departuresLeft, paused);
+        return new Transition(movesLeft, departuresLeft, paused, recounts);
     }
 
     /** @throws IllegalArgumentException when it speaks of partitions or members that there are not */
     void check(Topology of) {
+        if (recounts && (!moves.isEmpty() || !Recount.isPlanned(of))) {
+            throw new IllegalArgumentException("replicas are recounted beside moves, or without a change");
+        }
         Move last = null;
         for (Move move : moves) {
             boolean isThere = move.ring().isEmpty()

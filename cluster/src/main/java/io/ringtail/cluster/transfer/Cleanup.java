@@ -1,9 +1,9 @@
 package io.ringtail.cluster.transfer;
 
 import io.ringtail.cluster.hint.HintStore;
-import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.topology.Recount;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.Transition;
 import io.ringtail.cluster.topology.TransitionGoal;
@@ -12,12 +12,14 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
-import java.util.BitSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,41 +152,36 @@ public final class Cleanup {
 
     private Duty duty(Ring ring) {
         Topology topology = ring.topology();
-        BitSet kept = new BitSet();
-        addKept(ring, kept);
-        BitSet awaited = new BitSet();
-        List<Transition.Move> next = topology.transition().isMoving() ? List.of() : TransitionGoal.of(topology).moves();
+        List<Ring> coming = new ArrayList<>();
+        boolean isMoving = topology.transition().isMoving();
+        List<Transition.Move> next = isMoving ? List.of() : TransitionGoal.of(topology).moves();
         if (!next.isEmpty()) {
-            addKept(Ring.of(topology.next(topology.transition().withMoves(next))), awaited);
+            coming.add(Ring.of(topology.next(topology.transition().withMoves(next))));
             if (next.size() == Transition.MAX_MOVES) {
                 // More will follow: on the way to where all is to be it may be given others for a while.
-                addKept(Ring.of(topology.placed()), awaited);
+                coming.add(Ring.of(topology.placed()));
             }
-            awaited.andNot(kept);
+        } else if (!isMoving && Recount.isPlanned(topology)) {
+            coming.add(Ring.of(Recount.begun(topology)));
         }
-        BitSet foreign = new BitSet();
-        foreign.set(0, topology.partitions());
-        foreign.andNot(kept);
-        return new Duty(ring.epoch(), topology.transition().isMoving(), ranges(ring, foreign), ranges(ring, awaited));
+        int self = topology.indexOf(selfId);
+        TokenRanges awaited = foreign(ring, (keyspace, partition) ->
+                coming.stream().anyMatch(later -> later.replicasOf(keyspace, partition).contains(self)));
+        return new Duty(ring.epoch(), isMoving, foreign(ring, (_, _) -> true), awaited);
     }
 
-    /** Adds the partitions that this node is a replica of, or is to be. */
-    private void addKept(Ring ring, BitSet kept) {
-        int self = ring.topology().indexOf(selfId);
-        for (Keyspace keyspace : ring.topology().keyspaces()) {
-            for (int partition = 0; self >= 0 && partition < ring.topology().partitions(); partition++) {
-                ReplicaSet replicas = ring.replicasOf(keyspace, partition);
-                if (replicas.contains(self)) {
-                    kept.set(partition);
-                }
-            }
-        }
-    }
-
-    private static TokenRanges ranges(Ring ring, BitSet partitions) {
+    /** Some of the keys that this node is no replica of. It may keep other keyspaces of their partitions. */
+    private TokenRanges foreign(Ring ring, BiPredicate<Keyspace, Integer> isMeant) {
+        Topology topology = ring.topology();
+        int self = topology.indexOf(selfId);
+        BiPredicate<Keyspace, Integer> goes = (keyspace, partition) ->
+                !ring.replicasOf(keyspace, partition).contains(self) && isMeant.test(keyspace, partition);
         TokenRanges.Builder ranges = new TokenRanges.Builder();
-        partitions.stream().forEach(partition -> ranges.add(ring.firstToken(partition), ring.lastToken(partition)));
-        return ranges.build();
+        IntStream.range(0, topology.partitions())
+                .filter(partition -> topology.keyspaces().stream().anyMatch(each -> goes.test(each, partition)))
+                .forEach(partition -> ranges.add(ring.firstToken(partition), ring.lastToken(partition)));
+        return ranges.build().only(key -> goes.test(
+                ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize()), topology.partitionOf(key.token())));
     }
 
     private void tick() {

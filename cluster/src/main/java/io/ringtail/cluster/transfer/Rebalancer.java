@@ -12,6 +12,7 @@ import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.PartitionAssignment;
 import io.ringtail.cluster.topology.Placement;
+import io.ringtail.cluster.topology.Recount;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.Transition;
 import io.ringtail.cluster.topology.TransitionGoal;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *             ──→ enough have finished: epoch+1, the partitions belong to their new owners; and so on
  *             ──→ a new owner is to leave itself: epoch+1, nothing is under way any more
  *   settled, all where it should be, a member that is to leave owns nothing ──→ epoch+1 without it
+ *   settled, all where it should be, a {@link Recount} is planned ──→ epoch+1: all partitions are under way
  * </pre>
  *
  * <p><b>Enough have finished</b> when, for each partition under way and each new replica, all old replicas that are up
@@ -275,6 +277,8 @@ public final class Rebalancer {
         Topology without = withoutThoseGone(topology);
         if (without != null) {
             propose(topology, without);
+        } else if (to.moves().isEmpty() && Recount.canBegin(topology) && areAllClean(topology)) {
+            propose(topology, Recount.begun(topology));
         }
     }
 

@@ -67,7 +67,7 @@ final class Purge {
      */
     @Nullable Record apply(Key key, Record merged) {
         owesHeader = false;
-        if (discarded.contains(key.token())) {
+        if (discarded.contains(key)) {
             return null;
         }
         long floor = horizon.clearFloors()[key.database()];

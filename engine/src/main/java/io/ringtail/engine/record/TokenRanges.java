@@ -2,6 +2,7 @@ package io.ringtail.engine.record;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Stretches of the ring that do not overlap, ascending. Tokens are unsigned, both ends of a stretch included.
@@ -13,7 +14,14 @@ public final class TokenRanges {
     private final long[] firsts;
     private final long[] lasts;
 
+    private final Predicate<Key> keys;
+
     private TokenRanges(long[] firsts, long[] lasts) {
+        this(firsts, lasts, _ -> true);
+    }
+
+    private TokenRanges(long[] firsts, long[] lasts, Predicate<Key> keys) {
+        this.keys = keys;
         this.firsts = firsts;
         this.lasts = lasts;
     }
@@ -59,6 +67,25 @@ public final class TokenRanges {
 
     public long last(int index) {
         return lasts[index];
+    }
+
+    /** These stretches, of whose keys only some are meant. */
+    public TokenRanges only(Predicate<Key> meant) {
+        return new TokenRanges(firsts, lasts, meant);
+    }
+
+    public boolean contains(Key key) {
+        return contains(key.token()) && keys.test(key);
+    }
+
+    /** Walks until it meets a key that is meant; whether there was one. */
+    public boolean containsAny(RecordCursor cursor) {
+        while (cursor.next()) {
+            if (contains(cursor.key())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public boolean contains(long token) {

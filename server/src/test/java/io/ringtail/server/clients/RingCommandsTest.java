@@ -218,9 +218,7 @@ class RingCommandsTest {
     @Test
     void aKeyspaceIsTheWholeClusters() throws Exception {
         assertThat(ask(0, "SET something there")).isEqualTo(RespClient.OK);
-        assertThat(ask(0, "RT.KEYSPACE SET cart: replication-factor 2 quorum sloppy"))
-                .asString().contains("another number of replicas").contains("FORCE");
-        assertThat(ask(1, "RT.KEYSPACE SET \"\" replication-factor 4")).asString().contains("another number of replicas");
+        assertThat(ask(0, "RT.KEYSPACE SET cart: replication-factor moon:2")).asString().contains("no member is in");
         assertThat(ask(0, "RT.KEYSPACE SET cart: replication-factor 2 quorum sloppy FORCE")).isEqualTo(RespClient.OK);
         assertThat(ask(0, "RT.KEYSPACE SET cart: read-consistency ONE")).isEqualTo(RespClient.OK);
         for (int i = 0; i < NODES; i++) {
@@ -233,7 +231,6 @@ class RingCommandsTest {
                             && map(each).get("read-consistency").equals("ONE"));
         }
         assertThat(map(ask(2, "RT.OWNERS cart:1"))).containsEntry("keyspace", "cart:").containsEntry("read-replicas-needed", 1L);
-        assertThat(ask(3, "RT.KEYSPACE DEL cart:")).asString().contains("another number of replicas");
         assertThat(ask(3, "RT.KEYSPACE DEL cart: FORCE")).isEqualTo(RespClient.OK);
         assertThat(ask(3, "RT.KEYSPACE DEL cart:")).asString().contains("ERR there is no keyspace 'cart:'");
         assertThat(ask(3, "RT.KEYSPACE SET cart: replication-factor 99")).asString().contains("must be 1 to 15");

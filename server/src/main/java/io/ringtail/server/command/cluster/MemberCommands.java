@@ -10,6 +10,7 @@ import static io.ringtail.server.command.CommandFlag.WORKER;
 import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.Recount;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.Transition;
 import io.ringtail.cluster.topology.TransitionGoal;
@@ -167,8 +168,10 @@ public final class MemberCommands {
         }
         reply.mapHeader(7);
         Fields.number(reply, "epoch", topology.epoch());
-        Fields.text(reply, "state", transition.isMoving() ? "moving" : transition.paused() ? "paused" : TransitionGoal.of(topology).moves().isEmpty() ? "settled" : "waiting");
-        Fields.number(reply, "partitions-moving", transition.moves().size());
+        boolean isSettled = TransitionGoal.of(topology).moves().isEmpty() && !Recount.isPlanned(topology);
+        Fields.text(reply, "state",
+                transition.isMoving() ? "moving" : transition.paused() ? "paused" : isSettled ? "settled" : "waiting");
+        Fields.number(reply, "partitions-moving", topology.movingPartitions());
         Fields.number(reply, "partitions-to-move", TransitionGoal.of(topology).moves().size());
         Fields.number(reply, "seconds-left", secondsLeft(node.rebalancer().secondsUnderWay(), done, wanted));
         reply.bulk("leaving");

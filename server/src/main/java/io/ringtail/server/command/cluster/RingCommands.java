@@ -164,7 +164,7 @@ public final class RingCommands {
             reply.bulk("prefix");
             reply.bulk(keyspace.prefix());
             reply.bulk("replication-factor");
-            if (keyspace.replication().isPerDatacenter()) {
+            if (keyspace.replication().isPerDatacenter() || keyspace.replication().change() != null) {
                 reply.bulk(keyspace.replication().toString());
             } else {
                 reply.integer(keyspace.replicationFactor());
