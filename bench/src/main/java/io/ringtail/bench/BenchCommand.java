@@ -16,6 +16,7 @@ import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.bench.load.TlsBenchCommand;
 import io.ringtail.bench.scripts.ScriptsCommand;
 import io.ringtail.bench.sets.SetsBenchCommand;
+import io.ringtail.bench.types.MigrationBenchCommand;
 import io.ringtail.bench.types.TypeSizesCommand;
 import io.ringtail.bench.types.TypesCommand;
 import io.ringtail.bench.values.ValuesBenchCommand;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             ClusterBenchCommand.class, LoadCommand.class, EngineComparison.class, MicroCommand.class,
             GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, SetsBenchCommand.class,
-            HashSizesCommand.class,
+            HashSizesCommand.class, MigrationBenchCommand.class,
             TypesCommand.class,
             TypeSizesCommand.class, SiblingsBenchCommand.class, TlsBenchCommand.class, ValuesBenchCommand.class,
             ScriptsCommand.class

@@ -83,6 +83,7 @@ public final class Store implements Closeable {
     private final StoreListener listener;
     private final ReentrantLock writeLock = new ReentrantLock();
     private final StoreDirectory directory;
+    private final StoreBackups backups;
     private final BlockCache blockCache;
     private final SstableContext tableContext;
     private final Reclaimer reclaimer;
@@ -126,6 +127,7 @@ public final class Store implements Closeable {
         this.reclaimer = reclaimer;
         this.syncPolicy = options.syncPolicy();
         this.tombstoneRule = options.tombstoneRule();
+        backups = new StoreBackups(this, directory, options);
         blockCache = new BlockCache(options.blockCacheBytes());
         tableContext = new SstableContext(
                 options.fileSystem(),
@@ -223,8 +225,12 @@ public final class Store implements Closeable {
         return floors;
     }
 
-    private CommitLog openLog() throws IOException {
-        CommitLogReplay replay = new CommitLogReplay() {
+    /**
+     * Merges past the log, and writes full memtables out on the caller's thread: for the start, and for a tool that
+     * fills a store without threads. Durable after {@link #flush}.
+     */
+    public CommitLogReplay unlogged() {
+        return new CommitLogReplay() {
             @Override
             public void record(Key key, Record record) throws IOException {
                 writeLock.lock();
@@ -247,6 +253,9 @@ public final class Store implements Closeable {
                 raiseFloor(database, hlc);
             }
         };
+    }
+
+    private CommitLog openLog() throws IOException {
         return CommitLog.open(
                 options.fileSystem(),
                 directory.log(),
@@ -256,7 +265,7 @@ public final class Store implements Closeable {
                         .withDurableUntil(directory.logDurableUntil())
                         .withSources(options.sources().nanos(), options.sources().randoms()),
                 replayStart(),
-                replay,
+                unlogged(),
                 writeLock,
                 new LogEvents());
     }
@@ -767,15 +776,18 @@ public final class Store implements Closeable {
             log.append();
             log.sync();
         }
-        ReentrantLock manifestLock = directory.manifestLock();
-        manifestLock.lock();
-        try {
-            View current = view;
-            int count = current.full.size();
-            LogPosition start = (count > 1 ? current.full.get(count - 2) : current.active).logStart;
-            install(state -> state.withLogPosition(start.segmentId(), start.offset()), List.of(), added, flushed);
-        } finally {
-            manifestLock.unlock();
+        View current = view;
+        int count = current.full.size();
+        LogPosition start = (count > 1 ? current.full.get(count - 2) : current.active).logStart;
+        // No backup may begin in between: it would need segments that were not archived.
+        synchronized (backups) {
+            backups.archiveBefore(start);
+            directory.manifestLock().lock();
+            try {
+                install(state -> state.withLogPosition(start.segmentId(), start.offset()), List.of(), added, flushed);
+            } finally {
+                directory.manifestLock().unlock();
+            }
         }
         if (!replaying) {
             log.releaseBefore(replayStart());
@@ -962,6 +974,10 @@ public final class Store implements Closeable {
     }
 
     // ---- the whole
+
+    public StoreBackups backups() {
+        return backups;
+    }
 
     /** Who this store's versions are by: node id and incarnation. */
     public long actor() {
@@ -1202,6 +1218,7 @@ public final class Store implements Closeable {
         if (unused != null) {
             unused.close();
         }
+        backups.unpinAll();
         releaseView(view);
         reclaimer.stop();
         directory.close();

@@ -1,5 +1,6 @@
 package io.ringtail.server;
 
+import io.ringtail.server.backup.BackupCommands;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.admin.ControlCommands;
 import io.ringtail.server.command.service.ClusterMaps;
@@ -13,6 +14,7 @@ import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.SlowLog;
+import io.ringtail.server.migration.MigrateCommand;
 import io.ringtail.server.net.Listener;
 import io.ringtail.server.script.Scripts;
 import io.ringtail.server.security.Security;
@@ -84,6 +86,8 @@ public final class Server implements AutoCloseable {
         data.metrics(services.metrics());
         dataCommands.accept(table);
         ControlCommands.register(table, services);
+        BackupCommands.register(table, services);
+        MigrateCommand.register(table, services);
         table.freeze();
         followConfiguration(configuration, services);
         return services;

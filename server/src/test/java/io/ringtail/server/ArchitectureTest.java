@@ -258,7 +258,7 @@ class ArchitectureTest {
                         && !type.getSimpleName().equals("KeyListener"));
         noClasses()
                 .that().resideInAPackage(ROOT + ".server..")
-                .and().resideOutsideOfPackage(ROOT + ".server.data..")
+                .and().resideOutsideOfPackages(ROOT + ".server.data..", ROOT + ".server.backup..")
                 .and().haveNameNotMatching(".*\\.StorageCommands(\\$.*)?")
                 .should().dependOnClassesThat(engineButRecords)
                 .check(CODE);

@@ -267,16 +267,15 @@ class MembershipSimulationTest {
         assertThat(replicate(world, 2, 5, false)).singleElement().isInstanceOf(ChangeOutcome.Decided.class);
         assertAllAgree(world, 1, 5);
         assertThat(topology(world.node(4)).keyspaces().getFirst().replicationFactor()).isEqualTo(5);
-        long epoch = topology(world.node(4)).epoch();
         world.node(5).write();
         for (int replicationFactor : new int[] {3, 4}) {
             assertThat(replicate(world, 2, replicationFactor, false))
                     .singleElement()
-                    .isInstanceOfSatisfying(ChangeOutcome.Refused.class, refused -> assertThat(refused.reason())
-                            .contains("another number of replicas"));
+                    .isInstanceOf(ChangeOutcome.Decided.class);
+            assertThat(topology(world.node(2)).keyspaces().getFirst().replication())
+                    .hasToString("5->" + replicationFactor);
         }
         assertThat(topology(world.node(2)).keyspaces().getFirst().replicationFactor()).isEqualTo(5);
-        assertThat(topology(world.node(2)).epoch()).isEqualTo(epoch);
         // More than there are nodes is no more replicas.
         assertThat(replicate(world, 2, 7, false)).singleElement().isInstanceOf(ChangeOutcome.Decided.class);
         assertThat(replicate(world, 2, 3, true)).singleElement().isInstanceOf(ChangeOutcome.Decided.class);
@@ -287,7 +286,8 @@ class MembershipSimulationTest {
     void keysGetNoOtherNumberOfReplicasWhileAMemberCannotSayWhetherItHasData() {
         SimulatedNodes world = five(4);
         cutOff(world, 5);
-        assertThat(replicate(world, 2, 5, false)).singleElement().isInstanceOf(ChangeOutcome.Refused.class);
+        assertThat(replicate(world, 2, 5, false)).singleElement().isInstanceOf(ChangeOutcome.Decided.class);
+        assertThat(topology(world.node(2)).keyspaces().getFirst().replication()).hasToString("3->5");
         world.heal();
         world.runMillis(5_000);
         assertThat(replicate(world, 2, 5, false)).singleElement().isInstanceOf(ChangeOutcome.Decided.class);

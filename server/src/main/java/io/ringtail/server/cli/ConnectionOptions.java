@@ -42,7 +42,7 @@ final class ConnectionOptions {
     int timeoutSeconds = 60;
 
     Endpoint endpoint() {
-        ClientTls files = new ClientTls(authorities, certificate, key, serverName, isInsecure);
+        ClientTls files = new ClientTls(authorities, certificate, key, "", serverName, check(isInsecure));
         return new Endpoint(
                 host,
                 port,
@@ -50,5 +50,9 @@ final class ConnectionOptions {
                 password == null ? System.getenv("REDISCLI_AUTH") : password,
                 tls || !files.equals(ClientTls.USUAL) ? files : null,
                 Math.clamp(1000L * timeoutSeconds, 1000, Integer.MAX_VALUE));
+    }
+
+    static ClientTls.Check check(boolean isInsecure) {
+        return isInsecure ? ClientTls.Check.NOTHING : ClientTls.Check.AUTHORITY_AND_NAME;
     }
 }

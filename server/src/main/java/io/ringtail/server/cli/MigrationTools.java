@@ -89,7 +89,8 @@ final class MigrationTools {
             if (!url.matches()) {
                 throw new IOException("a source is written redis://[[USER]:PASSWORD@]HOST[:PORT], without a database");
             }
-            ClientTls files = new ClientTls(authorities, certificate, key, serverName, isInsecure);
+            ClientTls files =
+                    new ClientTls(authorities, certificate, key, "", serverName, ConnectionOptions.check(isInsecure));
             String password = url.group("password");
             return new Endpoint(
                     url.group("host"),

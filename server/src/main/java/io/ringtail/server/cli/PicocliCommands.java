@@ -42,6 +42,8 @@ final class PicocliCommands {
         line.addSubcommand("check", new StorageCommands.Check());
         line.addSubcommand("import", new MigrationTools.ImportTool());
         line.addSubcommand("export", new MigrationTools.ExportTool());
+        line.addSubcommand("backup", new BackupTools.BackupTool());
+        line.addSubcommand("restore", new BackupTools.RestoreTool());
         new TreeMap<>(others).forEach(line::addSubcommand);
         // A password may begin with @.
         line.setExpandAtFiles(false);

@@ -309,6 +309,11 @@ public final class Settings {
             SettingType.bytes(1 << 20, 1L << 36),
             Long.toString(256L << 20),
             "bytes of writes that wait for replicas, per event loop, before clients are no longer read from");
+    public static final Setting LOG_ARCHIVE_BYTES_MAX = changeable(
+            "log-archive-bytes-max",
+            SettingType.bytes(0, 1L << 50),
+            Long.toString(GIB),
+            "bytes of old commit log that a node keeps for the next backup, once it has had one");
     public static final Setting HINT_BYTES_MAX = fixedAtStart(
             "hint-bytes-max",
             SettingType.bytes(0, 1L << 50),

@@ -4,6 +4,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.path.Dispatcher;
 import io.ringtail.server.command.path.Outcome;
+import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.WatchedKey;
@@ -36,7 +37,18 @@ final class PartedCommand {
     }
 
     private void goOn() {
-        List<Parts.Part> next = parts.next(Arrays.asList(replies));
+        List<byte[]> answered = Arrays.asList(replies);
+        if (!parts.blocks()) {
+            carryOut(parts.next(answered));
+            return;
+        }
+        Thread.ofVirtual().name("parts").start(() -> {
+            List<Parts.Part> next = parts.next(answered);
+            EventLoopLoop.execute(context.loop, () -> carryOut(next));
+        });
+    }
+
+    private void carryOut(List<Parts.Part> next) {
         if (next.isEmpty()) {
             byte[] reply = parts.reply();
             client.connection().answerForwarded(reply, 0, reply.length);

@@ -117,9 +117,12 @@ public final class ClusterDataSource implements DataSource {
         this.hints = hints;
         this.events = events;
         this.hintEvents = hintEvents;
+        configuration.whenChanged(
+                Settings.LOG_ARCHIVE_BYTES_MAX,
+                settings -> store.backups().archiveBytesMax(settings.number(Settings.LOG_ARCHIVE_BYTES_MAX)));
         load = new LoadReport(options.directory());
-        functions = new NodeFile(options.fileSystem(), options.directory(), store.nodeId(), "functions", "RFUN", false);
-        users = new NodeFile(options.fileSystem(), options.directory(), store.nodeId(), "users", "RUSR", true);
+        functions = NodeFile.functions(options.fileSystem(), options.directory(), store.nodeId());
+        users = NodeFile.users(options.fileSystem(), options.directory(), store.nodeId());
         memory = MemoryBudget.of(
                 Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory(), options.blockCacheBytes());
         Sockets sockets = Sockets.best();
@@ -263,6 +266,11 @@ public final class ClusterDataSource implements DataSource {
     @Override
     public boolean othersServe() {
         return othersServe;
+    }
+
+    /** For backups. */
+    public Store store() {
+        return store;
     }
 
     /** What commands see of the cluster. */

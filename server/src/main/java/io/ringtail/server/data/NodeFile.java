@@ -21,10 +21,18 @@ import java.util.zip.CRC32C;
  *
  * @param isSecret whether only its owner may read it
  */
-record NodeFile(FileSystem files, Path directory, long nodeId, String name, String type, boolean isSecret)
+public record NodeFile(FileSystem files, Path directory, long nodeId, String name, String type, boolean isSecret)
         implements SmallFile {
     private static final int VERSION = 1;
     private static final int BYTES_MAX = 64 << 20;
+
+    public static NodeFile functions(FileSystem files, Path directory, long nodeId) {
+        return new NodeFile(files, directory, nodeId, "functions", "RFUN", false);
+    }
+
+    public static NodeFile users(FileSystem files, Path directory, long nodeId) {
+        return new NodeFile(files, directory, nodeId, "users", "RUSR", true);
+    }
 
     @Override
     public byte[] read() throws IOException {

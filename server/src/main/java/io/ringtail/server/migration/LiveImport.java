@@ -69,7 +69,6 @@ public final class LiveImport {
     }
 
     private void follow(Spool spool, MasterLink link, RdbInput in, boolean follows) throws IOException {
-        boolean wasCurrent = false;
         while (true) {
             boolean isLast = !follows || isStopped.getAsBoolean();
             long startNanos = System.nanoTime();
@@ -90,9 +89,9 @@ public final class LiveImport {
                 return;
             }
             boolean isCurrent = millisSince(startNanos) < CURRENT_MILLIS;
-            if (isCurrent && !wasCurrent) {
+            if (isCurrent && !importer.progress.hasBeenInSync) {
                 importer.progress.say("in sync with " + source + ". To switch over: stop its writers, press Ctrl-C");
-                wasCurrent = true;
+                importer.progress.hasBeenInSync = true;
             }
             importer.progress.maybeTell(() -> behind(startNanos));
             importer.expiries.isCurrent(isCurrent);

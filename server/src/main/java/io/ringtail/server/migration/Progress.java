@@ -19,9 +19,14 @@ public final class Progress {
     long keys;
     long commands;
     long expired;
+    boolean hasBeenInSync;
 
     public Progress(PrintStream out) {
         this.out = out;
+    }
+
+    public boolean hasBeenInSync() {
+        return hasBeenInSync;
     }
 
     void say(String line) {

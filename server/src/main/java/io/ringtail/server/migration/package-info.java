@@ -1,7 +1,8 @@
 /**
- * Data from Redis and back: {@code ringtail import} and {@code ringtail export}. Both are ordinary clients.
+ * Data from Redis and back: {@code ringtail import} and {@code ringtail export}, which are ordinary clients, and
+ * the command {@code MIGRATE}.
  *
- * <p>Uses {@code remote} and {@code command.dump}. Start reading at {@link io.ringtail.server.migration.Importer}.
+ * <p>Uses {@code remote} and {@code command}. Start reading at {@link io.ringtail.server.migration.Importer}.
  */
 @NullMarked
 package io.ringtail.server.migration;

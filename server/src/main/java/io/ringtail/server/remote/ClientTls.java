@@ -4,9 +4,12 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.ringtail.server.tls.PemFiles;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -18,22 +21,25 @@ import org.jspecify.annotations.Nullable;
  * @param authorities whom to trust; null for those that Java trusts
  * @param certificate with {@code key}, for servers that ask for one
  * @param serverName that the server's certificate must have; null for the host that is connected to
- * @param isInsecure whether any certificate is taken
  */
 public record ClientTls(
         @Nullable Path authorities,
         @Nullable Path certificate,
         @Nullable Path key,
+        String keyPassword,
         @Nullable String serverName,
-        boolean isInsecure) {
+        Check check) {
 
-    public static final ClientTls USUAL = new ClientTls(null, null, null, null, false);
+    /** What has to be right in the server's certificate. */
+    public enum Check { AUTHORITY_AND_NAME, AUTHORITY, NOTHING }
+
+    public static final ClientTls USUAL = new ClientTls(null, null, null, "", null, Check.AUTHORITY_AND_NAME);
 
     Socket handshake(Socket plain, String host) throws IOException {
         SSLSocket secure = (SSLSocket) context().getSocketFactory()
                 .createSocket(plain, serverName == null ? host : serverName, plain.getPort(), true);
         SSLParameters parameters = secure.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm(isInsecure ? "" : "HTTPS");
+        parameters.setEndpointIdentificationAlgorithm(check == Check.AUTHORITY_AND_NAME ? "HTTPS" : "");
         secure.setSSLParameters(parameters);
         secure.startHandshake();
         return secure;
@@ -41,19 +47,16 @@ public record ClientTls(
 
     private SSLContext context() throws IOException {
         SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
-        try {
-            if (isInsecure) {
-                builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-            } else if (authorities != null) {
-                builder.trustManager(authorities.toFile());
-            }
-            if (certificate != null && key != null) {
-                builder.keyManager(certificate.toFile(), key.toFile());
-            } else if (certificate != null || key != null) {
-                throw new IOException("a certificate and its key have to be given together");
-            }
-        } catch (IllegalArgumentException e) {
-            throw new IOException(e.getMessage(), e);
+        if (check == Check.NOTHING) {
+            builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+        } else if (authorities != null) {
+            builder.trustManager(PemFiles.certificates(authorities));
+        }
+        if (certificate != null && key != null) {
+            List<X509Certificate> chain = PemFiles.certificates(certificate);
+            builder.keyManager(PemFiles.key(key, keyPassword, chain.getFirst().getPublicKey()), chain);
+        } else if (certificate != null || key != null) {
+            throw new IOException("a certificate and its key have to be given together");
         }
         return ((JdkSslContext) builder.build()).context();
     }

@@ -1,7 +1,9 @@
 package io.ringtail.server.security;
 
 import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.protocol.Request;
@@ -250,5 +252,18 @@ public final class Security {
         if (exchange != null) {
             exchange.awaitHeard();
         }
+    }
+
+    /** The content of the file of users, for a backup. No client is told {@code cluster-secret}. */
+    public static byte[] withoutClusterSecret(byte[] file) {
+        MessageWriter out = new MessageWriter().beginBare();
+        for (MessageReader in = new MessageReader().wrap(file, 0, file.length); in.remaining() > 0; ) {
+            int layer = in.readByte();
+            Credential entry = Credential.read(in);
+            if (!entry.name().equals(Credential.CLUSTER_SECRET)) {
+                entry.write(out.writeByte(layer));
+            }
+        }
+        return out.toByteArray();
     }
 }

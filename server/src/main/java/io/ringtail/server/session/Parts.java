@@ -31,6 +31,14 @@ public interface Parts {
      */
     List<Part> next(List<byte[]> replies);
 
+    /**
+     * Whether {@link #next} may wait for a socket. It is then called on a thread of its own, one call after the other,
+     * and must not throw.
+     */
+    default boolean blocks() {
+        return false;
+    }
+
     /** The reply to the whole. */
     byte[] reply();
 

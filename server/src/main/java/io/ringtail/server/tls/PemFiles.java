@@ -31,7 +31,7 @@ import javax.crypto.spec.PBEKeySpec;
  * Reads certificates and private keys as OpenSSL writes them. Java and Netty read keys in PKCS #8 only, so the older
  * forms of RSA and EC keys are wrapped in that. Every error names its file. Stateless; waits for the disk.
  */
-final class PemFiles {
+public final class PemFiles {
     private static final int BYTES_MAX = 4 << 20;
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END");
     private static final int SEQUENCE = 0x30;
@@ -53,7 +53,7 @@ final class PemFiles {
     }
 
     /** The certificates of a file, or of all files of a directory; at least one. */
-    static List<X509Certificate> certificates(Path path) throws IOException {
+    public static List<X509Certificate> certificates(Path path) throws IOException {
         List<X509Certificate> found = new ArrayList<>();
         try (Stream<Path> files =
                 Files.isDirectory(path) ? Files.list(path).filter(Files::isRegularFile) : Stream.of(path)) {
@@ -76,7 +76,7 @@ final class PemFiles {
     }
 
     /** The key of a file, which has to belong to a certificate's public key. */
-    static PrivateKey key(Path path, String password, PublicKey certified) throws IOException {
+    public static PrivateKey key(Path path, String password, PublicKey certified) throws IOException {
         for (Matcher block = blocks(path); block.find(); ) {
             if (!block.group(1).endsWith("PRIVATE KEY")) {
                 continue;

@@ -230,6 +230,8 @@ class EveryCommandInClusterTest {
             SET {t}a raindrop
             DUMP {t}a
             RESTORE {t}x 0 nonsense
+            RESTORE-ASKING {t}x 0 nonsense
+            MIGRATE 127.0.0.1 0 {t}missing 0 1000
             OBJECT ENCODING {t}a
             OBJECT FREQ {t}a
             OBJECT IDLETIME {t}a
@@ -317,6 +319,7 @@ class EveryCommandInClusterTest {
             LATENCY RESET
             MONITOR
             DEBUG SLEEP 0
+            DEBUG DIGEST-VALUE {t}a b
             DEBUG OBJECT {t}a
             DEBUG PROTOCOL null
             DEBUG ERROR oops
@@ -398,6 +401,14 @@ class EveryCommandInClusterTest {
             RT.SIBLINGS {t}a
             RT.CLOCK
             RT.REPAIR KEY {t}a
+            RT.BACKUP STATE
+            RT.BACKUP BEGIN 1
+            RT.BACKUP RENEW
+            RT.BACKUP END 1
+            RT.BACKUP LOG 0 0
+            RT.BACKUP PATH LOG 1
+            RT.BACKUP READ LOG 1 0 8
+            RT.BACKUP HELP
             RT.MERKLE KEY {t}a
             RT.LEAVE CANCEL
             RT.REMOVE {id} CANCEL
@@ -493,7 +504,7 @@ class EveryCommandInClusterTest {
                     String[] words = line.toLowerCase(Locale.ROOT).split(" ");
                     boolean isSubcommand = List.of("object", "xgroup", "xinfo", "memory", "acl", "client",
                             "command", "config",
-                            "module", "slowlog", "latency", "debug", "cluster",
+                            "module", "slowlog", "latency", "debug", "rt.backup", "cluster",
                                     "pubsub", "script", "function")
                             .contains(words[0]) && words.length > 1;
                     requests.computeIfAbsent(isSubcommand ? words[0] + "|" + words[1] : words[0], each -> new ArrayList<>()).add(line);

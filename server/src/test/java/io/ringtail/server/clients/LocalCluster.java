@@ -2,6 +2,7 @@ package io.ringtail.server.clients;
 
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.engine.Store;
 import io.ringtail.server.Server;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.data.DataCommands;
@@ -114,6 +115,10 @@ public final class LocalCluster implements AutoCloseable {
 
     public ClusterView view(int index) {
         return Objects.requireNonNull(data.get(index).cluster());
+    }
+
+    public Store store(int index) {
+        return data.get(index).store();
     }
 
     public ClusterNode node(int index) {

@@ -33,7 +33,8 @@ final class RealRedis implements AutoCloseable {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        Process process = new ProcessBuilder(program.toString(), "--port", "" + port, "--bind", "127.0.0.1", "--save", "", "--daemonize", "no")
+        Process process = new ProcessBuilder(program.toString(), "--port", "" + port, "--bind", "127.0.0.1",
+                        "--save", "", "--daemonize", "no", "--enable-debug-command", "yes")
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("redis.log").toFile())

@@ -374,7 +374,7 @@ final class InfoCommand {
                 .add("cluster_members_suspected", node.liveness().suspectedCount())
                 .add("cluster_share_imbalance_percent",
                         isMember ? String.format(Locale.ROOT, "%.1f", Shares.of(node.ring()).imbalancePercent()) : "0.0")
-                .add("cluster_partitions_moving", isMember ? topology.transition().moves().size() : 0)
+                .add("cluster_partitions_moving", isMember ? topology.movingPartitions() : 0)
                 .add("cluster_protocol_version", ProtocolVersion.NEWEST)
                 .add("hints_waiting", node.hints().count())
                 .add("hints_bytes", node.hints().bytes())

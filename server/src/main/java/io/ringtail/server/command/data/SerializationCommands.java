@@ -53,6 +53,11 @@ final class SerializationCommands {
                         "O(N), N bytes of the value",
                         "Stores a value that DUMP serialized, here or in Redis.",
                         "key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]");
+        table.add("restore-asking", -4, SerializationCommands::restore)
+                .flags(WRITE, DENYOOM)
+                .keys(1, 1, 1)
+                .docs("server", "3.0.0", "O(N), N bytes of the value", "RESTORE, as MIGRATE of Redis Cluster sends it.",
+                        "key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]");
     }
 
     private static void dump(Call call) {

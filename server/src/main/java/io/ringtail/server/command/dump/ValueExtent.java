@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.function.LongConsumer;
 
 /**
- * Finds where a value ends in an RDB file, without decoding it. The layouts are in {@link DumpPayload}, {@link TreeDump}
- * and {@link StreamDump}. Stateless.
+ * Finds where a value ends in an RDB file, without decoding it. The layouts are in {@link DumpPayload},
+ * {@link TreeDump} and {@link StreamDump}. Stateless.
  */
 final class ValueExtent {
     static final int MODULE = 7;

@@ -1,0 +1,97 @@
+package io.ringtail.engine.commitlog;
+
+import io.ringtail.engine.io.CorruptionException;
+import io.ringtail.engine.io.FileSystem;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Segments outside of a running log: in its archive, and in backups. Stateless. */
+public final class ArchivedLog {
+    /** Where a segment has eight bytes that no other segment has. */
+    public static final int SALT_OFFSET = LogFormat.SALT_OFFSET;
+
+    private ArchivedLog() {}
+
+    public static Path path(Path directory, long segmentId) {
+        return LogFormat.segmentFile(directory, segmentId);
+    }
+
+    /** The segments of a directory, by id. */
+    public static NavigableMap<Long, Path> segments(FileSystem files, Path directory) throws IOException {
+        NavigableMap<Long, Path> segments = new TreeMap<>();
+        for (Path file : files.list(directory)) {
+            Long id = LogFormat.segmentId(file);
+            if (id != null) {
+                segments.put(id, file);
+            }
+        }
+        return segments;
+    }
+
+    /** The position at which the log before a segment ended; -1 if the segment has no frames. */
+    public static long link(FileSystem files, Path segment, long id) throws IOException {
+        try (SegmentReader reader = SegmentReader.open(files, segment, id)) {
+            return reader.next() ? reader.link() : -1;
+        }
+    }
+
+    /**
+     * Replays the frames at positions {@code [from, to)}, all of which have to be there.
+     *
+     * @param throughHlc the replay ends before the first frame with a later entry
+     */
+    public static void replay(
+            FileSystem files, SortedMap<Long, Path> segments, long from, long to, long throughHlc, CommitLogReplay into)
+            throws IOException {
+        Key key = new Key();
+        Record record = new Record();
+        Latest latest = new Latest();
+        long end = from;
+        for (Map.Entry<Long, Path> segment : segments.entrySet()) {
+            try (SegmentReader reader = SegmentReader.open(files, segment.getValue(), segment.getKey())) {
+                while (end < to && reader.next()) {
+                    long position = LogPosition.toLong(segment.getKey(), reader.frameOffset());
+                    if (position == end || reader.link() == end) {
+                        int ignored = reader.replay(latest, key, record);
+                        if (Long.compareUnsigned(latest.hlc, throughHlc) > 0) {
+                            return;
+                        }
+                        ignored = reader.replay(into, key, record);
+                        end = position + reader.frameSize();
+                    }
+                }
+            }
+        }
+        if (end < to) {
+            LogPosition gap = LogPosition.of(end);
+            Path file = segments.getOrDefault(gap.segmentId(), segments.firstEntry().getValue());
+            throw new CorruptionException(file, gap.offset(), "the frame that follows is damaged or missing");
+        }
+    }
+
+    private static final class Latest implements CommitLogReplay {
+        long hlc;
+
+        @Override
+        public void record(Key key, Record record) {
+            clear(0, record.maxHlc());
+        }
+
+        @Override
+        public void patch(Key key, ValuePatch patch) {
+            clear(0, patch.hlc());
+        }
+
+        @Override
+        public void clear(int database, long time) {
+            hlc = Long.compareUnsigned(time, hlc) > 0 ? time : hlc;
+        }
+    }
+}

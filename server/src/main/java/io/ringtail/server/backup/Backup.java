@@ -1,0 +1,96 @@
+package io.ringtail.server.backup;
+
+import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.topology.Topology;
+import io.ringtail.cluster.topology.TopologyCodec;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * One backup: it can restore every moment from {@code fromMillis} through {@code throughMillis}. The bytes are in
+ * {@code docs/formats/backup.md}. Immutable.
+ *
+ * @param isPartial whether it was asked to have one node of a cluster only
+ * @param states the first one is of {@code fromMillis}; each later one differs from the one before
+ */
+public record Backup(long throughMillis, boolean isPartial, List<State> states, List<NodeCopy> nodes) {
+
+    /** What a cluster has besides its keys, as a node told it at a time of its clock. */
+    @SuppressWarnings("ArrayRecordComponent") // compared by isLike
+    record State(long millis, Topology topology, byte[] functions, byte[] users) {
+        State at(long otherMillis) {
+            return new State(otherMillis, topology, functions, users);
+        }
+
+        boolean isLike(State other) {
+            return topology.keyspaces().equals(other.topology.keyspaces())
+                    && Arrays.equals(functions, other.functions)
+                    && Arrays.equals(users, other.users);
+        }
+
+        void write(MessageWriter out) {
+            TopologyCodec.write(out.writeLong(millis), topology);
+            out.writeBytes(functions, 0, functions.length).writeBytes(users, 0, users.length);
+        }
+
+        static State read(MessageReader in) {
+            return new State(
+                    in.readLong(), TopologyCodec.read(in), in.readBytes(in.remaining()), in.readBytes(in.remaining()));
+        }
+    }
+
+    public long fromMillis() {
+        return states.getFirst().millis;
+    }
+
+    /** By which the tables lie where they do. */
+    Topology topology() {
+        return states.getFirst().topology;
+    }
+
+    State stateAt(long millis) {
+        return states.reversed().stream().filter(state -> state.millis <= millis).findFirst().orElseThrow();
+    }
+
+    byte[] encode() {
+        MessageWriter out = new MessageWriter().beginBare().writeLong(throughMillis).writeBoolean(isPartial);
+        out.writeVarint(states.size());
+        states.forEach(state -> state.write(out));
+        out.writeVarint(nodes.size());
+        nodes.forEach(node -> node.write(out));
+        return out.toByteArray();
+    }
+
+    static Backup read(MessageReader in) {
+        return new Backup(in.readLong(), in.readBoolean(), readList(in, State::read), readList(in, NodeCopy::read));
+    }
+
+    static <T> List<T> readList(MessageReader in, Function<MessageReader, T> element) {
+        return IntStream.range(0, in.readVarint(in.remaining())).mapToObj(_ -> element.apply(in)).toList();
+    }
+
+    /** @param origin of the bytes, for the error */
+    static <T> T decode(byte[] bytes, Object origin, Function<MessageReader, T> reader) throws IOException {
+        try {
+            MessageReader in = new MessageReader().wrap(bytes, 0, bytes.length);
+            T value = reader.apply(in);
+            in.finish();
+            return value;
+        } catch (MalformedMessageException e) {
+            throw new IOException(origin + " is not understood by this version: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return Instant.ofEpochMilli(fromMillis())
+                + (throughMillis == fromMillis() ? "" : " through " + Instant.ofEpochMilli(throughMillis))
+                + ", " + nodes.size() + " of " + topology().members().size() + " nodes";
+    }
+}

@@ -1,0 +1,134 @@
+package io.ringtail.server.backup;
+
+import io.ringtail.cluster.clock.HybridLogicalClock;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreBackups.Item;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.CommandHandler;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.HelpText;
+import io.ringtail.server.command.service.NodeIds;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.data.ClusterDataSource;
+import io.ringtail.server.security.Security;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * {@code RT.BACKUP}: a node's side of {@code ringtail backup}. A client names files by their numbers only, and the node
+ * writes nowhere but in its data directory. Safe for concurrent use.
+ */
+public final class BackupCommands {
+    static final int CHUNK_BYTES = 1 << 20;
+
+    private static final String GROUP = "ringtail";
+    private static final String SINCE = "0.1.0";
+
+    private interface Step {
+        void run(Call call, Store store) throws IOException;
+    }
+
+    private final Services services;
+    private final Command container;
+
+    private BackupCommands(Services services, Command container) {
+        this.services = services;
+        this.container = container;
+    }
+
+    public static void register(CommandTable table, Services services) {
+        Command container = table.container("rt.backup")
+                .docs(GROUP, SINCE, "Depends on the subcommand", "Serves the tool ringtail backup.", "");
+        BackupCommands all = new BackupCommands(services, container);
+        all.add("state", 2, all::state, "Tells the node's id, its clock and what it has besides keys.", "");
+        all.add("begin", 3, all::begin, "Lists the tables, and keeps them.", "number");
+        all.add("renew", 2, BackupCommands::renew, "Keeps them for another ten minutes.", "");
+        all.add("end", 3, BackupCommands::end, "Lets them go.", "number");
+        all.add("log", 4, all::log, "Syncs the log and lists its segments.", "position moment");
+        all.add("path", 4, BackupCommands::path, "Tells where a file is.", "TABLE|LOG id");
+        all.add("read", 6, BackupCommands::read, "Reads a part of a file.", "TABLE|LOG id offset size");
+        HelpText.addTo(container);
+    }
+
+    private void add(String name, int arity, Step step, String summary, String syntax) {
+        CommandHandler handler = call -> {
+            if (!(services.data() instanceof ClusterDataSource data)) {
+                throw new CommandException("ERR this server has no data directory");
+            }
+            try {
+                step.run(call, data.store());
+            } catch (IOException e) {
+                throw new CommandException("ERR the backup cannot go on: " + e.getMessage());
+            }
+        };
+        container.subcommand(name, arity, handler)
+                .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.NO_MULTI, CommandFlag.WORKER)
+                .docs(GROUP, SINCE, "O(N), N files", summary, syntax);
+    }
+
+    private static long natural(Call call, int index) {
+        return call.integer(index, 0, "ERR value is not an integer or out of range");
+    }
+
+    private void state(Call call, Store store) throws IOException {
+        ClusterNode node = NodeIds.member(services);
+        long millis = Math.max(node.clock().nowMillis(), HybridLogicalClock.millis(store.maxHlc()));
+        MessageWriter out = new MessageWriter().beginBare().writeLong(store.nodeId());
+        byte[] users = Security.withoutClusterSecret(services.data().users().read());
+        new Backup.State(millis, node.ring().topology(), services.data().functions().read(), users).write(out);
+        call.reply().bulk(out.toByteArray());
+    }
+
+    private void begin(Call call, Store store) throws IOException {
+        long closedHlc = NodeIds.member(services).settledTimes().closed();
+        MessageWriter out = new MessageWriter().beginBare();
+        new NodeCopy(store.nodeId(), closedHlc, store.backups().pin(call.integer(2)), List.of()).write(out);
+        call.reply().bulk(out.toByteArray());
+    }
+
+    private static void renew(Call call, Store store) {
+        store.backups().renew();
+        call.reply().ok();
+    }
+
+    private static void end(Call call, Store store) {
+        store.backups().unpin(call.integer(2));
+        call.reply().ok();
+    }
+
+    private void log(Call call, Store store) throws IOException {
+        // What this node writes from now on is later than the moment, even if its clock is behind.
+        NodeIds.member(services).clock().observe(HybridLogicalClock.lastOf(natural(call, 3)));
+        List<Item> segments = store.backups().logFrom(natural(call, 2));
+        if (segments == null) {
+            call.reply().nullBulk();
+            return;
+        }
+        MessageWriter out = new MessageWriter().beginBare();
+        NodeCopy.writeItems(out, segments);
+        call.reply().bulk(out.toByteArray());
+    }
+
+    private static boolean isTable(Call call) {
+        if (!call.is(2, "TABLE") && !call.is(2, "LOG")) {
+            throw CommandException.SYNTAX;
+        }
+        return call.is(2, "TABLE");
+    }
+
+    private static void path(Call call, Store store) {
+        call.reply().bulk(store.backups().path(isTable(call), natural(call, 3)).toAbsolutePath().toString());
+    }
+
+    private static void read(Call call, Store store) throws IOException {
+        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, natural(call, 5)));
+        store.backups().read(isTable(call), natural(call, 3), natural(call, 4), chunk);
+        call.reply().bulk(chunk.array(), 0, chunk.position());
+    }
+}

@@ -1,0 +1,223 @@
+package io.ringtail.server.backup;
+
+import io.ringtail.engine.StoreBackups.Item;
+import io.ringtail.server.remote.Endpoint;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes backups, and extends the newest one by what the logs have gained. Confined to one thread.
+ *
+ * <p>All nodes pin their tables first. The latest of their clocks afterwards is the backup's moment, so no table has a
+ * later record. Then the logs are listed, so they have all records up to the moment, and some later ones.
+ */
+public final class BackupRun {
+    /** For writes of the moment that are on their way between nodes. */
+    private static final long SETTLE_NANOS = 250_000_000;
+
+    private static final long PERIOD_NANOS = 750_000_000;
+    private static final long RENEW_NANOS = 10_000_000_000L;
+
+    private final BackupDirectory directory;
+    private final List<Endpoint> given;
+    private final Choices choices;
+    private final Consumer<String> out;
+    private List<Endpoint> found = List.of();
+    private @Nullable Backup newest;
+    private long renewedNanos = System.nanoTime();
+
+    /**
+     * @param onlyFirst whether the other members are left out
+     * @param links whether files are hard-linked where that is possible
+     * @param kept how many backups stay
+     */
+    public record Choices(boolean onlyFirst, boolean links, int kept) {}
+
+    /** The caller has the directory's lock. */
+    public BackupRun(BackupDirectory directory, List<Endpoint> given, Choices choices, Consumer<String> out)
+            throws IOException {
+        this.directory = directory;
+        this.given = given;
+        this.choices = choices;
+        this.out = out;
+        List<Backup> all = directory.backups();
+        newest = all.isEmpty() ? null : all.getLast();
+    }
+
+    private SourceCluster connect() throws IOException {
+        SourceCluster cluster = new SourceCluster(
+                Stream.concat(found.stream(), given.stream()).distinct().toList(), choices.onlyFirst);
+        if (newest != null && newest.topology().clusterId() != cluster.topology.clusterId()) {
+            cluster.close();
+            throw new IOException("the directory has backups of another cluster: use a new one");
+        }
+        if (!choices.onlyFirst && !SourceCluster.haveAllWrites(cluster.nodes.keySet(), cluster.topology)) {
+            cluster.close();
+            throw new IOException("too few nodes answer for a whole backup: " + String.join("; ", cluster.failures));
+        }
+        found = cluster.endpoints;
+        return cluster;
+    }
+
+    /** Takes a new backup. */
+    public void take() throws IOException {
+        try (SourceCluster cluster = connect()) {
+            cluster.failures.forEach(failure -> out.accept("without a node whose writes others have: " + failure));
+            List<NodeCopy> tables = new ArrayList<>();
+            for (SourceNode node : cluster.nodes.values()) {
+                tables.add(node.begin());
+            }
+            Backup.State state = moment(cluster);
+            if (state.topology().epoch() != cluster.topology.epoch()) {
+                throw new IOException("the cluster has changed while the backup began: try again");
+            }
+            if (newest != null && !extend(cluster, newest, state)) {
+                out.accept("the time since " + Instant.ofEpochMilli(newest.throughMillis()) + " cannot be restored:"
+                        + " members have changed, or the logs have outgrown log-archive-bytes-max");
+            }
+            List<NodeCopy> copies = withLogs(cluster, tables, state.millis());
+            for (NodeCopy copy : copies) {
+                for (Item table : copy.checkpoint().tables()) {
+                    fetch(cluster, copy, true, table);
+                }
+            }
+            Backup backup = new Backup(state.millis(), choices.onlyFirst, List.of(state), copies);
+            if (copies.size() < tables.size() || !directory.save(backup)) {
+                throw new IOException("a node has lost a part of its log while the backup ran");
+            }
+            newest = backup;
+            directory.keep(choices.kept);
+            out.accept("backed up " + backup + "; " + bytes(cluster));
+        }
+    }
+
+    /** Extends the newest backup about once a second. Failures are told and outlasted, but for one at the end. */
+    public void follow(Duration betweenBackups, BooleanSupplier isStopped) throws IOException {
+        String trouble = "";
+        while (!isStopped.getAsBoolean()) {
+            LockSupport.parkNanos(PERIOD_NANOS);
+            String before = trouble;
+            try {
+                advance(betweenBackups);
+                trouble = "";
+            } catch (IOException e) {
+                trouble = "the backup is falling behind: " + e.getMessage();
+            }
+            if (!trouble.equals(before)) {
+                out.accept(trouble.isEmpty() ? "the backup has caught up" : trouble);
+            }
+        }
+        advance(betweenBackups);
+        out.accept("backed up " + newest);
+    }
+
+    private void advance(Duration betweenBackups) throws IOException {
+        Backup backup = Objects.requireNonNull(newest);
+        try (SourceCluster cluster = connect()) {
+            if (backup.throughMillis() - backup.fromMillis() < betweenBackups.toMillis()
+                    && ids(backup.nodes()).containsAll(cluster.nodes.keySet())
+                    && extend(cluster, backup, moment(cluster))) {
+                return;
+            }
+        }
+        take();
+    }
+
+    /** The state of the node with the latest epoch, at the time of the latest clock. */
+    private static Backup.State moment(SourceCluster cluster) throws IOException {
+        List<Backup.State> states = new ArrayList<>();
+        for (SourceNode node : cluster.nodes.values()) {
+            states.add(node.state());
+        }
+        LockSupport.parkNanos(cluster.topology.members().size() > 1 ? SETTLE_NANOS : 0);
+        return Collections.max(states, Comparator.comparingLong(state -> state.topology().epoch()))
+                .at(states.stream().mapToLong(Backup.State::millis).max().orElseThrow());
+    }
+
+    /** Returns false if too few of the backup's nodes have their logs since then. */
+    private boolean extend(SourceCluster cluster, Backup backup, Backup.State state) throws IOException {
+        List<NodeCopy> copies = withLogs(cluster, backup.nodes(), state.millis());
+        Set<Long> extended = ids(copies);
+        boolean isWhole = backup.isPartial()
+                ? !extended.isEmpty()
+                : SourceCluster.haveAllWrites(extended, backup.topology())
+                        && SourceCluster.haveAllWrites(extended, state.topology());
+        backup.nodes().stream().filter(copy -> !extended.contains(copy.nodeId())).forEach(copies::add);
+        List<Backup.State> states = new ArrayList<>(backup.states());
+        if (!state.isLike(states.getLast())) {
+            states.add(state);
+        }
+        long throughMillis = Math.max(backup.throughMillis(), state.millis());
+        Backup longer = new Backup(throughMillis, backup.isPartial(), states, copies);
+        if (!isWhole || !directory.save(longer)) {
+            return false;
+        }
+        newest = longer;
+        return true;
+    }
+
+    /** Those of the copies whose logs could be brought up to date. */
+    private List<NodeCopy> withLogs(SourceCluster cluster, List<NodeCopy> copies, long millis) throws IOException {
+        List<NodeCopy> longer = new ArrayList<>();
+        for (NodeCopy copy : copies) {
+            SourceNode node = cluster.nodes.get(copy.nodeId());
+            Stream.ofNullable(node == null ? null : node.withLog(copy, millis)).forEach(longer::add);
+        }
+        for (NodeCopy copy : longer) {
+            for (Item segment : copy.segments()) {
+                fetch(cluster, copy, false, segment);
+            }
+        }
+        return longer;
+    }
+
+    private void fetch(SourceCluster cluster, NodeCopy copy, boolean isTable, Item item) throws IOException {
+        if (System.nanoTime() - renewedNanos > RENEW_NANOS) {
+            renewedNanos = System.nanoTime();
+            for (SourceNode node : cluster.nodes.values()) {
+                node.renew();
+            }
+            if (isTable) {
+                out.accept(bytes(cluster) + " so far");
+            }
+        }
+        boolean mayLink = choices.links && (isTable || !item.equals(copy.segments().getLast()));
+        Objects.requireNonNull(cluster.nodes.get(copy.nodeId())).fetch(
+                directory.file(copy.nodeId(), isTable, item), isTable, item, savedBytes(copy.nodeId(), item), mayLink);
+    }
+
+    /** How much of a segment the newest backup has. */
+    private long savedBytes(long nodeId, Item segment) {
+        for (NodeCopy saved : newest == null ? List.<NodeCopy>of() : newest.nodes()) {
+            int index = Collections.binarySearch(saved.segments(), segment, Comparator.comparingLong(Item::id));
+            if (saved.nodeId() == nodeId && index >= 0 && saved.segments().get(index).mark() == segment.mark()) {
+                return saved.segments().get(index).size();
+            }
+        }
+        return 0;
+    }
+
+    private static Set<Long> ids(List<NodeCopy> copies) {
+        return copies.stream().map(NodeCopy::nodeId).collect(Collectors.toSet());
+    }
+
+    private static String bytes(SourceCluster cluster) {
+        return String.format(Locale.ROOT, "%,d bytes copied, %,d linked",
+                cluster.nodes.values().stream().mapToLong(node -> node.copiedBytes).sum(),
+                cluster.nodes.values().stream().mapToLong(node -> node.linkedBytes).sum());
+    }
+}

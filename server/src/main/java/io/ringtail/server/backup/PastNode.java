@@ -1,0 +1,116 @@
+package io.ringtail.server.backup;
+
+import io.ringtail.cluster.ring.ReplicaSet;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreBackups.Item;
+import io.ringtail.engine.commitlog.ArchivedLog;
+import io.ringtail.engine.commitlog.CommitLogReplay;
+import io.ringtail.engine.manifest.Manifest;
+import io.ringtail.engine.manifest.ManifestState;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.sstable.SstableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A node of a backup as it was at a moment: a store in a scratch directory. Confined to one thread. */
+final class PastNode {
+    private PastNode() {}
+
+    /** Makes a directory that opens as a store with the node's tables. */
+    static void layOut(BackupDirectory from, NodeCopy copy, Path scratch) throws IOException {
+        Path tables = Files.createDirectories(scratch.resolve("tables"));
+        List<Long> ids = new ArrayList<>();
+        for (Item table : copy.checkpoint().tables()) {
+            Path file = from.file(copy.nodeId(), true, table).toRealPath();
+            Files.createSymbolicLink(SstableFiles.path(tables, table.id()), file);
+            ids.add(table.id());
+        }
+        Manifest.create(BackupDirectory.FILES, scratch, ManifestState.empty(copy.nodeId()).withTables(List.of(), ids));
+    }
+
+    /**
+     * Merges the log up to a time. The log of a single node is cut between two frames, as a crash cuts it. In a cluster
+     * each record is judged by its own time, so that all replicas agree on what is left out.
+     */
+    static void replay(BackupDirectory from, NodeCopy copy, boolean isAlone, long throughHlc, Store into)
+            throws IOException {
+        SortedMap<Long, Path> segments = new TreeMap<>();
+        copy.segments().forEach(segment -> segments.put(segment.id(), from.file(copy.nodeId(), false, segment)));
+        CommitLogReplay store = new Through(throughHlc, into.unlogged());
+        for (Map.Entry<Integer, Long> floor : copy.checkpoint().floors().entrySet()) {
+            store.clear(floor.getKey(), floor.getValue());
+        }
+        long start = copy.checkpoint().logStart();
+        ArchivedLog.replay(BackupDirectory.FILES, segments, start, copy.logEnd(), isAlone ? throughHlc : -1, store);
+        into.flush();
+    }
+
+    private record Through(long lastHlc, CommitLogReplay store) implements CommitLogReplay {
+        @Override
+        public void record(Key key, Record record) throws IOException {
+            if (Long.compareUnsigned(record.maxHlc(), lastHlc) <= 0) {
+                store.record(key, record);
+            }
+        }
+
+        @Override
+        public void patch(Key key, ValuePatch patch) throws IOException {
+            if (Long.compareUnsigned(patch.hlc(), lastHlc) <= 0) {
+                store.patch(key, patch);
+            }
+        }
+
+        @Override
+        public void clear(int database, long hlc) throws IOException {
+            if (Long.compareUnsigned(hlc, lastHlc) <= 0) {
+                store.clear(database, hlc);
+            }
+        }
+    }
+
+    static ReplicaSet replicas(Ring ring, Key key) {
+        return ring.replicas(ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize()), key.token());
+    }
+
+    /**
+     * The node's records, without old ones of keys that it was no replica of: the replicas may have deleted such a key
+     * and forgotten that. A newer one may be a write that the node took in a replica's place.
+     */
+    record Records(RecordCursor all, NodeCopy copy, Ring ring) implements RecordCursor {
+        @Override
+        public boolean next() {
+            while (all.next()) {
+                if (replicas(ring, key()).contains(ring.topology().indexOf(copy.nodeId()))
+                        || Long.compareUnsigned(record().maxHlc(), copy.closedHlc()) > 0) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public Key key() {
+            return all.key();
+        }
+
+        @Override
+        public Record record() {
+            return all.record();
+        }
+
+        @Override
+        public void close() {
+            all.close();
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package io.ringtail.server.backup;
+
+import io.ringtail.cluster.clock.HybridLogicalClock;
+import io.ringtail.cluster.register.RegisterState;
+import io.ringtail.cluster.register.TopologyFile;
+import io.ringtail.cluster.ring.ReplicaSet;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.Recount;
+import io.ringtail.cluster.topology.Replication;
+import io.ringtail.cluster.topology.Topology;
+import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreListener;
+import io.ringtail.engine.StoreOptions;
+import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.commitlog.CommitLogReplay;
+import io.ringtail.engine.compaction.TombstoneRule;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MergingCursor;
+import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.server.command.service.NodeIds;
+import io.ringtail.server.data.NodeFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the data directories of a new cluster from a backup. It merges what all old nodes held at a moment,
+ * and writes each record to its new replicas. Nodes and cluster get new ids, so they cannot meet the old ones. The
+ * backup is only read. Confined to one thread.
+ */
+public final class Restore implements Closeable {
+    private static final long MEMTABLE_BYTES_MAX = 64 << 20;
+    private static final long TABLE_BYTES = 64 << 20;
+    private static final long TOLD_RECORDS = 5_000_000;
+
+    private final BackupDirectory from;
+    private final Backup backup;
+    private final long millis;
+    private final Path target;
+    private final Path scratch;
+    private final List<Store> stores = new ArrayList<>();
+    private long memtableBytes;
+
+    /**
+     * @param moment null for the latest one
+     * @param target empty or missing
+     */
+    public Restore(BackupDirectory from, @Nullable Instant moment, Path target) throws IOException {
+        this.from = from;
+        this.backup = from.find(moment);
+        this.millis = moment == null ? backup.throughMillis() : moment.toEpochMilli();
+        this.target = Files.createDirectories(target);
+        if (children(target).stream().anyMatch(child -> !child.endsWith("lost+found"))) {
+            throw new IOException(target + " is not empty");
+        }
+        this.scratch = Files.createDirectory(target.resolve("restoring"));
+    }
+
+    /**
+     * @param places of the new nodes, whose ids do not matter; empty for a single node directly in the target
+     * @param replication for the keys of no other keyspace; null for what it was
+     */
+    public void run(List<Member> places, @Nullable Replication replication, Consumer<String> out) throws IOException {
+        Backup.State state = backup.stateAt(millis);
+        List<Member> members = new ArrayList<>(
+                places.isEmpty() ? List.of(new Member(1, "127.0.0.1", 16379, 6379, 1, "")) : places);
+        long share = Runtime.getRuntime().maxMemory() / 4 / (members.size() + backup.nodes().size());
+        memtableBytes = Math.clamp(share, 1 << 20, MEMTABLE_BYTES_MAX);
+        Path made = scratch.resolve("new");
+        SortedMap<Long, Store> nodes = new TreeMap<>();
+        List<Path> names = new ArrayList<>();
+        for (int i = 0; i < members.size(); i++) {
+            names.add(places.isEmpty() ? Path.of("") : Path.of("node-" + (i + 1), "data"));
+            Store store = open(made.resolve(names.get(i)));
+            Member at = members.get(i);
+            members.set(i, new Member(
+                    store.nodeId(), at.host(), at.nodePort(), at.clientPort(), 1, at.rack(), at.datacenter()));
+            nodes.put(store.nodeId(), store);
+        }
+        Topology topology = topology(state.topology(), members, replication);
+        long records = fill(Ring.of(topology), List.copyOf(nodes.values()), out);
+        for (int i = 0; i < members.size(); i++) {
+            Path directory = made.resolve(names.get(i));
+            long id = members.get(i).id();
+            new TopologyFile(BackupDirectory.FILES, directory, id).save(RegisterState.after(topology));
+            NodeFile.functions(BackupDirectory.FILES, directory, id).write(state.functions());
+            NodeFile.users(BackupDirectory.FILES, directory, id).write(state.users());
+        }
+        publish(made);
+        out.accept(String.format(Locale.ROOT, "restored %,d records as of %s%s. To start:", records,
+                Instant.ofEpochMilli(millis), backup.isPartial() ? ", of a backup of one node only" : ""));
+        for (int i = 0; i < members.size(); i++) {
+            out.accept("  ringtail server --data-dir " + target.resolve(names.get(i)) + " --cluster-name "
+                    + topology.clusterName() + (places.isEmpty() ? "" : options(members.get(i))));
+        }
+    }
+
+    private static String options(Member member) {
+        return " --bind " + member.host() + " --port " + member.clientPort() + " --node-port " + member.nodePort()
+                + (member.datacenter().isEmpty() ? "" : " --datacenter " + member.datacenter())
+                + (member.rack().isEmpty() ? "" : " --rack " + member.rack());
+    }
+
+    private Store open(Path directory) throws IOException {
+        StoreOptions options = StoreOptions.of(directory)
+                .withoutThreads()
+                .withTombstoneRule(TombstoneRule.KEEP)
+                .withSizes(memtableBytes, 1 << 20, TABLE_BYTES, 1 << 20);
+        stores.add(Store.open(options, StoreListener.NONE));
+        return stores.getLast();
+    }
+
+    private static Topology topology(Topology old, List<Member> members, @Nullable Replication replication)
+            throws IOException {
+        Set<String> datacenters = members.stream().map(Member::datacenter).collect(Collectors.toSet());
+        Predicate<Replication> fits = each ->
+                each.shares().stream().allMatch(share -> datacenters.contains(share.datacenter()));
+        List<Keyspace> keyspaces = new ArrayList<>();
+        for (Keyspace keyspace : Recount.finished(old.keyspaces())) {
+            Replication own = keyspace.replication();
+            Replication next = replication != null && (keyspaces.isEmpty() || !fits.test(own)) ? replication : own;
+            if (!fits.test(next)) {
+                throw new IOException("the replication factor " + next + " names a data center without nodes:"
+                        + " see --nodes and --replication-factor");
+            }
+            keyspaces.add(keyspace.withReplication(next));
+        }
+        List<Member> sorted = members.stream().sorted(Comparator.comparingLong(Member::id)).toList();
+        long clusterId = new SecureRandom().nextLong() | 1;
+        return new Topology(clusterId, old.clusterName(), 1, sorted, new int[old.partitions()], keyspaces).placed();
+    }
+
+    /** @param nodes in the order of the ring's members */
+    private long fill(Ring ring, List<Store> nodes, Consumer<String> out) throws IOException {
+        Ring before = Ring.of(backup.topology());
+        List<RecordCursor> cursors = new ArrayList<>();
+        for (NodeCopy copy : backup.nodes()) {
+            out.accept("reading the log of node " + NodeIds.name(copy.nodeId()));
+            Path directory = scratch.resolve(NodeIds.name(copy.nodeId()));
+            PastNode.layOut(from, copy, directory);
+            Store past = open(directory);
+            PastNode.replay(from, copy, before.isAlone(), HybridLogicalClock.lastOf(millis), past);
+            try (StoreSession session = past.session()) {
+                cursors.add(new PastNode.Records(session.scan(0, -1), copy, before));
+                nodes.forEach(node -> copyFloors(session, node));
+            }
+        }
+        List<CommitLogReplay> inputs = nodes.stream().map(Store::unlogged).toList();
+        long count = 0;
+        try (RecordCursor merged = new MergingCursor(cursors)) {
+            while (merged.next()) {
+                ReplicaSet replicas = PastNode.replicas(ring, merged.key());
+                for (int i = 0; i < replicas.count(); i++) {
+                    inputs.get(replicas.preference()[i]).record(merged.key(), merged.record());
+                }
+                if (++count % TOLD_RECORDS == 0) {
+                    out.accept("written: " + ((merged.key().token() >>> 32) * 100 >>> 32) + " %");
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        for (Store node : nodes) {
+            node.flush();
+        }
+        return count;
+    }
+
+    private static void copyFloors(StoreSession past, Store node) {
+        node.writeLock().lock();
+        try {
+            IntStream.range(0, Key.MAX_DATABASES)
+                    .filter(database -> past.floor(database) != 0)
+                    .forEach(database -> node.clear(database, past.floor(database)));
+        } finally {
+            node.writeLock().unlock();
+        }
+    }
+
+    /** A manifest goes last: without it no server starts on the tables. */
+    private void publish(Path made) throws IOException {
+        while (!stores.isEmpty()) {
+            stores.removeLast().close();
+        }
+        List<Path> all = new ArrayList<>(children(made));
+        all.sort(Comparator.comparing(child -> child.getFileName().toString().startsWith("manifest")));
+        for (Path child : all) {
+            Files.move(child, target.resolve(child.getFileName()));
+        }
+        BackupDirectory.FILES.syncDirectory(target);
+    }
+
+    private static List<Path> children(Path directory) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.toList();
+        }
+    }
+
+    /** Deletes all that is unfinished. */
+    @Override
+    public void close() throws IOException {
+        for (Store store : stores) {
+            store.abandon();
+        }
+        try (Stream<Path> all = Files.walk(scratch)) {
+            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package io.ringtail.server.cli;
+
+import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.Replication;
+import io.ringtail.server.backup.BackupDirectory;
+import io.ringtail.server.backup.BackupRun;
+import io.ringtail.server.backup.Restore;
+import io.ringtail.server.remote.Endpoint;
+import java.io.Closeable;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ringtail backup} and {@code ringtail restore}. */
+final class BackupTools {
+    private static final int NODE_PORT_DISTANCE = 10_000;
+    private static final String NODE_FORM = "HOST[:PORT][@NODE-PORT][/DATACENTER[/RACK]]";
+    private static final Pattern NODE = Pattern.compile(
+            "([\\w.-]+|\\[[\\w:.]+])(?::(\\d{1,5}))?(?:@(\\d{1,5}))?(?:/([^/]*)(?:/(.+))?)?");
+
+    private BackupTools() {}
+
+    private static Member place(String text, int usualPort) {
+        Matcher parts = NODE.matcher(text);
+        if (!parts.matches() || text.matches("\\d+")) {
+            throw new IllegalArgumentException("'" + text + "' is no " + NODE_FORM);
+        }
+        int port = parts.group(2) == null ? usualPort : Integer.parseInt(parts.group(2));
+        return new Member(
+                1,
+                parts.group(1).replaceAll("[\\[\\]]", ""),
+                parts.group(3) == null ? Math.min(65535, port + NODE_PORT_DISTANCE) : Integer.parseInt(parts.group(3)),
+                port,
+                1,
+                Objects.requireNonNullElse(parts.group(5), ""),
+                Objects.requireNonNullElse(parts.group(4), ""));
+    }
+
+    @Command(
+            name = "backup",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Backs up a running node or cluster. Only files that the directory lacks are fetched.")
+    static final class BackupTool extends Tool {
+        @Parameters(paramLabel = "DIR", description = "for all backups of one cluster")
+        Path path = Path.of("");
+
+        @Mixin
+        ConnectionOptions source = new ConnectionOptions();
+
+        @Option(names = "--list", description = "only print the moments that can be restored")
+        boolean lists;
+
+        @Option(names = "--follow", description = "go on fetching the logs each second, until Ctrl-C")
+        boolean follows;
+
+        @Option(names = "--every", paramLabel = "HOURS", description = "between backups of --follow; default: 24")
+        int hours = 24;
+
+        @Option(names = "--keep", paramLabel = "COUNT", description = "delete all but so many backups")
+        int kept = Integer.MAX_VALUE;
+
+        @Option(names = "--copy", description = "make no hard links")
+        boolean copies;
+
+        @Option(names = "--only-this-node", description = "leave out the other nodes of the cluster")
+        boolean onlyThisNode;
+
+        @Option(
+                names = "--nodes",
+                split = ",",
+                paramLabel = "HOST:PORT",
+                description = "the other nodes, if they are not reached at the addresses that they announce")
+        List<String> others = new ArrayList<>();
+
+        @Override
+        int run() throws IOException {
+            BackupDirectory directory = new BackupDirectory(path);
+            if (lists) {
+                directory.backups().forEach(System.out::println);
+                return 0;
+            }
+            if (kept < 1 || hours < 1) {
+                throw new IOException("--keep and --every are at least 1");
+            }
+            List<Endpoint> nodes = new ArrayList<>(List.of(source.endpoint()));
+            others.stream()
+                    .map(other -> place(other, source.port))
+                    .forEach(other -> nodes.add(source.endpoint().at(other.host(), other.clientPort())));
+            try (Closeable lock = directory.lock()) {
+                BackupRun.Choices choices = new BackupRun.Choices(onlyThisNode, !copies, kept);
+                BackupRun run = new BackupRun(directory, nodes, choices, System.out::println);
+                run.take();
+                if (follows) {
+                    run.follow(Duration.ofHours(hours), catchStop());
+                }
+            }
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "restore",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Makes the data directories of a new node or cluster from a backup.")
+    static final class RestoreTool extends Tool {
+        @Parameters(paramLabel = "DIR", description = "that ringtail backup has written")
+        Path path = Path.of("");
+
+        @Option(names = "--data-dir", paramLabel = "DIR", description = "empty or missing; default: ./data")
+        Path target = Path.of("data");
+
+        @Option(
+                names = "--at",
+                paramLabel = "TIME",
+                description = "as in 2030-01-31T14:05:00Z, or seconds since 1970; default: the latest moment")
+        @Nullable String moment;
+
+        @Option(
+                names = "--nodes",
+                split = ",",
+                paramLabel = "NODE",
+                description = "each as " + NODE_FORM + ". Their data go to node-1/data and so on."
+                        + " Default: a single node")
+        List<String> nodes = new ArrayList<>();
+
+        @Option(names = "--replication-factor", paramLabel = "COUNT", description = "default: what it was")
+        @Nullable String replication;
+
+        @Override
+        int run() throws IOException {
+            List<Member> places = nodes.stream().map(node -> place(node, Endpoint.USUAL_PORT)).toList();
+            if (places.stream().map(place -> place.host() + " " + place.nodePort()).distinct().count() < nodes.size()) {
+                throw new IOException("two of --nodes have the same address");
+            }
+            Replication replicas = replication == null ? null : Replication.parse(replication);
+            Instant at = moment == null ? null : time(moment);
+            try (Restore restore = new Restore(new BackupDirectory(path), at, target)) {
+                restore.run(places, replicas, System.out::println);
+            }
+            return 0;
+        }
+
+        private static Instant time(String text) throws IOException {
+            try {
+                return text.matches("\\d{1,11}(\\.\\d+)?")
+                        ? Instant.ofEpochMilli(new BigDecimal(text).movePointRight(3).longValue())
+                        : OffsetDateTime.parse(text).toInstant();
+            } catch (DateTimeParseException e) {
+                throw new IOException("'" + text + "' is no time with a zone, such as 2030-01-31T14:05:00Z", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.ringtail.server.migration;
+
+import static io.ringtail.server.remote.RemoteServer.request;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.Unpooled;
+import io.ringtail.protocol.ProtocolException;
+import io.ringtail.protocol.Request;
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.protocol.client.ReplyDecoder;
+import io.ringtail.protocol.client.ReplyLimits;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.dump.OlderPayloads;
+import io.ringtail.server.remote.Endpoint;
+import io.ringtail.server.remote.RemoteServer;
+import io.ringtail.server.remote.Replies;
+import io.ringtail.server.session.Parts;
+import java.io.IOException;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of one {@code MIGRATE}, key after key: dump it, restore it at the target, delete it. Other clients go on
+ * meanwhile. So the deletion dumps the key once more, in one transaction, and a value that has changed is sent again.
+ * Used by one thread at a time.
+ */
+final class MovedKeys implements Parts {
+    private enum Stage { BETWEEN_KEYS, DUMPED, DELETED }
+
+    /** The end is negative for never. */
+    private record Value(Reply dumped, long endMillis) {}
+
+    private static final Value NOTHING = new Value(new Reply.Nil(), -2);
+
+    private final Order order;
+    private final String clusterId;
+    private final int database;
+    private final Deque<byte[]> keys;
+
+    private @Nullable RemoteServer server;
+    private Stage stage = Stage.BETWEEN_KEYS;
+    private byte[] key = {};
+    private Value sent = NOTHING;
+    private @Nullable String error;
+
+    /** @param greeting what the target is sent before the first key; it ends with SELECT */
+    record Order(Endpoint target, List<List<byte[]>> greeting, boolean copies, boolean replaces) {}
+
+    MovedKeys(Order order, long clusterId, int database, Deque<byte[]> keys) {
+        this.order = order;
+        this.clusterId = HexFormat.of().toHexDigits(clusterId);
+        this.database = database;
+        this.keys = keys;
+    }
+
+    @Override
+    public boolean blocks() {
+        return true;
+    }
+
+    @Override
+    public List<Part> next(List<byte[]> replies) {
+        try {
+            Part part = switch (stage) {
+                case BETWEEN_KEYS -> null;
+                case DUMPED -> dumped(value(replies.getFirst()));
+                case DELETED -> deleted(value(replies.getFirst()));
+            };
+            if (part != null) {
+                return List.of(part);
+            }
+        } catch (CommandException e) {
+            giveUp(String.valueOf(e.getMessage()));
+        } catch (IOException | ProtocolException | RuntimeException | OutOfMemoryError e) {
+            giveUp("ERR a key cannot be moved: " + e);
+        }
+        if (!keys.isEmpty()) {
+            key = keys.remove();
+            return List.of(dump(Stage.DUMPED));
+        }
+        try {
+            if (server != null) {
+                server.close();
+            }
+        } catch (IOException e) {
+            giveUp("IOERR error closing the connection to the target instance");
+        }
+        return List.of();
+    }
+
+    private Part dump(Stage next) {
+        stage = next;
+        List<Request> requests = Stream.of("DUMP", "PEXPIRETIME", "DEL")
+                .limit(next == Stage.DELETED ? 3 : 2)
+                .map(name -> local(name, key))
+                .toList();
+        return new Part(database, true, requests, List.of());
+    }
+
+    private static Request local(Object... words) {
+        return Request.of(request(words).toArray(byte[][]::new));
+    }
+
+    private static Value value(byte[] encoded) throws IOException, ProtocolException {
+        ReplyDecoder decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
+        decoder.feed(Unpooled.wrappedBuffer(encoded));
+        Reply all = Objects.requireNonNull(decoder.next());
+        for (Reply each : all instanceof Reply.Array array ? array.elements() : List.of(all)) {
+            if (each instanceof Reply.Failure failure) {
+                throw new CommandException(failure.text());
+            }
+        }
+        Value value = new Value(Replies.element(all, 0), Replies.number(Replies.element(all, 1)));
+        return value.dumped instanceof Reply.Nil || value.endMillis == NOTHING.endMillis ? NOTHING : value;
+    }
+
+    private @Nullable Part dumped(Value value) throws IOException {
+        sent = value;
+        boolean isThere = !value.equals(NOTHING) && send(restore(value, order.replaces));
+        return isThere && !order.copies ? dump(Stage.DELETED) : null;
+    }
+
+    private @Nullable Part deleted(Value last) throws IOException {
+        if (last.equals(NOTHING)) {
+            boolean ignored = send(request("DEL", key));
+        } else if (!last.equals(sent) && !send(restore(last, true))) {
+            stage = Stage.BETWEEN_KEYS;
+            return Part.of(
+                    database, local("RESTORE", key, Math.max(0, last.endMillis), Replies.bytes(last.dumped), "ABSTTL"));
+        }
+        return null;
+    }
+
+    private List<byte[]> restore(Value value, boolean mayReplace) throws IOException {
+        long ttl = value.endMillis < 0 ? 0 : Math.max(1, value.endMillis - System.currentTimeMillis());
+        byte[] payload = OlderPayloads.withoutActiveTimes(Replies.bytes(value.dumped));
+        return request("RESTORE", key, ttl, payload, "REPLACE").subList(0, mayReplace ? 5 : 4);
+    }
+
+    /** Returns whether the target has carried it out. */
+    private boolean send(List<byte[]> request) {
+        try {
+            RemoteServer open = server;
+            if (open == null) {
+                open = RemoteServer.connect(order.target);
+                server = open;
+                if (!order.greeting.stream().allMatch(this::send) || isThisCluster(open)) {
+                    keys.clear();
+                    return false;
+                }
+            }
+            open.send(request);
+            if (open.receive() instanceof Reply.Failure failure) {
+                error = error == null ? "ERR Target instance replied with error: " + failure.text() : error;
+                return false;
+            }
+            return true;
+        } catch (IOException e) {
+            giveUp("IOERR error or timeout "
+                    + (server == null ? "connecting to the client" : "reading to target instance"));
+            return false;
+        }
+    }
+
+    /** A key that replaces itself and is then deleted would be lost. Redis has no such command, and says so. */
+    private boolean isThisCluster(RemoteServer open) throws IOException {
+        if (order.copies || !order.replaces || Words.number(order.greeting.getLast(), 1) != database) {
+            return false;
+        }
+        Reply told = open.ask("RT.TOPOLOGY");
+        if (told instanceof Reply.Failure failure && failure.prefix().equals("NOPERM")) {
+            giveUp("ERR Target instance replied with error: " + failure.text());
+        } else if (told instanceof Reply.Array && Replies.text(Replies.element(told, 1)).equals(clusterId)) {
+            giveUp("ERR the target is a node of this cluster, and has the keys already");
+        }
+        return error != null;
+    }
+
+    private void giveUp(String reason) {
+        error = reason;
+        keys.clear();
+    }
+
+    @Override
+    public byte[] reply() {
+        String line = error != null ? "-" + error.replaceAll("[\r\n]", " ") : server == null ? "+NOKEY" : "+OK";
+        return (line + "\r\n").getBytes(UTF_8);
+    }
+}
