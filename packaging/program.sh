@@ -13,7 +13,7 @@ make_program() {
   jvm_flags
   id=$({
     stat -c '%n %Y %s' "${jars[@]}" "$java_home/release"
-    cat "$packaging"/{launcher,jvm,program}.sh "$packaging/ringtail.conf"
+    cat "$packaging"/{launcher,jvm,program}.sh "$packaging/ringtail.conf" "$packaging"/monitoring/*
     printf '%s' "$reply"
   } | cksum)
   [[ ! -s $made || $(< "$made") != "$id" ]] || return 0
@@ -29,6 +29,7 @@ make_program() {
   printf '%s\n' "$reply" > "$program/lib/jvm.flags"
   install -m 644 "$home/LICENSE" "$program/LICENSE"
   install -m 644 "$packaging/luaj.LICENSE" "$program/lib/luaj.LICENSE"
+  install -D -m 644 -t "$program/lib/monitoring" "$packaging"/monitoring/*
   install -m 644 "$packaging/ringtail.conf" "$program/ringtail.conf"
   chmod -R u=rwX,go=rX "$program"
   # The JVM uses its cache of classes only with files of the time and size that they had when the cache was made.

@@ -9,6 +9,7 @@ import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
+import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.LatencyEvents;
@@ -42,6 +43,7 @@ public final class Server implements AutoCloseable {
     private final DataSource data;
     private final Services services;
     private final Listener listener;
+    private final Upkeep upkeep = new Upkeep();
     private final CountDownLatch stopAsked = new CountDownLatch(1);
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean skipsWarmUp;
@@ -53,17 +55,26 @@ public final class Server implements AutoCloseable {
      */
     public Server(Configuration configuration, DataSource data, Consumer<CommandTable> dataCommands) {
         this.data = data;
-        services = services(configuration, data, dataCommands, this::stop);
+        services = services(configuration, data, dataCommands, this::stop, upkeep::register);
         listener = new Listener(services);
     }
 
     /**
-     * What commands work on, with all commands there are.
+     * What commands work on, with all commands but those of {@link Upkeep}.
      *
      * @param stop told that the server is to end, and whether memory is to be written to tables before
      */
     public static Services services(
             Configuration configuration, DataSource data, Consumer<CommandTable> dataCommands, Consumer<Boolean> stop) {
+        return services(configuration, data, dataCommands, stop, _ -> {});
+    }
+
+    private static Services services(
+            Configuration configuration,
+            DataSource data,
+            Consumer<CommandTable> dataCommands,
+            Consumer<Boolean> stop,
+            Consumer<Services> moreCommands) {
         CommandTable table = new CommandTable();
         Sessions sessions = new Sessions();
         Services services = new Services(
@@ -88,6 +99,7 @@ public final class Server implements AutoCloseable {
         ControlCommands.register(table, services);
         BackupCommands.register(table, services);
         MigrateCommand.register(table, services);
+        moreCommands.accept(services);
         table.freeze();
         followConfiguration(configuration, services);
         return services;
@@ -134,12 +146,14 @@ public final class Server implements AutoCloseable {
         if (cluster != null) {
             cluster.node().clusterClientPort(listener.clusterClientPort());
         }
+        upkeep.open(services, listener);
         data.start(port);
         services.security().awaitHeard();
         if (data.othersServe()) {
             listener.warmUp(() -> skipsWarmUp);
         }
         listener.serve();
+        upkeep.start(listener);
         if (tlsPort() != 0) {
             LOG.info("clients are served with TLS on port {}", tlsPort());
         }
@@ -180,6 +194,11 @@ public final class Server implements AutoCloseable {
         return listener.tlsPort();
     }
 
+    /** What {@code console-port} or {@code metrics-port} is, once it is {@linkplain #open open}; 0 for none. */
+    public int webPort(Setting setting) {
+        return upkeep.port(setting);
+    }
+
     /** Lets {@link #awaitStop} return. Safe for concurrent use, from a signal's thread too. */
     public void requestStop() {
         stopAsked.countDown();
@@ -191,6 +210,7 @@ public final class Server implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
+        upkeep.close();
         services.messaging().close();
         services.security().tls().close();
         try {

@@ -73,6 +73,9 @@ public enum MessageType {
     LOCK_REPLY(51),
     /** A client begins to wait for elements of a key, or stops. Not answered. */
     AWAIT(52),
+    /** A question to all nodes, for the status and for eviction. */
+    SURVEY(58),
+    SURVEY_REPLY(59),
     /** It is a waiting client's turn. */
     OFFER(54),
     OFFER_REPLY(55),

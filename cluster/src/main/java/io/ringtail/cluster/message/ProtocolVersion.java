@@ -41,6 +41,9 @@ public final class ProtocolVersion {
     /** From which on there are lists, sorted sets and streams, and clients wait for their elements. */
     public static final int TREES = 10;
 
+    /** From which on nodes answer surveys, and keyspaces may evict. */
+    public static final int SURVEYS = 11;
+
     /** From which on nodes exchange users and secrets, and a forwarded script carries the permissions of its user. */
     public static final int USERS = 11;
 

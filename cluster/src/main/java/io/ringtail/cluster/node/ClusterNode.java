@@ -40,6 +40,7 @@ import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.Transport;
 import io.ringtail.cluster.transport.TransportListener;
+import io.ringtail.cluster.watch.KeySizes;
 import io.ringtail.cluster.watch.KeyWatch;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.Store;
@@ -629,6 +630,10 @@ public final class ClusterNode implements RingView {
     /** The author of the versions that this node makes. */
     public long actor() {
         return place.store().actor();
+    }
+
+    public KeySizes keySizes() {
+        return new KeySizes(place.store());
     }
 
     public HintStore hints() {

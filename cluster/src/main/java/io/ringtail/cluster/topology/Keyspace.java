@@ -18,7 +18,8 @@ public record Keyspace(
         ConsistencyLevel readLevel,
         ConsistencyLevel writeLevel,
         boolean sloppy,
-        ConflictPolicy conflict) {
+        ConflictPolicy conflict,
+        Eviction eviction) {
     public static final int MAX_REPLICATION_FACTOR = 15;
     public static final int MAX_PREFIX_SIZE = 255;
 
@@ -31,6 +32,17 @@ public record Keyspace(
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(prefix)) {
             throw new IllegalArgumentException("the prefix of a keyspace has to be UTF-8, and this one is not");
         }
+    }
+
+    /** One that evicts nothing. */
+    public Keyspace(
+            String prefix,
+            Replication replication,
+            ConsistencyLevel readLevel,
+            ConsistencyLevel writeLevel,
+            boolean sloppy,
+            ConflictPolicy conflict) {
+        this(prefix, replication, readLevel, writeLevel, sloppy, conflict, Eviction.NONE);
     }
 
     /** One of whose conflicts the last writer wins. */
@@ -56,6 +68,6 @@ public record Keyspace(
     }
 
     public Keyspace withReplication(Replication other) {
-        return new Keyspace(prefix, other, readLevel, writeLevel, sloppy, conflict);
+        return new Keyspace(prefix, other, readLevel, writeLevel, sloppy, conflict, eviction);
     }
 }

@@ -28,17 +28,15 @@ public final class KeyspaceSyntax {
      * @throws IllegalArgumentException naming the word that is wrong
      */
     public static Keyspace parse(String text, Keyspace defaults) {
-        String trimmed = text.strip();
-        if (trimmed.isEmpty()) {
-            throw new IllegalArgumentException("keyspace without a prefix");
-        }
-        String[] words = trimmed.split("\\s+", -1);
-        String prefix = words[0].equals(EMPTY_PREFIX) ? "" : words[0];
+        String prefix = prefix(text);
+        String[] words = text.strip().split("\\s+", -1);
         Replication replication = defaults.replication();
         ConsistencyLevel readLevel = defaults.readLevel();
         ConsistencyLevel writeLevel = defaults.writeLevel();
         boolean sloppy = defaults.sloppy();
         ConflictPolicy conflict = defaults.conflict();
+        String size = null;
+        String policy = null;
         Set<String> seen = new HashSet<>();
         for (int i = 1; i < words.length; i += 2) {
             String name = words[i].toLowerCase(Locale.ROOT);
@@ -54,22 +52,38 @@ public final class KeyspaceSyntax {
                 case "quorum" -> sloppy = sloppy(words[0], value);
                 case "read-consistency" -> readLevel = level(words[0], value);
                 case "write-consistency" -> writeLevel = level(words[0], value);
+                case "maxmemory" -> size = value;
+                case "maxmemory-policy" -> policy = value;
                 case "conflict" -> conflict = conflict(words[0], value);
                 default -> throw new IllegalArgumentException("keyspace " + words[0] + ": '" + words[i]
-                        + "' is none of replication-factor quorum read-consistency write-consistency conflict");
+                        + "' is none of replication-factor quorum read-consistency write-consistency conflict"
+                        + " maxmemory maxmemory-policy");
             }
         }
-        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict);
+        // No keyspace becomes a cache because another one is.
+        Eviction eviction = (prefix.equals(defaults.prefix()) ? defaults.eviction() : Eviction.NONE).with(size, policy);
+        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction);
     }
 
-    /** The text that {@link #parse} reads as this keyspace, whatever the defaults. */
+    /** Reads only the prefix. */
+    public static String prefix(String text) {
+        if (text.isBlank()) {
+            throw new IllegalArgumentException("keyspace without a prefix");
+        }
+        String first = text.strip().split("\\s+", 2)[0];
+        return first.equals(EMPTY_PREFIX) ? "" : first;
+    }
+
+    /** The text that {@link #parse} reads as this keyspace, with any defaults that evict nothing. */
     public static String format(Keyspace keyspace) {
         return (keyspace.prefix().isEmpty() ? EMPTY_PREFIX : keyspace.prefix())
                 + " replication-factor " + keyspace.replication()
                 + " quorum " + (keyspace.sloppy() ? "sloppy" : "strict")
                 + " read-consistency " + keyspace.readLevel().name()
                 + " write-consistency " + keyspace.writeLevel().name()
-                + " conflict " + keyspace.conflict().text();
+                + " conflict " + keyspace.conflict().text()
+                + (keyspace.eviction().equals(Eviction.NONE) ? "" : " maxmemory " + keyspace.eviction().bytesMax()
+                        + " maxmemory-policy " + keyspace.eviction().policy().text());
     }
 
     private static Replication replication(String prefix, String value) {

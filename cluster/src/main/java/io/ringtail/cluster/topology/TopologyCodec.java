@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  *   move      = varint partition · varint 0 for the ring of all, or the place of the data center's · varint new owner + 1, or 0 for nobody
  *   in version 5, which is written when a keyspace keeps siblings, all of the above, and:
  *   keyspace  = … · conflict (1): 0 for lww, 1 for siblings
- *   in version 11, which is written while the replicas of a keyspace are to change, all of the above, and:
+ *   in version 11, which is written while a keyspace evicts or its replicas are to change, all of the above, and:
  *   behind a replication factor: changes (1) · [ replication factor · ends the keyspace (1) ]
+ *   keyspace  = … · maxmemory (8) · policy (1)
  *   at the end: recounts (1)
  * </pre>
  *
@@ -60,7 +61,8 @@ public final class TopologyCodec {
      * of the protocol, or a newer one, can read it.
      */
     public static int versionOf(Topology topology) {
-        if (Recount.isPlanned(topology)) {
+        if (Recount.isPlanned(topology)
+                || topology.keyspaces().stream().anyMatch(keyspace -> !keyspace.eviction().equals(Eviction.NONE))) {
             return VERSION;
         }
         if (topology.keyspaces().stream().anyMatch(Keyspace::keepsSiblings)) {
@@ -101,6 +103,9 @@ public final class TopologyCodec {
                     .writeBoolean(keyspace.sloppy());
             if (version >= VERSION_WITHOUT_RECOUNTS) {
                 out.writeByte(keyspace.conflict().ordinal());
+            }
+            if (version == VERSION) {
+                out.writeLong(keyspace.eviction().bytesMax()).writeVarint(keyspace.eviction().policy().ordinal());
             }
         }
         for (DatacenterRing ring : topology.datacenterRings()) {
@@ -158,6 +163,11 @@ public final class TopologyCodec {
             throw new MalformedMessageException("a keyspace with conflict policy " + conflict);
         }
         return ConflictPolicy.values()[conflict];
+    }
+
+    private static Eviction readEviction(MessageReader in) {
+        Eviction.Policy[] policies = Eviction.Policy.values();
+        return new Eviction(in.readLong(), policies[in.readVarint(policies.length - 1)]);
     }
 
     private static int ringIndex(Topology topology, String ring) {
@@ -287,7 +297,8 @@ public final class TopologyCodec {
                     ConsistencyLevel.of(in.readText(MAX_LEVEL_SIZE)),
                     ConsistencyLevel.of(in.readText(MAX_LEVEL_SIZE)),
                     in.readBoolean(),
-                    version >= VERSION_WITHOUT_RECOUNTS ? readConflict(in) : ConflictPolicy.LWW));
+                    version >= VERSION_WITHOUT_RECOUNTS ? readConflict(in) : ConflictPolicy.LWW,
+                    version == VERSION ? readEviction(in) : Eviction.NONE));
         }
         List<DatacenterRing> rings = withDatacenters ? readRings(in, keyspaces, members, partitions) : List.of();
         List<String> ringNames = withDatacenters ? rings.stream().map(DatacenterRing::datacenter).toList() : null;

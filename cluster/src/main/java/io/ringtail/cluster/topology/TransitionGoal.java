@@ -47,6 +47,12 @@ public final class TransitionGoal {
 
     /** The first moves towards it that {@code receives} lets through, at most {@value Transition#MAX_MOVES}. */
     public List<Transition.Move> moves(LongPredicate receives) {
+        List<Transition.Move> all = allMoves(receives);
+        return all.subList(0, Math.min(all.size(), Transition.MAX_MOVES));
+    }
+
+    /** The same without a limit. */
+    public List<Transition.Move> allMoves(LongPredicate receives) {
         List<Transition.Move> moves = new ArrayList<>();
         for (int partition = 0; partition < owners.length; partition++) {
             long newOwner = topology.members().get(owners[partition]).id();
@@ -57,7 +63,7 @@ public final class TransitionGoal {
         for (DatacenterRing ring : rings) {
             addMovesTowards(ring, receives, moves);
         }
-        return moves.size() <= Transition.MAX_MOVES ? moves : moves.subList(0, Transition.MAX_MOVES);
+        return moves;
     }
 
     /**

@@ -118,6 +118,11 @@ final class Handover {
         return done;
     }
 
+    /** Whether it is in its first or its last step. These take the same time however much there is to send. */
+    boolean isInFixedStep() {
+        return busy && (!cleared || allRead);
+    }
+
     /** Whether a step is under way. */
     boolean isBusy() {
         return busy;

@@ -99,6 +99,8 @@ public final class Transfers {
     /** By member. */
     private final Map<Long, Pace> paces = new TreeMap<>();
     private int doneCount;
+    private Forecast forecast = new Forecast(0);
+    private volatile Forecast.Headway headway = Forecast.Headway.NONE;
     /** As of the last tick. */
     private int heldUp;
 
@@ -226,6 +228,7 @@ public final class Transfers {
             }
             return isOver;
         });
+        forecast = handovers.isEmpty() ? new Forecast(loop.nanoTime()) : forecast;
         // What was sent by other keyspaces need not be all that is to be sent by these.
         wanted(now).forEach((job, turn) -> {
             if (!handovers.containsKey(job)) {
@@ -283,6 +286,12 @@ public final class Transfers {
         loop.schedule(this::tick, TICK_MILLIS);
         heldUp = (int) Stream.concat(resting.stream(), current.values().stream()).filter(Handover::isHeldUp).count();
         goOn();
+        headway = forecast.tick(handovers.values(), current.values(), loop.nanoTime());
+    }
+
+    /** As of about now. Safe for concurrent use. */
+    public Forecast.Headway headway() {
+        return headway;
     }
 
     private void goOn() {

@@ -37,6 +37,7 @@ final class PicocliCommands {
         root.addSubcommand("server", server.spec());
         CommandLine line = new CommandLine(root);
         line.addSubcommand("cluster", new LocalClusterCommands.All());
+        line.addSubcommand("status", new StatusTool());
         line.addSubcommand("log", new StorageCommands.Log());
         line.addSubcommand("sstable", new StorageCommands.Tables());
         line.addSubcommand("check", new StorageCommands.Check());

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,15 +37,17 @@ record ServerArguments(@Nullable String file, List<Option> options, boolean asks
         }
         while (at < words.size()) {
             String word = words.get(at++);
-            int equals = word.indexOf('=');
+            String[] parts = word.replaceFirst("^--", "").split("[= ]", 2);
+            String name = parts[0].toLowerCase(Locale.ROOT);
             List<String> values = new ArrayList<>();
-            if (equals > 0) {
-                values.add(word.substring(equals + 1));
+            if (parts.length == 2) {
+                values.addAll(word.contains(parts[0] + "=") ? List.of(parts[1]) : split(parts[1]));
+            } else if (at < words.size() && isValue( words.get(at))) {
+                values.add(words.get(at++));
             }
             while (at < words.size() && !words.get(at).startsWith("--")) {
                 values.add(words.get(at++));
             }
-            String name = word.substring(2, equals > 0 ? equals : word.length()).toLowerCase(Locale.ROOT);
             if (name.equals("config") && values.size() == 1) {
                 file = values.getFirst();
             } else if (name.equals("help")) {
@@ -54,6 +57,18 @@ record ServerArguments(@Nullable String file, List<Option> options, boolean asks
             }
         }
         return new ServerArguments(file, List.copyOf(options), asksForHelp);
+    }
+
+    /** The values in an argument such as {@code "--bind 10.0.0.1 '::1'"}. */
+    private static List<String> split(String values) {
+        return Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)").matcher(values).results()
+                .map(value -> value.group(value.start(1) >= 0 ? 1 : value.start(2) >= 0 ? 2 : 3))
+                .toList();
+    }
+
+    /** A first value may begin with two hyphens, unless it has the form of an option's name. */
+    private static boolean isValue(String word) {
+        return !word.matches("(?s)-(-\\w+)+([= ].*)?");
     }
 
     /**

@@ -302,8 +302,27 @@ final class ServerCommand {
         out.println("  data       " + Path.of(configuration.text(Settings.DATA_DIR)).toAbsolutePath().normalize());
         out.println("  synced     " + sync);
         out.println("  connect    redis-cli" + (address.equals("127.0.0.1") || address.equals("*") ? "" : " -h " + address)
-                + (port == 6379 ? "" : " -p " + port) + (password ? " --askpass" : ""));
+                + (port == 6379 ? "" : " -p " + port) + tlsOptions(configuration)
+                + (password ? " --askpass" : ""));
+        String host = address.replaceFirst("^-", "").replaceFirst("^(\\*|0\\.0\\.0\\.0|::)$", "localhost");
+        String site = (server.tlsPort() == 0 ? "http://" : "https://") + (host.contains(":") ? "[" + host + "]" : host);
+        if (server.webPort(Settings.CONSOLE_PORT) != 0) {
+            out.println("  console    " + site + ":" + server.webPort(Settings.CONSOLE_PORT) + "/");
+        }
+        if (server.webPort(Settings.METRICS_PORT) != 0) {
+            out.println("  metrics    " + site + ":" + server.webPort(Settings.METRICS_PORT) + "/metrics");
+        }
         out.flush();
+    }
+
+    /** What {@code redis-cli} needs where no port is without TLS. */
+    private static String tlsOptions(Configuration configuration) {
+        if (!configuration.isTlsOnly()) {
+            return "";
+        }
+        Setting authority = Settings.TLS_CA_CERT_FILE;
+        return " --tls" + (configuration.differs(authority) ? " --cacert " + configuration.path(authority) : "")
+                + (configuration.text(Settings.TLS_AUTH_CLIENTS).equals("yes") ? " --cert FILE --key FILE" : "");
     }
 
     private static String announced(Configuration configuration) {

@@ -65,6 +65,7 @@ public enum KeyEvent {
     XGROUP_DESTROY('t'),
     XGROUP_SETID('t'),
     EXPIRED('x'),
+    EVICTED('e'),
     NEW('n'),
     KEYMISS('m');
 

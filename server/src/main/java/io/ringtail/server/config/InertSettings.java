@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * back. Safe for concurrent use.
  */
 public final class InertSettings {
+    /** These would have an effect in Redis, so they can only be read. */
+    private static final Map<String, String> FIXED = Map.of("maxmemory-clients", "0", "replicaof", "", "slaveof", "");
+
     private final Map<String, String> values = new ConcurrentHashMap<>(Map.ofEntries(
             Map.entry("hash-max-listpack-entries", "128"),
             Map.entry("hash-max-listpack-value", "64"),
@@ -25,6 +28,7 @@ public final class InertSettings {
             Map.entry("lazyfree-lazy-user-flush", "no"),
             Map.entry("list-compress-depth", "0"),
             Map.entry("list-max-listpack-size", "-2"),
+            Map.entry("maxmemory-samples", "5"),
             Map.entry("set-max-intset-entries", "512"),
             Map.entry("set-max-listpack-entries", "128"),
             Map.entry("set-max-listpack-value", "64"),
@@ -37,12 +41,12 @@ public final class InertSettings {
     }
 
     public Stream<String> names() {
-        return values.keySet().stream().sorted();
+        return Stream.concat(values.keySet().stream(), FIXED.keySet().stream()).sorted();
     }
 
     /** Null if the name is none of them. */
     public @Nullable String get(String name) {
-        return values.get(current(name));
+        return (FIXED.containsKey(name) ? FIXED : values).get(current(name));
     }
 
     /** Makes those of the changes that are its own, after {@code others} has made the rest without throwing. */
@@ -57,7 +61,8 @@ public final class InertSettings {
             SettingType type = current(name).startsWith("lazyfree")
                     ? SettingType.yesNo() : SettingType.number(Long.MIN_VALUE, Long.MAX_VALUE, "COUNT");
             try {
-                own.put(current(name), type.canonical(value));
+                String fixed = FIXED.get(name);
+                own.put(current(name), (fixed == null ? type : SettingType.fixed(fixed)).canonical(value));
             } catch (IllegalArgumentException e) {
                 throw Configuration.failed(name, String.valueOf(e.getMessage()));
             }

@@ -128,6 +128,12 @@ public final class Settings {
             SettingType.oneOf("no", "systemd", "upstart", "auto"),
             "no",
             "whom to tell that the server serves: systemd is told at NOTIFY_SOCKET, auto does so where there is one");
+    public static final Setting CONSOLE_PORT = fixedAtStart(
+            "console-port", SettingType.numberOrAuto(0, 65535, "PORT"), "0",
+            "HTTP port of the console for browsers; 0 is none, auto any free one");
+    public static final Setting METRICS_PORT = fixedAtStart(
+            "metrics-port", SettingType.numberOrAuto(0, 65535, "PORT"), "0",
+            "HTTP port of the metrics for Prometheus; 0 is none, auto any free one");
     public static final Setting SLOWLOG_LOG_SLOWER_THAN = changeable(
             "slowlog-log-slower-than",
             SettingType.number(-1, Long.MAX_VALUE / 1000, "MICROSECONDS"),
@@ -380,7 +386,7 @@ public final class Settings {
     public static final Setting SAVE = compatible("save", "", "no periodic snapshots: every write is logged");
     public static final Setting APPENDONLY = compatible("appendonly", "yes", "every write is logged");
     public static final Setting MAXMEMORY = compatible("maxmemory", "0", "data are limited by the disk, see memory-limit");
-    public static final Setting MAXMEMORY_POLICY = compatible("maxmemory-policy", "noeviction", "nothing is evicted");
+    public static final Setting MAXMEMORY_POLICY = compatible("maxmemory-policy", "noeviction", "see RT.KEYSPACE");
     public static final Setting CLUSTER_ENABLED = compatible("cluster-enabled", "yes", "told to clients that have come by cluster-client-port; others are told no");
     public static final Setting MASTERAUTH = compatible("masterauth", "", "no node has a master");
     public static final Setting REPLICA_READ_ONLY = compatible("replica-read-only", "yes", "there are no replicas");

@@ -185,7 +185,8 @@ public final class SettingsReader {
         if (setting == Settings.MAXMEMORY) {
             maxmemoryBytes = bytes(setting, value);
         } else if (setting == Settings.MAXMEMORY_POLICY && !value.equalsIgnoreCase("noeviction")) {
-            remarks.add("maxmemory-policy " + value + ": nothing is evicted here; data that are not to stay need an expiry");
+            remarks.add("maxmemory-policy " + value + ": nothing is evicted here unless a keyspace asks for it:"
+                    + " RT.KEYSPACE SET \"\" maxmemory SIZE maxmemory-policy " + value);
         } else if (setting != Settings.SAVE && !value.equalsIgnoreCase(setting.defaultText())) {
             // What SAVE wants to be on disk now and then is there at once.
             withoutEffect.add(setting.name() + " " + value);

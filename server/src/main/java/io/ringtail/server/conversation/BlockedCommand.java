@@ -49,6 +49,7 @@ final class BlockedCommand {
     private Request request;
     private @Nullable Future<?> timer;
     private boolean isRunning = true;
+    private long lastRunNanos;
 
     /** It takes no more offers. */
     private boolean isOver;
@@ -238,7 +239,9 @@ final class BlockedCommand {
                     context.dispatcher.abandon(session);
                     reply.nullArray();
                 } else {
+                    long startNanos = System.nanoTime();
                     outcome = context.dispatcher.run(session, command, reply);
+                    lastRunNanos = System.nanoTime() - startNanos;
                 }
                 if (outcome == Outcome.ANSWERED) {
                     ranHere.accept(session, reply);
@@ -258,6 +261,7 @@ final class BlockedCommand {
         });
         run.session().announced(true);
         run.session().counted(isFirst);
+        run.session().trying(true);
         run.session().state().actFor(client.state());
         run.begin();
     }
@@ -287,6 +291,7 @@ final class BlockedCommand {
     }
 
     private void end(byte[] reply) {
+        context.dispatcher.logIfSlow(client, request, lastRunNanos);
         leave();
         context.loop.execute(() -> client.connection().answerForwarded(reply, 0, reply.length));
     }

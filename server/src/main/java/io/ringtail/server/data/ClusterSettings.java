@@ -68,7 +68,9 @@ final class ClusterSettings {
             List<Keyspace> keyspaces = new ArrayList<>();
             keyspaces.add(others);
             for (String part : configuration.text(Settings.KEYSPACE).split(";", -1)) {
-                if (!part.isBlank()) {
+                if (!part.isBlank() && KeyspaceSyntax.prefix(part).isEmpty()) {
+                    keyspaces.set(0, KeyspaceSyntax.parse(part, others));
+                } else if (!part.isBlank()) {
                     keyspaces.add(KeyspaceSyntax.parse(part, others));
                 }
             }

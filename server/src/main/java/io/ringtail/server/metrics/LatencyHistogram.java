@@ -40,6 +40,15 @@ public final class LatencyHistogram {
         }
     }
 
+    /** What has been recorded since this was {@code earlier}. */
+    public LatencyHistogram since(LatencyHistogram earlier) {
+        LatencyHistogram added = new LatencyHistogram();
+        for (int i = 0; i < BUCKETS; i++) {
+            added.counts[i] = Math.max(0, counts[i] - earlier.counts[i]);
+        }
+        return added;
+    }
+
     public void clear() {
         java.util.Arrays.fill(counts, 0);
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All counters of a server: what each thread counts for itself, summed when somebody asks, and what happens seldom
@@ -28,6 +29,12 @@ public final class Metrics {
     public final LongAdder outputLimitDisconnections = new LongAdder();
     public final LongAdder queryLimitDisconnections = new LongAdder();
     public final LongAdder coldReads = new LongAdder();
+    public final LongAdder evictedKeys = new LongAdder();
+    public final HotKeys hotKeys = new HotKeys();
+    /** Null unless a keyspace evicts by use. */
+    public volatile @Nullable RecentUse recentUse;
+    /** This node's share of each keyspace that evicts, by prefix, as last measured. */
+    public volatile Map<String, Long> cacheBytes = Map.of();
 
     /** Nanoseconds that each event loop was at work, one cell a loop, which its loop alone writes. */
     private final List<AtomicLong> busy = new CopyOnWriteArrayList<>();
@@ -115,13 +122,17 @@ public final class Metrics {
     /** All durations of one command. */
     public LatencyHistogram histogram(int command) {
         LatencyHistogram all = new LatencyHistogram();
+        addDurations(command, all);
+        return all;
+    }
+
+    public void addDurations(int command, LatencyHistogram all) {
         for (ThreadMetrics thread : threads) {
             LatencyHistogram one = thread.histogram(command);
             if (one != null && !thread.isReset()) {
                 all.add(one);
             }
         }
-        return all;
     }
 
     private long sum(java.util.function.ToLongFunction<ThreadMetrics> counter) {
@@ -151,6 +162,7 @@ public final class Metrics {
             busiest = Math.max(busiest, busyRates.get(i).update(busy.get(i).getPlain(), now));
         }
         busyPermille = (int) Math.min(1000, Math.round(busiest / 1e6));
+        hotKeys.tick(seconds, commandsPerSecond);
         rateNanos = now;
         rateCommands = commands;
         rateReceived = received;
@@ -190,6 +202,8 @@ public final class Metrics {
     public void reset() {
         threads.forEach(ThreadMetrics::reset);
         errors.clear();
+        evictedKeys.reset();
+        hotKeys.clear();
         for (LongAdder adder : List.of(
                 connectionsReceived,
                 connectionsRejected,

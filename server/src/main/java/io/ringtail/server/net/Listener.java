@@ -22,6 +22,7 @@ import io.ringtail.server.config.Settings;
 import io.ringtail.server.conversation.ClientMemory;
 import io.ringtail.server.conversation.EventLoopContext;
 import io.ringtail.server.conversation.Limits;
+import io.ringtail.server.conversation.OwnCommands;
 import io.ringtail.server.conversation.WorkerPool;
 import io.ringtail.server.loop.Addresses;
 import io.ringtail.server.loop.Sockets;
@@ -174,6 +175,15 @@ public final class Listener {
             context.loop.scheduleAtFixedRate(context::everySecond, 1, 1, TimeUnit.SECONDS);
         }
         loops.next().scheduleAtFixedRate(this::measureRates, 1, 1, TimeUnit.SECONDS);
+    }
+
+    public OwnCommands ownCommands() {
+        return new OwnCommands(contexts.values().iterator().next());
+    }
+
+    /** Runs a short task on an event loop, again and again until the end. */
+    public void every(long millis, Runnable task) {
+        loops.next().scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     private void measureRates() {

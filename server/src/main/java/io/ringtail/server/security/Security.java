@@ -173,6 +173,16 @@ public final class Security {
         return denial.errorInScript();
     }
 
+    /** The same for a client that has no session. */
+    public @Nullable String refusal(Account account, Request request, String client) {
+        Denial denial = account.user().check(table.require(request), request);
+        if (denial == null) {
+            return null;
+        }
+        log.add(new DenialLog.Refused(denial.noun(), "toplevel", denial.object(), account.name()), client);
+        return denial.error();
+    }
+
     private void note(Session session, Denial denial, String context) {
         log.add(new DenialLog.Refused(denial.noun(), context, denial.object(), session.userName()),
                 ClientLine.of(session));

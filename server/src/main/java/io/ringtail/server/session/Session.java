@@ -36,6 +36,7 @@ public final class Session {
     private boolean postponed;
     private volatile boolean isBlocked;
     private boolean isCounted = true;
+    private boolean isTrying;
     private boolean announced;
     private long activeMillis;
     private long commandCount;
@@ -361,5 +362,14 @@ public final class Session {
 
     public void counted(boolean counts) {
         isCounted = counts;
+    }
+
+    /** Whether its command will wait if it finds nothing. The slow log gets such a command when it is answered. */
+    public boolean isTrying() {
+        return isTrying;
+    }
+
+    public void trying(boolean isSo) {
+        isTrying = isSo;
     }
 }

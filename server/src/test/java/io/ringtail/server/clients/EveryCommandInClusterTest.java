@@ -391,6 +391,8 @@ class EveryCommandInClusterTest {
             RT.OWNERS {t}a
             RT.RING
             RT.NODES
+            RT.STATUS
+            RT.EVICT {t}a 0
             RT.TOPOLOGY
             RT.HINTS
             RT.KEYSPACE

@@ -82,12 +82,35 @@ final class ConfigCommands {
         }
         for (Setting setting : found) {
             call.reply().bulk(setting.name());
-            if (setting == Settings.CLUSTER_ENABLED) {
-                call.reply().bulk(services.maps().knowsClusters(call.session()) ? "yes" : "no");
-            } else {
-                call.reply().bulk(ByteText.bytes(services.configuration().text(setting)));
-            }
+            call.reply().bulk(ByteText.bytes(shown(call, setting)));
         }
+    }
+
+    private String shown(Call call, Setting setting) {
+        if (setting == Settings.CLUSTER_ENABLED) {
+            return services.maps().knowsClusters(call.session()) ? "yes" : "no";
+        }
+        if (setting == Settings.MAXMEMORY) {
+            return Long.toString(services.eviction().bytesMax());
+        }
+        return setting == Settings.MAXMEMORY_POLICY
+                ? services.eviction().policy().text()
+                : services.configuration().text(setting);
+    }
+
+    /** Redis can change most settings that are fixed here, and programs set them to be sure. */
+    private boolean isSoAlready(Call call, String name, String value) {
+        Setting setting = Settings.find(name);
+        boolean isEviction = setting == Settings.MAXMEMORY || setting == Settings.MAXMEMORY_POLICY;
+        if (setting == null || setting.secret() || (setting.changeable() && !isEviction)) {
+            return false;
+        }
+        boolean isSo = shown(call, setting).equals(isEviction ? value.toLowerCase(Locale.ROOT) : value);
+        if (!isSo && isEviction) {
+            throw new CommandException("ERR CONFIG SET failed (possibly related to argument '" + name + "') - can't set"
+                    + " immutable config; to evict keys: RT.KEYSPACE SET \"\" maxmemory SIZE maxmemory-policy POLICY");
+        }
+        return isSo;
     }
 
     private static boolean asksFor(Call call, String setting) {
@@ -109,6 +132,7 @@ final class ConfigCommands {
                         "ERR CONFIG SET failed (possibly related to argument '" + name + "') - duplicate parameter");
             }
         }
+        changes.entrySet().removeIf(change -> isSoAlready(call, change.getKey(), change.getValue()));
         Security security = services.security();
         boolean usesFiles = changes.keySet().stream().anyMatch(Security::governs);
         if (usesFiles && !call.execution().mayBlock()) {

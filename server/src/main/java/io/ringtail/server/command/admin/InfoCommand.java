@@ -45,7 +45,7 @@ import java.util.stream.Collectors;
 
 /**
  * {@code INFO}: one method a section, each line a number that was counted or measured. What Redis has and Ringtail has
- * not (replicas, eviction) is left out, or stands as the zero it is. Safe for concurrent use.
+ * not (replicas) is left out, or stands as the zero it is. Safe for concurrent use.
  */
 final class InfoCommand {
     /** What a section writes its lines with. */
@@ -205,9 +205,9 @@ final class InfoCommand {
                 .add("memory_limit", services.configuration().text(Settings.MEMORY_LIMIT))
                 .add("total_system_memory", systemMemory())
                 .add("total_system_memory_human", human(systemMemory()))
-                .add("maxmemory", services.configuration().text(Settings.MAXMEMORY))
-                .add("maxmemory_human", human(services.configuration().number(Settings.MAXMEMORY)))
-                .add("maxmemory_policy", services.configuration().text(Settings.MAXMEMORY_POLICY))
+                .add("maxmemory", services.eviction().bytesMax())
+                .add("maxmemory_human", human(services.eviction().bytesMax()))
+                .add("maxmemory_policy", services.eviction().policy().text())
                 .add("mem_fragmentation_ratio",
                         String.format(Locale.ROOT, "%.2f", now.residentBytes() / (double) Math.max(1, now.usedBytes())))
                 .add("mem_fragmentation_bytes", now.residentBytes() - now.usedBytes())
@@ -275,7 +275,7 @@ final class InfoCommand {
                 .add("instantaneous_input_kbps", String.format(Locale.ROOT, "%.2f", metrics.receivedKibPerSecond()))
                 .add("instantaneous_output_kbps", String.format(Locale.ROOT, "%.2f", metrics.sentKibPerSecond()))
                 .add("rejected_connections", metrics.connectionsRejected.sum())
-                .add("evicted_keys", 0)
+                .add("evicted_keys", metrics.evictedKeys.sum())
                 .add("evicted_clients", 0)
                 .add("keyspace_hits", data.readHits())
                 .add("keyspace_misses", data.readMisses())
@@ -468,7 +468,7 @@ final class InfoCommand {
                 .add("used_cpu_user", String.format(Locale.ROOT, "%.6f", user))
                 .add("cpu_percent", percent(services.metrics().cpuPermille()))
                 .add("event_loop_busy_percent", percent(services.metrics().busyPermille()))
-                .add("threads", Thread.getAllStackTraces().size());
+                .add("threads", ManagementFactory.getThreadMXBean().getThreadCount());
     }
 
     private static String percent(long permille) {

@@ -172,7 +172,7 @@ public final class MemberCommands {
         Fields.text(reply, "state",
                 transition.isMoving() ? "moving" : transition.paused() ? "paused" : isSettled ? "settled" : "waiting");
         Fields.number(reply, "partitions-moving", topology.movingPartitions());
-        Fields.number(reply, "partitions-to-move", TransitionGoal.of(topology).moves().size());
+        Fields.number(reply, "partitions-to-move", TransitionGoal.of(topology).allMoves(_ -> true).size());
         Fields.number(reply, "seconds-left", secondsLeft(node.rebalancer().secondsUnderWay(), done, wanted));
         reply.bulk("leaving");
         reply.arrayHeader(transition.departures().size());

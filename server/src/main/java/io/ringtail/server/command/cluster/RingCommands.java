@@ -23,6 +23,7 @@ import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.KeyspaceSyntax;
 import io.ringtail.cluster.topology.Member;
@@ -160,7 +161,8 @@ public final class RingCommands {
     private static void writeKeyspaces(ReplyWriter reply, List<Keyspace> keyspaces) {
         reply.arrayHeader(keyspaces.size());
         for (Keyspace keyspace : keyspaces) {
-            reply.mapHeader(6);
+            boolean evicts = !keyspace.eviction().equals(Eviction.NONE);
+            reply.mapHeader(evicts ? 8 : 6);
             reply.bulk("prefix");
             reply.bulk(keyspace.prefix());
             reply.bulk("replication-factor");
@@ -177,6 +179,10 @@ public final class RingCommands {
             reply.bulk(keyspace.writeLevel().name());
             reply.bulk("conflict");
             reply.bulk(keyspace.conflict().text());
+            if (evicts) {
+                Fields.number(reply, "maxmemory", keyspace.eviction().bytesMax());
+                Fields.text(reply, "maxmemory-policy", keyspace.eviction().policy().text());
+            }
         }
     }
 
@@ -447,7 +453,7 @@ public final class RingCommands {
 
     /** What is not said stays as it is; of a new one, as it is for the keys of no other prefix. */
     static List<Keyspace> withKeyspace(List<Keyspace> keyspaces, String words) {
-        String prefix = KeyspaceSyntax.parse(words, Keyspace.DEFAULT).prefix();
+        String prefix = KeyspaceSyntax.prefix(words);
         List<Keyspace> next = new ArrayList<>(keyspaces);
         for (int i = 0; i < next.size(); i++) {
             if (next.get(i).prefix().equals(prefix)) {

@@ -214,12 +214,25 @@ public final class Dispatcher {
 
     private Outcome runOrWait(Command command, Session session, Request request, ReplyWriter reply) {
         int mark = reply.mark();
+        long beginNanos = call.clockNanos();
+        session.trying(true);
         Outcome outcome = placement.runHere(command, session, request, reply);
+        session.trying(false);
         if (outcome == Outcome.ANSWERED && Taking.isNothing(reply.mark() - mark)) {
             reply.rollback(mark);
             return Outcome.WAITS;
         }
+        if (outcome == Outcome.ANSWERED) {
+            logIfSlow(session, request, call.clockNanos() - beginNanos);
+        }
         return outcome == Outcome.NEEDS_WORKER ? Outcome.MAY_WAIT : outcome;
+    }
+
+    /** For a command that may wait for elements, when it is answered. The wait is no part of {@code nanos}. */
+    public void logIfSlow(Session session, Request request, long nanos) {
+        if (services.slowLog().wants(nanos)) {
+            services.slowLog().add(nanos, SlowLogArguments.of(request), session.peer(), session.name());
+        }
     }
 
     private Outcome reject(Session session, ReplyWriter reply, @Nullable Command command, String error) {

@@ -13,6 +13,7 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.UsedKeys;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.ThreadMetrics;
 import io.ringtail.server.session.Session;
@@ -40,12 +41,14 @@ final class Runner {
     final Call call;
     final ScriptRuns scripts;
     private final Execution execution;
+    private final UsedKeys usedKeys;
     private long lastUnreadableNanos = System.nanoTime() - UNREADABLE_LOG_INTERVAL_NANOS - 1;
 
     Runner(Services services, Call call) {
         this.services = services;
         this.messaging = services.messaging();
         this.call = call;
+        this.usedKeys = new UsedKeys(services.metrics(), call);
         this.execution = call.execution();
         this.threadMetrics = services.metrics().newThread(services.table().indexed().size());
         this.scripts = new ScriptRuns(this, call, services.scripts());
@@ -236,11 +239,12 @@ final class Runner {
             return;
         }
         threadMetrics.called(command.index(), nanos);
+        usedKeys.note(command, request);
         if (error != null) {
             services.metrics().error(error);
             threadMetrics.failed(command.index());
         }
-        if (services.slowLog().wants(nanos) && !command.has(CommandFlag.SKIP_SLOWLOG)) {
+        if (services.slowLog().wants(nanos) && !command.has(CommandFlag.SKIP_SLOWLOG) && !call.session().isTrying()) {
             services.slowLog().add(nanos, SlowLogArguments.of(request), call.session().peer(), call.session().name());
         }
         services.latencyEvents().record(command.has(CommandFlag.FAST) ? "fast-command" : "command", nanos);

@@ -1,9 +1,13 @@
 package io.ringtail.server.command.service;
 
+import io.ringtail.cluster.topology.Eviction;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.LatencyEvents;
+import io.ringtail.server.metrics.LatencyHistogram;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.SlowLog;
 import io.ringtail.server.script.Scripts;
@@ -13,6 +17,7 @@ import io.ringtail.server.session.Sessions;
 import io.ringtail.server.waiting.WaitingRoom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * What commands about the server itself work on. Made once by the server's assembly; immutable, and each part is safe
@@ -46,5 +51,25 @@ public record Services(
         metrics.reset();
         security.log().resetCounts();
         data.resetReads();
+    }
+
+    /** Of the keys that have no keyspace of their own: what Redis' {@code maxmemory} settings tell. */
+    public Eviction eviction() {
+        ClusterView cluster = data.cluster();
+        return cluster == null ? Eviction.NONE : cluster.node().ring().topology().keyspaces().getFirst().eviction();
+    }
+
+    /** How long the commands that read or write data have run. */
+    public LatencyHistogram dataDurations() {
+        LatencyHistogram all = new LatencyHistogram();
+        dataCommands().forEach(index -> metrics.addDurations(index, all));
+        return all;
+    }
+
+    /** The indexes of those commands. */
+    public IntStream dataCommands() {
+        return table.indexed().stream()
+                .filter(of -> of.has(CommandFlag.READONLY) || of.has(CommandFlag.WRITE) || of.has(CommandFlag.SCRIPT))
+                .mapToInt(Command::index);
     }
 }

@@ -1,0 +1,109 @@
+# Alert rules for Prometheus. One job is one cluster; the first rule names the job.
+groups:
+  - name: ringtail
+    rules:
+      - alert: RingtailNodeUnreachable
+        expr: up{job="ringtail"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}"
+          description: "Look at the process, and at the user and certificate of Prometheus."
+      - alert: RingtailMemberDown
+        expr: min by (job, peer, id) (ringtail_peer_up) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.peer }} is down"
+          description: "Start it, or if it is lost for good, run RT.REMOVE {{ $labels.id }}."
+      - alert: RingtailNotReady
+        expr: ringtail_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot serve all commands"
+          description: "It waits for other members. Its log says for which."
+      - alert: RingtailWritesRefused
+        expr: ringtail_writes_refused == 1
+        for: 0m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes"
+          description: "Its disk is full or has failed. Its log says which."
+      - alert: RingtailWritesFail
+        expr: rate(ringtail_failed_writes_total[2m]) > 0
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "Writes of {{ $labels.instance }} reach too few replicas"
+          description: "Look for nodes that are down or slow with ringtail status."
+      - alert: RingtailMemberSlow
+        expr: min by (job, peer) (ringtail_peer_ping_seconds) > 0.025
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "All nodes wait for {{ $labels.peer }}"
+          description: "Look at its network and CPU. Raise the bound if it is alone in its data center."
+      - alert: RingtailDiskFilling
+        expr: ringtail_disk_free_bytes / ringtail_disk_size_bytes < 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk free"
+          description: "Add a node or a larger disk. Compaction needs the room."
+      - alert: RingtailDiskSlow
+        expr: ringtail_log_sync_lag_seconds > 2
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} syncs its log late"
+          description: "Look for other programs that use the disk."
+      - alert: RingtailBusy
+        expr: ringtail_event_loop_busy_ratio > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is busy"
+          description: "Spread the clients, add a node, or raise io-threads if cores are idle."
+      - alert: RingtailManyClients
+        expr: ringtail_clients / ringtail_clients_limit > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is near maxclients"
+          description: "Look for leaked connections with CLIENT LIST."
+      - alert: RingtailHintsLost
+        expr: increase(ringtail_hints_dropped_total[10m]) + increase(ringtail_hints_refused_total[10m]) > 0
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} could not keep all writes for another node"
+          description: "Run RT.REPAIR at the node that was away."
+      - alert: RingtailRepairLate
+        expr: ringtail_repair_age_seconds > 3600 and ringtail_members > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not compared its replicas for an hour"
+          description: "Start all nodes, and look at repair-rate and repair-interval."
+      - alert: RingtailTransferStuck
+        expr: max by (job) (ringtail_partitions_moving) > 0 and sum by (job) (rate(ringtail_transfer_sent_bytes_total[5m])) == 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Partitions are under way, but no data move"
+          description: "RT.TRANSFERS shows which node is behind."
+      - alert: RingtailClockDiffers
+        expr: min by (job, peer) (abs(ringtail_peer_clock_ahead_seconds)) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.peer }} was wrong when it connected"
+          description: "Run NTP on all nodes."
+      - alert: RingtailCacheOverfull
+        expr: sum by (job, keyspace) (ringtail_cache_bytes) > 1.5 * max by (job, keyspace) (ringtail_cache_limit_bytes)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cache {{ $labels.keyspace }} is far above its maxmemory"
+          description: "Writes outrun eviction, or a volatile policy finds too few keys with an expiry."

@@ -1,0 +1,188 @@
+package io.ringtail.server.cache;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.watch.KeySizes;
+import io.ringtail.engine.record.Key;
+import io.ringtail.server.command.service.OwnShare;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Survey;
+import io.ringtail.server.config.Settings;
+import io.ringtail.server.conversation.OwnCommands;
+import io.ringtail.server.loop.Chore;
+import io.ringtail.server.metrics.Metrics;
+import io.ringtail.server.metrics.RecentUse;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps caches near their {@code maxmemory}. A write does not read the old value, so nobody can keep a sum. Instead
+ * each node walks its {@link OwnShare} in rounds: one walk measures, and if there is too much, a second one evicts.
+ *
+ * <p>A node may keep its part of the limit, or all that the other nodes leave, whichever is more. So keys that crowd
+ * into one slot can use the whole limit, and a node never empties its share because another node is late.
+ *
+ * <p>Confined to its own thread, except {@link #look} and {@link #close}.
+ */
+public final class Evictor implements AutoCloseable {
+    /** How often {@link #look} is to be called, and the least time between rounds. */
+    public static final int LOOK_MILLIS = 100;
+
+    /** A round evicts down to this part of the limit, so that the next write does not need another. */
+    private static final double GOAL = 0.95;
+    /** The rest after a round, as a multiple of the time that measuring took. */
+    private static final int REST_WHEN_FULL = 2;
+    private static final int REST = 10;
+    /** Of {@code memory-limit}, one part in so many is for the table of recent use. */
+    private static final int TABLE_SHARE = 64;
+
+    /** A measurement holds while these stay the same, and no key expires. */
+    private record Basis(long changeCount, long epoch, List<Double> parts) {}
+
+    private final Services services;
+    private final Metrics metrics;
+    private final ClusterNode node;
+    private final OwnCommands commands;
+    private final CacheUse use;
+    private final KeySizes sizes;
+    private final Chore chore = new Chore("eviction", this::round);
+    private final Map<String, Measurement> measured = new HashMap<>();
+    private @Nullable Basis basis;
+    private long firstExpiryMillis;
+
+    public Evictor(Services services, ClusterNode node, Survey survey, OwnCommands commands) {
+        this.services = services;
+        this.node = node;
+        this.commands = commands;
+        metrics = services.metrics();
+        use = new CacheUse(metrics, survey);
+        sizes = node.keySizes();
+    }
+
+    /** Begins to work if there is a cache. Does not block. */
+    public void look() {
+        if (!caches(node.ring()).isEmpty()) {
+            chore.wake();
+        }
+    }
+
+    private List<Keyspace> caches(Ring ring) {
+        return ring.topology().keyspaces().stream().filter(each -> each.eviction().isOn() && node.isMember()).toList();
+    }
+
+    private long round() {
+        OwnShare share = OwnShare.of(node);
+        List<Keyspace> caches = caches(share.ring());
+        followUse(caches);
+        if (caches.isEmpty()) {
+            measured.clear();
+            publish();
+            return Chore.DONE;
+        }
+        long startNanos = System.nanoTime();
+        measure(share, caches);
+        long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        return Math.max(LOOK_MILLIS, tookMillis * evict(share));
+    }
+
+    private void followUse(List<Keyspace> caches) {
+        List<byte[]> prefixes = caches.stream()
+                .filter(cache -> cache.eviction().policy().goesByUse())
+                .map(cache -> cache.prefix().getBytes(StandardCharsets.UTF_8))
+                .toList();
+        if (prefixes.isEmpty()) {
+            metrics.recentUse = null;
+            return;
+        }
+        long bytes =
+                Math.min(services.configuration().number(Settings.MEMORY_LIMIT), Runtime.getRuntime().maxMemory() * 2);
+        RecentUse known = metrics.recentUse;
+        RecentUse table = known == null ? new RecentUse(bytes / TABLE_SHARE, System.nanoTime()) : known;
+        table.follow(prefixes);
+        metrics.recentUse = table;
+    }
+
+    private void measure(OwnShare share, List<Keyspace> caches) {
+        Basis now = new Basis(sizes.changeCount(), share.ring().epoch(), caches.stream().map(share::part).toList());
+        if (now.equals(basis) && System.currentTimeMillis() < firstExpiryMillis) {
+            return;
+        }
+        basis = null;
+        firstExpiryMillis = Long.MAX_VALUE;
+        measured.clear();
+        caches.forEach(cache -> measured.put(cache.prefix(), new Measurement(cache)));
+        walk(share, (key, record, bytes) -> {
+            Measurement cache = of(measured, share, key);
+            if (cache != null) {
+                cache.add(key, record, bytes);
+                if (record.expireAtMillis() != 0) {
+                    firstExpiryMillis = Math.min(firstExpiryMillis, record.expireAtMillis());
+                }
+            }
+        });
+        basis = now;
+        publish();
+    }
+
+    /** Returns how long to rest, as a multiple like {@link #REST}. */
+    private int evict(OwnShare share) {
+        Map<String, Sweep> sweeps = new HashMap<>();
+        measured.forEach((prefix, cache) -> {
+            long limit = cache.keyspace.eviction().bytesMax();
+            long allowed = (long) (limit * share.part(cache.keyspace));
+            if (cache.bytes > allowed) {
+                allowed = Math.max(allowed, limit - use.bytesElsewhere(prefix));
+            }
+            if (cache.bytes > allowed && !cache.sample().isEmpty()) {
+                Sweep sweep = new Sweep(cache, use, commands, metrics.evictedKeys, chore::isClosed);
+                sweep.aimAt((long) (allowed * GOAL));
+                sweeps.put(prefix, sweep);
+            }
+        });
+        if (sweeps.isEmpty()) {
+            return REST;
+        }
+        basis = null;
+        walk(share, (key, record, bytes) -> {
+            Sweep sweep = of(sweeps, share, key);
+            if (sweep != null) {
+                sweep.offer(key, record, bytes);
+            }
+        });
+        sweeps.values().forEach(Sweep::flush);
+        publish();
+        return sweeps.values().stream().anyMatch(Sweep::isBehind) ? 0 : REST_WHEN_FULL;
+    }
+
+    private static <T> @Nullable T of(Map<String, T> byPrefix, OwnShare share, Key key) {
+        Keyspace keyspace = share.keyspace(key);
+        return keyspace.eviction().isOn() && share.has(keyspace, key) ? byPrefix.get(keyspace.prefix()) : null;
+    }
+
+    /** A new epoch ends the round: a limit may have been raised. */
+    private void walk(OwnShare share, KeySizes.Visitor visitor) {
+        BooleanSupplier isStopped = () -> chore.isClosed() || node.ring().epoch() != share.ring().epoch();
+        int first = ThreadLocalRandom.current().nextInt(KeySizes.STRETCHES);
+        for (int i = 0; i < KeySizes.STRETCHES; i++) {
+            sizes.walk((first + i) % KeySizes.STRETCHES, System.currentTimeMillis(), isStopped, visitor);
+        }
+    }
+
+    private void publish() {
+        metrics.cacheBytes = measured.values().stream()
+                .collect(Collectors.toUnmodifiableMap(cache -> cache.keyspace.prefix(), cache -> cache.bytes));
+    }
+
+    @Override
+    public void close() {
+        chore.close();
+    }
+}

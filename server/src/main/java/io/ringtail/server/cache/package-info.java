@@ -1,0 +1,9 @@
+/**
+ * Evicts keys from keyspaces that have a {@code maxmemory}.
+ *
+ * <p>Uses commands and the cluster, and no sockets. Start reading at {@link io.ringtail.server.cache.Evictor}.
+ */
+@NullMarked
+package io.ringtail.server.cache;
+
+import org.jspecify.annotations.NullMarked;

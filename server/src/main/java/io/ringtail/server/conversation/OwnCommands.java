@@ -1,0 +1,75 @@
+package io.ringtail.server.conversation;
+
+import io.netty.buffer.Unpooled;
+import io.ringtail.protocol.ProtocolException;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.protocol.client.ReplyDecoder;
+import io.ringtail.protocol.client.ReplyLimits;
+import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.command.path.Outcome;
+import io.ringtail.server.loop.EventLoopLoop;
+import io.ringtail.server.session.Session;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Runs commands that the server gives itself, on the path of a client's commands. No permission is checked, and no
+ * statistic counts them. Safe for concurrent use.
+ */
+public final class OwnCommands {
+    private final EventLoopContext context;
+
+    public OwnCommands(EventLoopContext context) {
+        this.context = context;
+    }
+
+    public static Request request(String... words) {
+        return Request.of(Stream.of(words).map(word -> word.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new));
+    }
+
+    public static Reply decode(byte[] reply) {
+        try {
+            ReplyDecoder decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
+            decoder.feed(Unpooled.wrappedBuffer(reply));
+            return Objects.requireNonNull(decoder.next());
+        } catch (ProtocolException e) {
+            throw new IllegalStateException("the server cannot read its own reply", e);
+        }
+    }
+
+    /** Completes on an event loop, with a reply in RESP2. It may never complete if the server stops. */
+    public CompletableFuture<byte[]> run(int database, Request request) {
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        EventLoopLoop.execute(context.loop, () -> begin(database, request, result));
+        return result;
+    }
+
+    private void begin(int database, Request request, CompletableFuture<byte[]> result) {
+        SideRun run = new SideRun(context, "this node", database, 2, new SideRun.Task() {
+            @Override
+            public Outcome run(Session session, ReplyWriter reply) {
+                return context.dispatcher.run(session, request, reply);
+            }
+
+            @Override
+            public Request forWorker() {
+                return request;
+            }
+
+            @Override
+            public void answered(byte[] reply) {
+                result.complete(reply);
+            }
+        });
+        run.session().counted(false);
+        if (!KeyPositions.hasKeys(context.services.table().require(request))) {
+            // CLIENT PAUSE holds up eviction, as in Redis, but it does not blind those who watch.
+            run.session().forwarded();
+        }
+        run.begin();
+    }
+}

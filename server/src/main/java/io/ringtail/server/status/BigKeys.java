@@ -1,0 +1,101 @@
+package io.ringtail.server.status;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.watch.KeySizes;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.server.command.service.OwnShare;
+import io.ringtail.server.loop.Chore;
+import io.ringtail.server.metrics.HotKeys;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Searches this node's {@link OwnShare} for its largest keys, with a twentieth of one core, and only while somebody
+ * asks. A search that is left goes on from where it was. Safe for concurrent use.
+ */
+final class BigKeys implements AutoCloseable {
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int REST = 19;
+    private static final long REST_MILLIS_MIN = 2_000;
+    private static final long INTEREST_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** The first who asks waits so long for the first step, which is all of a small store. */
+    private static final long FIRST_STEP_MILLIS = 400;
+
+    private final ClusterNode node;
+    private final KeySizes sizes;
+    private final Chore chore = new Chore("big-keys", this::step);
+    /** The largest keys of each stretch that has been searched. */
+    private final Map<Integer, List<Status.BigKey>> found = new ConcurrentHashMap<>();
+    private volatile CompletableFuture<Boolean> firstStep = new CompletableFuture<>();
+    private volatile long askedNanos;
+    /** Confined to the chore. */
+    private int next;
+
+    BigKeys(ClusterNode node) {
+        this.node = node;
+        sizes = node.keySizes();
+    }
+
+    /** What is known so far. May block for a moment. */
+    List<Status.BigKey> largest() {
+        askedNanos = System.nanoTime();
+        chore.wake();
+        firstStep.completeOnTimeout(false, FIRST_STEP_MILLIS, TimeUnit.MILLISECONDS).join();
+        return largest(found.values().stream().flatMap(List::stream));
+    }
+
+    static List<Status.BigKey> largest(Stream<Status.BigKey> keys) {
+        return keys.distinct()
+                .sorted(Comparator.comparingLong(Status.BigKey::bytes).reversed())
+                .limit(Status.LISTED)
+                .toList();
+    }
+
+    int searchedPercent() {
+        return 100 * found.size() / KeySizes.STRETCHES;
+    }
+
+    private long step() {
+        long startNanos = System.nanoTime();
+        if (startNanos - askedNanos > INTEREST_NANOS) {
+            firstStep = new CompletableFuture<>();
+            return Chore.DONE;
+        }
+        for (int i = 0; i < KeySizes.STRETCHES && System.nanoTime() - startNanos < STEP_NANOS; i++) {
+            next = (next + 1) % KeySizes.STRETCHES;
+            found.put(next, search(next));
+        }
+        firstStep.complete(true);
+        return Math.max(REST_MILLIS_MIN, REST * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+    }
+
+    private List<Status.BigKey> search(int stretch) {
+        OwnShare share = OwnShare.of(node);
+        PriorityQueue<Status.BigKey> largest = new PriorityQueue<>(Comparator.comparingLong(Status.BigKey::bytes));
+        sizes.walk(stretch, System.currentTimeMillis(), chore::isClosed, (key, record, bytes) -> {
+            boolean isFull = largest.size() == Status.LISTED;
+            if ((!isFull || bytes > largest.element().bytes()) && share.has(share.keyspace(key), key)) {
+                int size = Math.min(key.userKeySize(), HotKeys.NAME_BYTES_MAX);
+                String name = Shown.name(Arrays.copyOf(key.userKey(), size), size < key.userKeySize());
+                CollectionType type = record.collectionType();
+                largest.add(new Status.BigKey(key.database(), name, type == null ? "string" : type.title(), bytes));
+                if (isFull) {
+                    largest.remove();
+                }
+            }
+        });
+        return List.copyOf(largest);
+    }
+
+    @Override
+    public void close() {
+        chore.close();
+    }
+}

@@ -1,0 +1,162 @@
+package io.ringtail.server.status;
+
+import static io.ringtail.server.command.CommandFlag.ADMIN;
+import static io.ringtail.server.command.CommandFlag.ALLOW_BUSY;
+import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
+import static io.ringtail.server.command.CommandFlag.NO_MULTI;
+import static io.ringtail.server.command.CommandFlag.SKIP_SLOWLOG;
+import static io.ringtail.server.command.CommandFlag.STALE;
+import static io.ringtail.server.command.CommandFlag.WORKER;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.Topology;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.service.NodeIds;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.conversation.OwnCommands;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * {@code RT.STATUS}: joins {@code RT.NODES} and the reports of all nodes into one {@link Status}. So whoever can reach
+ * one node sees all of them. Made for one call; confined to its worker.
+ */
+public final class ClusterStatus {
+    /** Rates of keys are compared with the mean of so many seconds. */
+    private static final int RATE_SECONDS = 5;
+
+    private final Topology topology;
+    private final Map<String, NodeReport> reports;
+    private final Findings findings = new Findings();
+
+    private ClusterStatus(Topology topology, Map<String, NodeReport> reports) {
+        this.topology = topology;
+        this.reports = reports;
+    }
+
+    /** @param reporter asked only on a member of a cluster */
+    public static void register(CommandTable table, Services services, Supplier<Reporter> reporter) {
+        table.add("rt.status", 1, call -> {
+                    ClusterNode node = NodeIds.member(services);
+                    Map<String, NodeReport> reports = reporter.get().gather();
+                    Status status = new ClusterStatus(node.ring().topology(), reports).of(figures(table, call));
+                    call.reply().verbatim("txt", Status.JSON.toJson(status));
+                })
+                .flags(ADMIN, NOSCRIPT, NO_MULTI, STALE, WORKER, SKIP_SLOWLOG, ALLOW_BUSY)
+                .docs("ringtail", "0.1.0", "O(N^2), N members", "Describes the state of the cluster, in JSON.", "");
+    }
+
+    /** The reply to {@code RT.NODES}. */
+    private static List<Map<String, String>> figures(CommandTable table, Call call) {
+        Request request = OwnCommands.request("rt.nodes");
+        Command command = table.require(request);
+        ReplyWriter reply = new ReplyWriter();
+        command.handler().run(new Call(call.execution()).begin(command, request, reply, 0));
+        List<Map<String, String>> nodes = new ArrayList<>();
+        for (Reply node : ((Reply.Array) OwnCommands.decode(reply.takeBytes())).elements()) {
+            List<Reply> pairs = ((Reply.Array) node).elements();
+            Map<String, String> figures = new LinkedHashMap<>();
+            for (int i = 0; i < pairs.size(); i += 2) {
+                String name = ((Reply.Bulk) pairs.get(i)).text();
+                if (pairs.get(i + 1) instanceof Reply.Int number) {
+                    figures.put(name, Long.toString(number.value()));
+                } else if (pairs.get(i + 1) instanceof Reply.Bulk text) {
+                    figures.put(name, text.text());
+                }
+            }
+            nodes.add(figures);
+        }
+        nodes.sort(Comparator.comparing(node -> node.get("datacenter") + " " + node.get("address")));
+        return nodes;
+    }
+
+    private Status of(List<Map<String, String>> figures) {
+        Movement movement = new Movement(topology);
+        AnswerTimes times = new AnswerTimes(
+                topology.members().stream().collect(Collectors.toMap(Member::name, Member::datacenter)), reports);
+        List<Status.Node> nodes = figures.stream().map(each -> node(each, times, movement)).toList();
+        List<String> ids = nodes.stream().map(node -> node.text("id")).toList();
+        int[] indexes = topology.members().stream().mapToInt(member -> ids.indexOf(member.name())).toArray();
+        List<Status.HotKey> hotKeys = hotKeys();
+        List<Status.Cache> caches = caches();
+        hotKeys.stream().limit(1).forEach(key -> findings.ofKey(key, commandsPerSecond()));
+        caches.forEach(findings::ofCache);
+        return new Status(
+                topology.clusterName(),
+                topology.epoch(),
+                findings.all(),
+                nodes,
+                IntStream.of(topology.owners()).mapToObj(owner -> indexes[owner]).toList(),
+                movement.change(reports.values()),
+                hotKeys,
+                BigKeys.largest(all(NodeReport::bigKeys)),
+                reports.values().stream().mapToInt(NodeReport::searchedPercent).min().orElse(0),
+                all(NodeReport::slowCommands)
+                        .sorted(Comparator.comparingLong(Status.SlowCommand::secondsAgo))
+                        .limit(Status.LISTED)
+                        .toList(),
+                caches);
+    }
+
+    private <T> Stream<T> all(Function<NodeReport, List<T>> part) {
+        return reports.values().stream().flatMap(report -> part.apply(report).stream());
+    }
+
+    private long commandsPerSecond() {
+        return Math.round(reports.values().stream()
+                .map(report -> report.seconds().reversed().stream().limit(RATE_SECONDS))
+                .mapToDouble(seconds -> seconds.mapToLong(Status.Second::commands).average().orElse(0))
+                .sum());
+    }
+
+    private Status.Node node(Map<String, String> figures, AnswerTimes times, Movement movement) {
+        String id = figures.getOrDefault("id", "");
+        String state = figures.getOrDefault("state", "");
+        boolean isDown = state.equals("down");
+        NodeReport report = reports.get(id);
+        List<String> marks = new ArrayList<>();
+        marks.add(!isDown && times.isSlow(id) ? "slow" : state.equals("up") && report == null ? "silent" : state);
+        movement.mark(NodeIds.parse(id)).ifPresent(marks::add);
+        Status.Node node = new Status.Node(
+                figures, marks, isDown ? 0 : times.micros(id), report == null ? List.of() : report.seconds());
+        findings.ofNode(node, report, times.usualMicros(id));
+        return node;
+    }
+
+    private List<Status.HotKey> hotKeys() {
+        Comparator<Status.HotKey> hottestFirst = Comparator.comparingLong(Status.HotKey::perSecond).reversed();
+        Map<String, Status.HotKey> sums = new HashMap<>();
+        all(NodeReport::hotKeys).sorted(hottestFirst).forEach(key -> sums.merge(key.database() + " " + key.name(), key,
+                (sum, _) ->
+                        new Status.HotKey(key.database(), key.name(), sum.perSecond() + key.perSecond(), sum.node())));
+        return sums.values().stream().sorted(hottestFirst).limit(Status.LISTED).toList();
+    }
+
+    private List<Status.Cache> caches() {
+        return topology.keyspaces().stream()
+                .filter(keyspace -> keyspace.eviction().isOn())
+                .map(cache -> new Status.Cache(
+                        Shown.name(cache.prefix().getBytes(StandardCharsets.UTF_8), false),
+                        cache.eviction().policy().text(),
+                        reports.values().stream()
+                                .mapToLong(of -> of.cacheBytes().getOrDefault(cache.prefix(), 0L)).sum(),
+                        cache.eviction().bytesMax()))
+                .toList();
+    }
+}

@@ -1,0 +1,28 @@
+package io.ringtail.server.status;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What one node tells for the {@link Status}, beyond gossip. Nodes exchange it as JSON, with the names of these
+ * components. Immutable.
+ *
+ * @param waits by the id of the member that is waited for
+ * @param sentPart of what the node has to hand over, from 0 to 1, after {@code sendingMillis}
+ */
+record NodeReport(
+        long epoch,
+        List<Status.Second> seconds,
+        Map<String, Wait> waits,
+        List<Status.HotKey> hotKeys,
+        List<Status.BigKey> bigKeys,
+        int searchedPercent,
+        List<Status.SlowCommand> slowCommands,
+        Map<String, Long> cacheBytes,
+        long syncLagMillis,
+        double sentPart,
+        long sendingMillis,
+        long sentBytesPerSecond) {
+    /** How long another node has taken to answer in the last seconds; 0 if it was not asked. */
+    record Wait(long pingMicros, long writeMicros) {}
+}

@@ -1,0 +1,103 @@
+package io.ringtail.server.status;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.Topology;
+import io.ringtail.cluster.transfer.Forecast;
+import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.NodeIds;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Survey;
+import io.ringtail.server.metrics.SlowLog;
+import io.ringtail.server.session.Topic;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Makes this node's {@link NodeReport}, and gathers those of the others. Safe for concurrent use. */
+public final class Reporter implements AutoCloseable {
+    /** The command and its key; values stay in the slow log. */
+    private static final int SHOWN_ARGUMENTS = 2;
+
+    private final Services services;
+    private final ClusterNode node;
+    private final Survey survey;
+    private final Pulse pulse;
+    private final BigKeys bigKeys;
+
+    public Reporter(Services services, ClusterView cluster, Survey survey) {
+        this.services = services;
+        this.survey = survey;
+        node = cluster.node();
+        pulse = new Pulse(services, cluster);
+        bigKeys = new BigKeys(node);
+        survey.answer(Survey.Subject.REPORT, _ -> Status.JSON.toJson(report()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Does not block. */
+    public void everySecond() {
+        pulse.everySecond();
+    }
+
+    /** The reports of the nodes that answer, by id. Blocks. */
+    Map<String, NodeReport> gather() {
+        CompletableFuture<Map<Long, byte[]>> others = survey.ask(Survey.Subject.REPORT, new byte[0]);
+        Map<String, NodeReport> reports = new TreeMap<>();
+        reports.put(NodeIds.name(node.selfId()), report());
+        others.join().forEach((id, json) -> reports.put(
+                NodeIds.name(id), Status.JSON.fromJson(new String(json, StandardCharsets.UTF_8), NodeReport.class)));
+        return reports;
+    }
+
+    private NodeReport report() {
+        Topology topology = node.ring().topology();
+        String self = address(topology, node.selfId());
+        Forecast.Headway headway = node.transfers().headway();
+        List<Status.HotKey> hotKeys = services.metrics().hotKeys.hottest().stream()
+                .limit(2L * Status.LISTED)
+                .map(hot -> new Status.HotKey(
+                        hot.database(), Shown.name(Topic.bytes(hot.name()), hot.isCut()),
+                        Math.round(hot.perSecond()), self))
+                .toList();
+        return new NodeReport(
+                topology.epoch(),
+                pulse.seconds(),
+                pulse.waits(),
+                hotKeys,
+                bigKeys.largest(),
+                bigKeys.searchedPercent(),
+                services.slowLog().newest(Status.LISTED).stream().map(entry -> slow(entry, self)).toList(),
+                services.metrics().cacheBytes,
+                services.data().statistics().syncLagMillis(),
+                headway.part(),
+                headway.millis(),
+                node.transfers().progress().bytesPerSecond());
+    }
+
+    /** Where clients find a member; its id if it is none. */
+    static String address(Topology topology, long id) {
+        int index = topology.indexOf(id);
+        if (index < 0) {
+            return NodeIds.name(id);
+        }
+        Member member = topology.members().get(index);
+        return (member.host().contains(":") ? "[" + member.host() + "]" : member.host()) + ":" + member.clientPort();
+    }
+
+    private static Status.SlowCommand slow(SlowLog.Entry entry, String self) {
+        String command = entry.arguments().stream()
+                .limit(SHOWN_ARGUMENTS)
+                .map(argument -> Shown.name(argument, false))
+                .collect(Collectors.joining(" ", "", entry.arguments().size() > SHOWN_ARGUMENTS ? " ..." : ""));
+        long secondsAgo = Math.max(0, System.currentTimeMillis() / 1000 - entry.unixSeconds());
+        return new Status.SlowCommand(command, entry.durationMicros(), secondsAgo, entry.peer(), self);
+    }
+
+    @Override
+    public void close() {
+        bigKeys.close();
+    }
+}

@@ -1,0 +1,83 @@
+package io.ringtail.server.status;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster as one node sees it: the reply to {@code RT.STATUS}. The names of all components are those of its JSON.
+ * Names of keys are {@linkplain Shown#name escaped}. Immutable.
+ *
+ * @param owners for each partition, an index into {@code nodes}
+ * @param change null while nothing is to move
+ */
+public record Status(
+        String cluster,
+        long epoch,
+        List<Finding> findings,
+        List<Node> nodes,
+        List<Integer> owners,
+        @Nullable Change change,
+        List<HotKey> hotKeys,
+        List<BigKey> bigKeys,
+        int searchedPercent,
+        List<SlowCommand> slowCommands,
+        List<Cache> caches) {
+    /** Entries of each list of keys or commands. */
+    static final int LISTED = 10;
+
+    static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
+
+    /** Something that is wrong, and what to do. */
+    public record Finding(boolean critical, String text, String advice) {}
+
+    /**
+     * A member.
+     *
+     * @param figures its entry of {@code RT.NODES}
+     * @param marks such as {@code slow} or {@code leaving}
+     * @param answerMicros how long other nodes wait for it; 0 if unknown
+     * @param seconds oldest first; empty if the node has not reported
+     */
+    public record Node(Map<String, String> figures, List<String> marks, long answerMicros, List<Second> seconds) {
+        String text(String figure) {
+            return figures.getOrDefault(figure, "");
+        }
+
+        double number(String figure) {
+            return Double.parseDouble(figures.getOrDefault(figure, "-1"));
+        }
+
+        long commandsPerSecond() {
+            return seconds.isEmpty() ? 0 : seconds.getLast().commands;
+        }
+    }
+
+    /** What a node has done in one second. The times are those of running a command, without waits for other nodes. */
+    public record Second(long commands, long errors, long p50Micros, long p99Micros) {}
+
+    /**
+     * Data that move between nodes.
+     *
+     * @param percent of the current step
+     * @param secondsLeft of all steps; -1 if unknown
+     * @param moving the partitions that change their owner in the current step
+     */
+    public record Change(
+            String title, String progress, boolean paused, int percent, long secondsLeft, List<Integer> moving) {}
+
+    /** @param node that runs most of its commands */
+    public record HotKey(int database, String name, long perSecond, String node) {}
+
+    public record BigKey(int database, String name, String type, long bytes) {}
+
+    public record SlowCommand(String command, long micros, long secondsAgo, String client, String node) {}
+
+    public record Cache(String prefix, String policy, long bytes, long bytesMax) {}
+
+    public static Status parse(String json) {
+        return JSON.fromJson(json, Status.class);
+    }
+}

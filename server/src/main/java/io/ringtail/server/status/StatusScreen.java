@@ -1,0 +1,105 @@
+package io.ringtail.server.status;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** A {@link Status} as text for a terminal: what is wrong comes first. Made for one status. */
+public final class StatusScreen {
+    private static final int LISTED = 3;
+    private static final int WIDTH_MAX = 50;
+
+    private final List<String> lines = new ArrayList<>();
+
+    private StatusScreen() {}
+
+    public static String of(Status status) {
+        StatusScreen screen = new StatusScreen();
+        screen.summary(status);
+        screen.table("NODE|ID|STATE|>ANSWERS|>CMD/S|>BUSY|>OWNS|>DATA|>DISK FREE",
+                status.nodes().stream().map(StatusScreen::row));
+        screen.lists(status);
+        // Names of clusters and hosts are not escaped, and the server may be anything.
+        return screen.lines.stream()
+                .map(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?").stripTrailing() + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private void summary(Status status) {
+        long up = status.nodes().stream().filter(node -> !node.marks().contains("down")).count();
+        lines.add("Cluster " + status.cluster() + ": " + up + " of " + status.nodes().size() + " nodes up, "
+                + Shown.count(status.nodes().stream().mapToLong(Status.Node::commandsPerSecond).sum()) + " commands/s"
+                + (status.findings().isEmpty() ? ". Nothing is wrong." : ""));
+        Status.Change change = status.change();
+        if (change != null || !status.findings().isEmpty()) {
+            lines.add("");
+        }
+        for (Status.Finding finding : status.findings()) {
+            lines.add((finding.critical() ? "CRITICAL  " : "WARNING   ") + finding.text());
+            lines.add("          " + finding.advice());
+        }
+        if (change != null) {
+            lines.add("UNDER WAY " + change.title() + ": " + change.progress());
+            if (change.paused()) {
+                lines.add("          To go on: RT.TRANSFERS RESUME");
+            }
+        }
+    }
+
+    private static List<String> row(Status.Node node) {
+        boolean isKnown = !node.marks().contains("down") && node.number("disk-total-bytes") > 0;
+        return List.of(
+                (node.text("datacenter") + " " + node.text("address")).strip(),
+                node.text("id"),
+                String.join(",", node.marks()),
+                node.answerMicros() == 0 ? "-" : Shown.micros(node.answerMicros()),
+                node.seconds().isEmpty() ? "-" : Shown.count(node.commandsPerSecond()),
+                isKnown ? Shown.count(node.number("loop-busy-percent")) + " %" : "-",
+                Shown.count(node.number("owns-percent")) + " %",
+                isKnown ? Shown.bytes(node.number("bytes")) : "-",
+                isKnown ? Shown.bytes(node.number("disk-free-bytes")) : "-");
+    }
+
+    private void lists(Status status) {
+        table("HOT KEY|>DB|>CMD/S|MOSTLY AT", status.hotKeys().stream().limit(LISTED)
+                .map(key -> List.of(key.name(), "" + key.database(), Shown.count(key.perSecond()), key.node())));
+        String searched = status.searchedPercent() < 100 ? " (" + status.searchedPercent() + " % searched)" : "";
+        table("BIG KEY" + searched + "|>DB|>SIZE|TYPE", status.bigKeys().stream().limit(LISTED)
+                .map(key -> List.of(key.name(), "" + key.database(), Shown.bytes(key.bytes()), key.type())));
+        table("SLOW COMMAND|>TOOK|>AGO|AT", status.slowCommands().stream().limit(LISTED).map(slow -> List.of(
+                cut(slow.command()), Shown.micros(slow.micros()), Shown.seconds(slow.secondsAgo()), slow.node())));
+        table("CACHE|>SIZE|>LIMIT|POLICY", status.caches().stream().map(cache ->
+                List.of(cache.prefix(), Shown.bytes(cache.bytes()), Shown.bytes(cache.bytesMax()), cache.policy())));
+    }
+
+    /** One long name does not widen all rows. */
+    private static int width(String cell) {
+        return cell.length() > WIDTH_MAX ? 0 : cell.length();
+    }
+
+    private static String cut(String command) {
+        return command.length() <= WIDTH_MAX ? command : command.substring(0, WIDTH_MAX - 3) + "...";
+    }
+
+    /** @param heading titles between bars; one that begins with {@code >} is of a column of numbers */
+    private void table(String heading, Stream<List<String>> body) {
+        String[] titles = heading.split("\\|", -1);
+        List<String> first = Stream.of(titles).map(title -> title.replace(">", "")).toList();
+        List<List<String>> rows = Stream.concat(Stream.of(first), body).toList();
+        if (rows.size() == 1) {
+            return;
+        }
+        int[] widths = new int[titles.length];
+        rows.forEach(row -> Arrays.setAll(widths, i -> Math.max(widths[i], width(row.get(i)))));
+        lines.add("");
+        for (List<String> row : rows) {
+            lines.add(IntStream.range(0, titles.length).mapToObj(i -> {
+                String padding = " ".repeat(Math.max(0, widths[i] - row.get(i).length()));
+                return titles[i].startsWith(">") ? padding + row.get(i) : row.get(i) + padding;
+            }).collect(Collectors.joining("  ")));
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.ringtail.server.web;
+
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.ringtail.protocol.Request;
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.conversation.OwnCommands;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** What each path answers. All but the console's files stand for a command. Confined to the web thread. */
+final class Routes {
+    /** The console sends this header. A page of another site cannot, so it cannot act for a user. */
+    static final String HEADER = "X-Ringtail-Console";
+
+    private static final int ANSWER_SECONDS = 15;
+    /** Counting keys walks the store, so it is done seldom, and a scrape waits only a moment for it. */
+    private static final long KEY_COUNT_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int KEY_COUNT_WAIT_MILLIS = 500;
+
+    private static final Request STATUS = OwnCommands.request("rt.status");
+    private static final Request PAUSE = OwnCommands.request("rt.transfers", "pause");
+    private static final Request RESUME = OwnCommands.request("rt.transfers", "resume");
+    private static final Request KEYS = OwnCommands.request("info", "keyspace");
+    private static final Request INFO =
+            OwnCommands.request("info", "server", "clients", "memory", "persistence", "stats", "cpu", "cluster");
+
+    private final Services services;
+    private final OwnCommands commands;
+    private final Access access;
+    private final Map<String, Response> files = Map.of(
+            "/", Response.ok("text/html", Resource.text("console.html")),
+            "/console.css", Response.ok("text/css", Resource.text("console.css")),
+            "/console.js", Response.ok("text/javascript", Resource.text("console.js")),
+            "/drawing.js", Response.ok("text/javascript", Resource.text("drawing.js")));
+    /** Requests that come at the same time share one run, so that they occupy one worker. */
+    private final Map<Request, CompletableFuture<byte[]>> running = new IdentityHashMap<>();
+    private long keysCountedNanos = System.nanoTime() - KEY_COUNT_NANOS;
+    private volatile String keyCounts = "";
+
+    Routes(Services services, OwnCommands commands) {
+        this.services = services;
+        this.commands = commands;
+        access = new Access(services);
+    }
+
+    CompletableFuture<Response> answer(Channel channel, HttpRequest http, boolean isConsole) {
+        String path = http.uri().split("\\?", 2)[0];
+        if (http.decoderResult().isFailure()) {
+            return refuse(HttpResponseStatus.BAD_REQUEST, "This is no HTTP request, or it is too long.");
+        }
+        String method = http.method().equals(HttpMethod.HEAD) ? "GET" : http.method().name();
+        if (isConsole && method.equals("GET") && files.containsKey(path)) {
+            return CompletableFuture.completedFuture(files.get(path));
+        }
+        Request command = switch (method + " " + path) {
+            case "GET /metrics" -> INFO;
+            case "GET /api/status" -> STATUS;
+            case "POST /api/pause" -> PAUSE;
+            case "POST /api/resume" -> RESUME;
+            default -> null;
+        };
+        if (command == null || (!isConsole && command != INFO)) {
+            return refuse(HttpResponseStatus.NOT_FOUND, "Not found. Try GET " + (isConsole ? "/" : "/metrics"));
+        }
+        if (method.equals("POST") && !http.headers().contains(HEADER)) {
+            return refuse(HttpResponseStatus.FORBIDDEN, "A change needs the header " + HEADER + ".");
+        }
+        Response refusal = access.refusal(channel.remoteAddress(), http, command);
+        if (refusal != null) {
+            return CompletableFuture.completedFuture(refusal);
+        }
+        CompletableFuture<String> keys = command == INFO ? keyCounts() : CompletableFuture.completedFuture("");
+        return run(command).copy()
+                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .thenCombineAsync(keys, (reply, counts) -> response(command, reply, counts), channel.eventLoop());
+    }
+
+    private Response response(Request command, byte[] reply, String counts) {
+        return switch (OwnCommands.decode(reply)) {
+            case Reply.Failure failure -> Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE, failure.text());
+            case Reply.Bulk info when command == INFO ->
+                Response.ok(PrometheusPage.TYPE, PrometheusPage.of(services, info.text() + counts));
+            case Reply.Bulk json -> Response.ok("application/json", json.text());
+            default -> Response.ok("application/json", "{}");
+        };
+    }
+
+    private CompletableFuture<byte[]> run(Request command) {
+        running.values().removeIf(CompletableFuture::isDone);
+        return running.computeIfAbsent(command, _ -> commands.run(0, command));
+    }
+
+    private CompletableFuture<String> keyCounts() {
+        if (System.nanoTime() - keysCountedNanos < KEY_COUNT_NANOS) {
+            return CompletableFuture.completedFuture(keyCounts);
+        }
+        keysCountedNanos = System.nanoTime();
+        return run(KEYS)
+                .thenAccept(reply -> keyCounts = OwnCommands.decode(reply) instanceof Reply.Bulk all ? all.text() : "")
+                .thenApply(_ -> keyCounts)
+                .completeOnTimeout(keyCounts, KEY_COUNT_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static CompletableFuture<Response> refuse(HttpResponseStatus status, String reason) {
+        return CompletableFuture.completedFuture(Response.error(status, reason));
+    }
+}
