@@ -41,6 +41,7 @@ public final class Evictor implements AutoCloseable {
     /** The rest after a round, as a multiple of the time that measuring took. */
     private static final int REST_WHEN_FULL = 2;
     private static final int REST = 10;
+    private static final int MANY_CHANGES_MIN = 20_000;
     /** Of {@code memory-limit}, one part in so many is for the table of recent use. */
     private static final int TABLE_SHARE = 64;
 
@@ -57,6 +58,10 @@ public final class Evictor implements AutoCloseable {
     private final Map<String, Measurement> measured = new HashMap<>();
     private @Nullable Basis basis;
     private long firstExpiryMillis;
+    private long walkedKeys;
+    private long roundChangeCount;
+    private long roundEpoch;
+    private long dueNanos = System.nanoTime();
 
     public Evictor(Services services, ClusterNode node, Survey survey, OwnCommands commands) {
         this.services = services;
@@ -87,10 +92,22 @@ public final class Evictor implements AutoCloseable {
             publish();
             return Chore.DONE;
         }
-        long startNanos = System.nanoTime();
-        measure(share, caches);
-        long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        return Math.max(LOOK_MILLIS, tookMillis * evict(share));
+        if (isDue(share)) {
+            long startNanos = System.nanoTime();
+            roundChangeCount = sizes.changeCount();
+            roundEpoch = share.ring().epoch();
+            measure(share, caches);
+            long tookNanos = System.nanoTime() - startNanos;
+            dueNanos = tookNanos * evict(share) + System.nanoTime();
+        }
+        return LOOK_MILLIS;
+    }
+
+    /** Many writes end a rest: they may fill a cache, and a walk costs little beside them. */
+    private boolean isDue(OwnShare share) {
+        return System.nanoTime() - dueNanos >= 0
+                || share.ring().epoch() != roundEpoch
+                || sizes.changeCount() - roundChangeCount > Math.max(MANY_CHANGES_MIN, walkedKeys);
     }
 
     private void followUse(List<Keyspace> caches) {
@@ -117,9 +134,11 @@ public final class Evictor implements AutoCloseable {
         }
         basis = null;
         firstExpiryMillis = Long.MAX_VALUE;
+        walkedKeys = 0;
         measured.clear();
         caches.forEach(cache -> measured.put(cache.prefix(), new Measurement(cache)));
         walk(share, (key, record, bytes) -> {
+            walkedKeys++;
             Measurement cache = of(measured, share, key);
             if (cache != null) {
                 cache.add(key, record, bytes);

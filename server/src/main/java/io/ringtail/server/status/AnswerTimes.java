@@ -18,17 +18,18 @@ final class AnswerTimes {
 
     private final Map<String, String> datacenters;
     private final Map<String, NodeReport> reports;
-    private final Map<String, Long> micros = new HashMap<>();
+    private final Map<String, Long> pingMicros = new HashMap<>();
+    private final Map<String, Long> writeMicros = new HashMap<>();
 
     /** Both by the ids of nodes. */
     AnswerTimes(Map<String, String> datacenters, Map<String, NodeReport> reports) {
         this.datacenters = datacenters;
         this.reports = reports;
         Set<String> ids = datacenters.keySet();
-        ids.forEach(id -> micros.put(id, shortest(id, Set.of(), NodeReport.Wait::pingMicros)));
+        ids.forEach(id -> pingMicros.put(id, shortest(id, Set.of(), NodeReport.Wait::pingMicros)));
         // A slow disk shows only in writes, and the only node that sends any may be slow itself.
         Set<String> slow = ids.stream().filter(this::isSlow).collect(Collectors.toSet());
-        ids.forEach(id -> micros.merge(id, shortest(id, slow, NodeReport.Wait::writeMicros), Math::max));
+        ids.forEach(id -> writeMicros.put(id, shortest(id, slow, NodeReport.Wait::writeMicros)));
     }
 
     private Stream<String> neighbours(String id) {
@@ -46,17 +47,33 @@ final class AnswerTimes {
 
     /** 0 if unknown. */
     long micros(String id) {
-        return micros.getOrDefault(id, 0L);
+        return telling(id).getOrDefault(id, 0L);
     }
 
     /** The median of the other nodes; 0 if unknown. */
     long usualMicros(String id) {
-        long[] others = neighbours(id).mapToLong(this::micros).filter(time -> time > 0).sorted().toArray();
-        return others.length == 0 ? 0 : others[(others.length - 1) / 2];
+        return usual(telling(id), id);
     }
 
     boolean isSlow(String id) {
-        long usual = usualMicros(id);
-        return usual > 0 && micros(id) >= Math.max(SLOW_MICROS_MIN, SLOW_FACTOR * usual);
+        return standsOut(telling(id), id);
+    }
+
+    /** Writes of a busy cluster take much longer than pings, so the two are never compared with each other. */
+    private Map<String, Long> telling(String id) {
+        return standsOut(writeMicros, id) ? writeMicros : pingMicros;
+    }
+
+    private long usual(Map<String, Long> micros, String id) {
+        long[] others = neighbours(id).mapToLong(other -> micros.getOrDefault(other, 0L))
+                .filter(time -> time > 0)
+                .sorted()
+                .toArray();
+        return others.length == 0 ? 0 : others[(others.length - 1) / 2];
+    }
+
+    private boolean standsOut(Map<String, Long> micros, String id) {
+        long usual = usual(micros, id);
+        return usual > 0 && micros.getOrDefault(id, 0L) >= Math.max(SLOW_MICROS_MIN, SLOW_FACTOR * usual);
     }
 }

@@ -33,7 +33,13 @@ class AnswerTimesTest {
 
     @Test
     void aSlowDiskShowsInWrites() {
-        assertThat(slow("", pair -> new NodeReport.Wait(200, pair.equals("ab") ? 40_000 : 0))).containsExactly("b");
+        assertThat(slow("", pair -> new NodeReport.Wait(200, pair.equals("ab") ? 40_000 : pair.equals("ac") ? 500 : 0)))
+                .containsExactly("b");
+    }
+
+    @Test
+    void theReplicasOfOneBusyWriterAreNotSlow() {
+        assertThat(slow("", pair -> new NodeReport.Wait(200, pair.startsWith("a") ? 40_000 : 0))).isEmpty();
     }
 
     @Test
