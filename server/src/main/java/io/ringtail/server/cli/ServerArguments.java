@@ -50,6 +50,8 @@ record ServerArguments(@Nullable String file, List<Option> options, boolean asks
             }
             if (name.equals("config") && values.size() == 1) {
                 file = values.getFirst();
+            } else if (name.equals("save") && values.isEmpty()) {
+                options.add(new Option(name, List.of("")));
             } else if (name.equals("help")) {
                 asksForHelp = true;
             } else {

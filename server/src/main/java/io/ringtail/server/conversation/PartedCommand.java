@@ -22,6 +22,7 @@ final class PartedCommand {
     private final EventLoopContext context;
     private final Session client;
     private final Parts parts;
+    private final long startNanos = System.nanoTime();
     private byte[] @Nullable [] replies = new byte[0][];
     private int missing;
 
@@ -50,6 +51,10 @@ final class PartedCommand {
 
     private void carryOut(List<Parts.Part> next) {
         if (next.isEmpty()) {
+            Request logged = parts.logged();
+            if (logged != null) {
+                context.dispatcher.logIfSlow(client, logged, System.nanoTime() - startNanos);
+            }
             byte[] reply = parts.reply();
             client.connection().answerForwarded(reply, 0, reply.length);
             return;
@@ -87,6 +92,7 @@ final class PartedCommand {
         session.name(client.name());
         session.principal(client.principal());
         session.announced(true);
+        session.trying(parts.logged() != null);
         session.state().actFor(client.state());
         if (part.transaction()) {
             for (WatchedKey watched : part.watched()) {

@@ -85,7 +85,7 @@ public final class MigrateCommand {
             throw Restart.Reason.BUSY.restart();
         }
         long clusterId = NodeIds.member(services).ring().topology().clusterId();
-        MovedKeys.Order order = new MovedKeys.Order(target, greeting, copies, replaces);
+        MovedKeys.Order order = new MovedKeys.Order(call.request().copy(), target, greeting, copies, replaces);
         call.session().connection().runParts(new MovedKeys(order, clusterId, call.database(), keys));
         throw Restart.Reason.CALLBACK.restart();
     }

@@ -48,13 +48,18 @@ final class MovedKeys implements Parts {
     private @Nullable String error;
 
     /** @param greeting what the target is sent before the first key; it ends with SELECT */
-    record Order(Endpoint target, List<List<byte[]>> greeting, boolean copies, boolean replaces) {}
+    record Order(Request request, Endpoint target, List<List<byte[]>> greeting, boolean copies, boolean replaces) {}
 
     MovedKeys(Order order, long clusterId, int database, Deque<byte[]> keys) {
         this.order = order;
         this.clusterId = HexFormat.of().toHexDigits(clusterId);
         this.database = database;
         this.keys = keys;
+    }
+
+    @Override
+    public Request logged() {
+        return order.request;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ringtail.server.session;
 import io.ringtail.protocol.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command, or a transaction, whose keys lie in several slots: it is carried out as several ones, each with keys of one
@@ -37,6 +38,11 @@ public interface Parts {
      */
     default boolean blocks() {
         return false;
+    }
+
+    /** What the slow log gets in place of the parts; null if it gets the parts. */
+    default @Nullable Request logged() {
+        return null;
     }
 
     /** The reply to the whole. */

@@ -364,7 +364,7 @@ public final class Session {
         isCounted = counts;
     }
 
-    /** Whether its command will wait if it finds nothing. The slow log gets such a command when it is answered. */
+    /** Whether it runs one try or part of a command, which the slow log gets only when the whole is answered. */
     public boolean isTrying() {
         return isTrying;
     }

@@ -228,7 +228,7 @@ public final class Dispatcher {
         return outcome == Outcome.NEEDS_WORKER ? Outcome.MAY_WAIT : outcome;
     }
 
-    /** For a command that may wait for elements, when it is answered. The wait is no part of {@code nanos}. */
+    /** For a command that was {@linkplain Session#isTrying run in tries or parts}, when it is answered. */
     public void logIfSlow(Session session, Request request, long nanos) {
         if (services.slowLog().wants(nanos)) {
             services.slowLog().add(nanos, SlowLogArguments.of(request), session.peer(), session.name());
