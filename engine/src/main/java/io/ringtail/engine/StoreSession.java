@@ -560,6 +560,7 @@ public final class StoreSession implements AutoCloseable {
             }
             for (int i = 0; i < view.tableArray.length; i++) {
                 if (holdsLater(view.maxHlcs[i], floor)
+                        && (database == ALL_DATABASES || view.tableArray[i].properties().hasDatabase(database))
                         && Long.compareUnsigned(view.maxTokens[i], fromToken) >= 0
                         && Long.compareUnsigned(view.minTokens[i], throughToken) <= 0) {
                     sources.add(behind == null

@@ -27,6 +27,11 @@ public final class DoubleText {
         return fraction(value);
     }
 
+    /** The same with an exponent for round whole numbers, too: {@code 1e+8}. Redis' digests have this form. */
+    public static String shortest(double value) {
+        return value != 0 && Double.isFinite(value) ? fraction(value) : of(value);
+    }
+
     /**
      * The JDK finds the shortest digits (two at least, which shows in the smallest double only); here they are laid out
      * anew.

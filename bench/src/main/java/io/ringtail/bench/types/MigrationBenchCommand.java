@@ -83,6 +83,7 @@ public final class MigrationBenchCommand implements Callable<Integer> {
             measure(table, "export", ours, () -> Export.run(toOurs, file, true, new Progress(System.err)));
             System.out.println(table);
             toOther.call("DEBUG", "RELOAD", "NOSAVE");
+            toOurs.call("SELECT", 0);
             long differing = countDiffering(List.of(toSource, toOurs, toOther));
             System.out.println(differing + " keys differ between the source, Ringtail and the loaded export");
             return differing == 0 ? 0 : 1;

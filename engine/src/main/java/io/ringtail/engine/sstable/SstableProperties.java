@@ -67,6 +67,10 @@ public record SstableProperties(
         return Key.token(minKey, 0);
     }
 
+    public boolean hasDatabase(int database) {
+        return (databases[database / Long.SIZE] & (1L << database)) != 0;
+    }
+
     public long maxToken() {
         return Key.token(maxKey, 0);
     }

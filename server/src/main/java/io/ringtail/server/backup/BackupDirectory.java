@@ -35,12 +35,12 @@ public final class BackupDirectory {
         this.path = path;
     }
 
-    /** Makes the directory if it is missing, for its owner only. */
+    /** Makes the directory if it is missing. Only their owner can read the files. */
     public Closeable lock() throws IOException {
-        if (!Files.exists(path)) {
-            Files.setPosixFilePermissions(Files.createDirectories(path), PosixFilePermissions.fromString("rwx------"));
+        if (!Files.exists(items())) {
+            Files.createDirectories(items());
+            Files.setPosixFilePermissions(items(), PosixFilePermissions.fromString("rwx------"));
         }
-        Files.createDirectories(items());
         return FILES.lock(path);
     }
 

@@ -41,6 +41,8 @@ public final class BackupRun {
     private long renewedNanos = System.nanoTime();
 
     /**
+     * What the operator has asked for.
+     *
      * @param onlyFirst whether the other members are left out
      * @param links whether files are hard-linked where that is possible
      * @param kept how many backups stay

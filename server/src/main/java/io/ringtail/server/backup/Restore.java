@@ -76,6 +76,8 @@ public final class Restore implements Closeable {
     }
 
     /**
+     * Writes the directories, and tells how to start the nodes.
+     *
      * @param places of the new nodes, whose ids do not matter; empty for a single node directly in the target
      * @param replication for the keys of no other keyspace; null for what it was
      */
@@ -173,7 +175,7 @@ public final class Restore implements Closeable {
                     inputs.get(replicas.preference()[i]).record(merged.key(), merged.record());
                 }
                 if (++count % TOLD_RECORDS == 0) {
-                    out.accept("written: " + ((merged.key().token() >>> 32) * 100 >>> 32) + " %");
+                    out.accept("written: " + Math.unsignedMultiplyHigh(merged.key().token(), 100) + " %");
                 }
             }
         } catch (UncheckedIOException e) {

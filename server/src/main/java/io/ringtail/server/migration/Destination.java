@@ -125,7 +125,7 @@ final class Destination {
         }
     }
 
-    /** Runs reads behind all that was sent. */
+    /** Runs requests behind all that was sent. */
     List<Reply> ask(long database, List<List<byte[]>> requests) throws IOException {
         drain();
         server.call("SELECT", database);

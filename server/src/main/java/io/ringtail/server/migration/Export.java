@@ -60,6 +60,9 @@ public final class Export {
         if (directory == null || (Files.exists(file) && !Files.isRegularFile(file))) {
             throw new IOException(file + " is not a regular file");
         }
+        if (!Files.isWritable(directory)) {
+            throw new IOException("cannot write to the directory " + directory);
+        }
         Path temporary = Files.createTempFile(directory, "export-", ".tmp");
         temporary.toFile().deleteOnExit();
         try (FileChannel channel = FileChannel.open(temporary, READ, WRITE)) {

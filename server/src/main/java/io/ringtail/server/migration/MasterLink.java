@@ -94,6 +94,8 @@ final class MasterLink implements Closeable {
     private String synchronize(long offset) throws IOException {
         // Redis 2.8 refuses this, and goes on without it.
         Reply ignored = master.ask("REPLCONF", "capa", "eof", "capa", "psync2");
+        // Without this Valkey 9 sends no fields that expire, and hangs up. Redis refuses it.
+        ignored = master.ask("REPLCONF", "version", "9.0.0");
         master.send(request("PSYNC", history, offset));
         master.flush();
         return line();

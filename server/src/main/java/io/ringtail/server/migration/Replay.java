@@ -43,7 +43,9 @@ final class Replay {
             case "RESTORE", "RESTORE-ASKING" -> restore(words);
             case "HPEXPIREAT" -> expireFields(words);
             case "HSETEX" -> setFields(words);
-            case "XADD", "XTRIM" -> send(withoutLimit(words));
+            case "XDELEX" -> deleteEntries(words, 2);
+            case "XACKDEL" -> deleteEntries(words, 3);
+            case "XADD", "XTRIM" -> send(withPlainOptions(words));
             default -> {
                 note(name, words);
                 send(words);
@@ -155,14 +157,36 @@ final class Replay {
         }
     }
 
-    /** Redis logs a trimming as exact and leaves its LIMIT in, which no client may send. KEEPREF is the default. */
-    private static List<byte[]> withoutLimit(List<byte[]> words) {
+    /** With another option than KEEPREF the command is sent as it is, and reported as unknown. */
+    private void deleteEntries(List<byte[]> words, int options) throws IOException {
+        int ids = Words.upperCase(words, options).equals("KEEPREF") ? options + 1 : options;
+        if (!Words.upperCase(words, ids).equals("IDS") || Words.number(words, ids + 1) != words.size() - ids - 2L) {
+            send(words);
+            return;
+        }
+        for (byte[] id : words.subList(ids + 2, words.size())) {
+            if (options == 2 || wasPending(words.get(1), words.get(2), id)) {
+                send(request("XDEL", words.get(1), id));
+            }
+        }
+    }
+
+    private boolean wasPending(byte[] key, byte[] group, byte[] id) throws IOException {
+        return Replies.number(destination.ask(database, List.of(request("XACK", key, group, id))).getFirst()) > 0;
+    }
+
+    /**
+     * Redis logs a trimming as exact and leaves its LIMIT in, which no client may send. KEEPREF is the default, and
+     * IDMP a condition.
+     */
+    private static List<byte[]> withPlainOptions(List<byte[]> words) {
         int i = 2;
         while (i < words.size()) {
             switch (Words.upperCase(words, i)) {
                 case "NOMKSTREAM" -> i++;
                 case "MAXLEN", "MINID" -> i += Set.of("=", "~").contains(Words.upperCase(words, i + 1)) ? 3 : 2;
-                case "LIMIT" -> words.subList(i, Math.min(words.size(), i + 2)).clear();
+                case "IDMP" -> words.subList(i, Math.min(words.size(), i + 3)).clear();
+                case "LIMIT", "IDMPAUTO" -> words.subList(i, Math.min(words.size(), i + 2)).clear();
                 case "KEEPREF" -> words.remove(i);
                 default -> i = words.size();
             }

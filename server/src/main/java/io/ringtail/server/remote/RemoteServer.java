@@ -104,7 +104,7 @@ public final class RemoteServer implements Closeable {
             // A socket has no timeout for writing.
             CompletableFuture<Boolean> isLate = new CompletableFuture<Boolean>()
                     .completeOnTimeout(true, endpoint.timeoutMillis(), TimeUnit.MILLISECONDS);
-            var unused = isLate.thenAccept(this::closeIf);
+            var _ = isLate.thenAccept(this::closeIf);
             try {
                 outgoing.readBytes(socket.getOutputStream(), Math.min(outgoing.readableBytes(), 4 * BUFFER_BYTES));
             } catch (IOException e) {

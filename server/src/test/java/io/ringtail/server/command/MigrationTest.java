@@ -165,6 +165,15 @@ class MigrationTest {
     }
 
     @Test
+    void commandsOfRedis8AreTranslated() throws IOException {
+        writeLog("", "XADD x KEEPREF IDMP p i 1 a b", "XADD x 2 a b", "XDELEX x IDS 1 2", "MSETEX 1 m 1 EX 900",
+                "SET m 2 IFEQ 1", "ZADD z 100000000 a");
+        assertThat(importFile("log.aof")).isZero();
+        assertThat(ours.ask("XLEN x") + ours.ask("GET m") + ours.ask("TTL m")).isEqualTo(":1\"2\":-1");
+        assertThat(ours.ask("DEBUG DIGEST-VALUE z")).isEqualTo("[dddc2403b2725e5c991f1c5adc90b762a5730adf]");
+    }
+
+    @Test
     void aFileNeitherAdministersTheServerNorDeletesOtherKeys() throws IOException {
         writeLog("", "CONFIG SET slowlog-max-len 3", "JSON.SET j . 1", "SET mine 1");
         assertThat(importFile("log.aof")).isEqualTo(3);

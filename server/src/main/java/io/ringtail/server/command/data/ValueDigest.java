@@ -80,7 +80,7 @@ public final class ValueDigest {
             append(sum, stream.idAt(rank).toString().replace('-', '.').getBytes(US_ASCII));
             stream.fieldsAt(rank).forEach(field -> append(sum, field));
         } else if (tree instanceof OpenSortedSet set) {
-            add(sum, pair(set.at(rank).member(), DoubleText.of(set.score()).getBytes(US_ASCII)));
+            add(sum, pair(set.at(rank).member(), DoubleText.shortest(set.score()).getBytes(US_ASCII)));
         } else {
             append(sum, ((OpenList) tree).at(rank).value());
         }
