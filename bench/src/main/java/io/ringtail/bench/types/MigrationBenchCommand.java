@@ -57,6 +57,9 @@ public final class MigrationBenchCommand implements Callable<Integer> {
     @Option(names = "--keys", paramLabel = "COUNT", description = "Redis needs about 300 bytes for each, twice")
     private int keys = 10_000_000;
 
+    @Option(names = "--no-peer", description = "leave out the import into a Redis")
+    private boolean skipsPeer;
+
     private volatile boolean isLoading = true;
 
     @Override
@@ -77,7 +80,9 @@ public final class MigrationBenchCommand implements Callable<Integer> {
                 toSource.call("EVAL", WRITE, 0, first, Math.min(keys, first + PAGE), 0);
             }
             TextTable table = new TextTable().row("", "keys/s", "per CPU second of the server");
-            measure(table, "import into Redis", other, () -> importUnderLoad(toSource, toOther));
+            if (!skipsPeer) {
+                measure(table, "import into Redis", other, () -> importUnderLoad(toSource, toOther));
+            }
             measure(table, "import into Ringtail", ours, () -> importUnderLoad(toSource, toOurs));
             Path file = other.directory().resolve("dump.rdb");
             measure(table, "export", ours, () -> Export.run(toOurs, file, true, new Progress(System.err)));

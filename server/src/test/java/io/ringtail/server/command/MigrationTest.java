@@ -106,6 +106,20 @@ class MigrationTest {
     }
 
     @Test
+    void whatIsTooLargeForDumpIsExportedInPages() throws IOException {
+        for (int i = 0; i < 300; i++) {
+            String element = i + "x".repeat(5000);
+            ours.askAll(List.of(List.of("RPUSH", "l", element), List.of("ZADD", "z", "" + i, element)));
+        }
+        ours.ask("CONFIG SET proto-max-bulk-len 1mb");
+        assertThat(ours.ask("DUMP z")).contains("too large");
+        assertThat(ringtail("export", directory.resolve("dump.rdb"), "--port", ours.port())).isZero();
+        ours.ask("CONFIG SET proto-max-bulk-len 512mb");
+        redis.ask("DEBUG RELOAD NOSAVE");
+        assertEqual();
+    }
+
+    @Test
     void expiryOfFieldsIsExportedUnlessItIsDropped() throws IOException {
         CLIENTS.open(ours.port(), "HSET h a 1 b 2", "HEXPIRE h 1000 FIELDS 1 a");
         String ends = ours.ask("HPEXPIRETIME h FIELDS 2 a b");
