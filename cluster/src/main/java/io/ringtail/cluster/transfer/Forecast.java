@@ -9,8 +9,7 @@ import java.util.concurrent.TimeUnit;
  * Confined to the control loop.
  */
 public final class Forecast {
-    /** Until so many later hand-overs are done, their time is guessed from the fixed steps of the first ones. */
-    private static final int MEASURED_MIN = 16;
+    /** At first the time of a later hand-over is guessed from that of the first ones. */
     private static final double FIXED_STEPS_FACTOR = 2;
     private static final double COMPARING_SHARE = 0.05;
 
@@ -44,10 +43,12 @@ public final class Forecast {
             done[kind(each)] += each.isDone() ? 1 : 0;
         }
         double first = ticks[0] / Math.max(1, done[0]);
-        double later = done[1] >= MEASURED_MIN
-                ? ticks[1] / done[1]
-                : first * Math.min(1, COMPARING_SHARE + FIXED_STEPS_FACTOR * fixedTicks / ticks[0]);
-        double part = (done[0] * first + done[1] * later) / (wanted[0] * first + wanted[1] * later);
+        double guessed = first * Math.min(1, COMPARING_SHARE + FIXED_STEPS_FACTOR * fixedTicks / ticks[0]);
+        // The first few of the later ones are unlike the rest: they carry what a slower replica has not yet sent.
+        double trust = wanted[0] == 0 ? 1 : done[1] / Math.max(1.0, wanted[1]);
+        double later = trust * ticks[1] / Math.max(1, done[1]) + (1 - trust) * guessed;
+        double left = (wanted[0] - done[0]) * first + (wanted[1] - done[1]) * later;
+        double part = done[0] + done[1] == 0 ? 0 : 1 - left / (left + ticks[0] + ticks[1]);
         return new Headway(part, TimeUnit.NANOSECONDS.toMillis(nowNanos - beganNanos));
     }
 
