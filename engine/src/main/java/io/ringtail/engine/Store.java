@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -95,6 +96,7 @@ public final class Store implements Closeable {
     private final ValueCopies valueCopies = new ValueCopies(this);
     private final SlotChanges changes = new SlotChanges();
     private final CommitLog log;
+    private final Notes notes;
     private final Writability writability;
     private final long recoveryNanos;
 
@@ -155,12 +157,14 @@ public final class Store implements Closeable {
         // By the thread that would unmap them, so never after that.
         tables.forEach(table -> reclaimer.execute(table::mapWhatIsInMemory));
         tables.forEach(Sstable::release);
+        Map<Long, byte[]> noted = new HashMap<>();
         try {
-            log = openLog();
+            log = openLog(noted);
         } catch (IOException | RuntimeException e) {
             releaseView(view);
             throw e;
         }
+        notes = new Notes(noted, log);
         writability = new Writability(log, listener);
         replaying = false;
         if (flusher.flushes() > 0 || !view.full.isEmpty()) {
@@ -230,6 +234,10 @@ public final class Store implements Closeable {
      * fills a store without threads. Durable after {@link #flush}.
      */
     public CommitLogReplay unlogged() {
+        return replayInto(new HashMap<>());
+    }
+
+    private CommitLogReplay replayInto(Map<Long, byte[]> noted) {
         return new CommitLogReplay() {
             @Override
             public void record(Key key, Record record) throws IOException {
@@ -252,10 +260,15 @@ public final class Store implements Closeable {
             public void clear(int database, long hlc) {
                 raiseFloor(database, hlc);
             }
+
+            @Override
+            public void note(long id, byte[] note) {
+                noted.compute(id, (_, _) -> note.length == 0 ? null : note);
+            }
         };
     }
 
-    private CommitLog openLog() throws IOException {
+    private CommitLog openLog(Map<Long, byte[]> noted) throws IOException {
         return CommitLog.open(
                 options.fileSystem(),
                 directory.log(),
@@ -265,7 +278,7 @@ public final class Store implements Closeable {
                         .withDurableUntil(directory.logDurableUntil())
                         .withSources(options.sources().nanos(), options.sources().randoms()),
                 replayStart(),
-                unlogged(),
+                replayInto(noted),
                 writeLock,
                 new LogEvents());
     }
@@ -479,6 +492,10 @@ public final class Store implements Closeable {
         keyListeners = Stream.of(keyListeners).filter(other -> other != told).toArray(KeyListener[]::new);
     }
 
+    public Notes notes() {
+        return notes;
+    }
+
     /** Where the store has changed since. */
     public SlotChanges changes() {
         return changes;
@@ -565,6 +582,9 @@ public final class Store implements Closeable {
         }
         View current = view;
         LogPosition start = replaying ? replayStart() : log.position();
+        if (!replaying) {
+            notes.logAgain();
+        }
         List<MemtableHandle> full = new ArrayList<>(current.full.size() + 1);
         full.add(current.active);
         full.addAll(current.full);

@@ -145,12 +145,16 @@ public final class Server implements AutoCloseable {
         ClusterView cluster = data.cluster();
         if (cluster != null) {
             cluster.node().clusterClientPort(listener.clusterClientPort());
+            cluster.node().leadership().warmsUp(true);
         }
         upkeep.open(services, listener);
         data.start(port);
         services.security().awaitHeard();
         if (data.othersServe()) {
             listener.warmUp(() -> skipsWarmUp);
+        }
+        if (cluster != null) {
+            cluster.node().leadership().warmsUp(false);
         }
         listener.serve();
         upkeep.start(listener);

@@ -73,6 +73,12 @@ class ArchitectureTest {
                             "cluster.message", "cluster.flaw")),
             Map.entry("cluster.clock", List.of()),
             Map.entry(
+                    "cluster.leader",
+                    List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.memory",
+                            "cluster.message",
+                            "cluster.quorum", "cluster.replica", "cluster.ring", "cluster.topology",
+                                    "cluster.transport")),
+            Map.entry(
                     "cluster.gossip",
                     List.of("cluster.clock", "cluster.message", "cluster.topology", "cluster.transport")),
             Map.entry(

@@ -1,8 +1,10 @@
 package io.ringtail.simulation;
 
-import io.ringtail.simulation.world.SimulatedLoop;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.simulation.world.SimulatedLoop;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,4 +60,7 @@ public interface Entrance {
 
     /** Deletes every key there is. */
     void clear(Answer answer);
+
+    /** Sends requests in one piece, at {@code QUORUM}. */
+    void ask(List<List<String>> requests, Consumer<List<Reply>> answer);
 }

@@ -56,6 +56,37 @@ final class FaultPlan {
         return faults;
     }
 
+    /**
+     * Faults for leaders, one after the other, so that a majority mostly works. Links are slow, so entries are long
+     * under way. A node reaches only some replicas, and then dies or stalls; often another one dies as it takes over.
+     */
+    static List<Fault> drawAmbushes(
+            RandomGenerator random, int nodes, long fromNanos, long untilNanos, Set<Kind> allowed) {
+        List<Fault> faults = new ArrayList<>();
+        for (int node = 0; node < nodes; node++) {
+            faults.add(new Fault(
+                    fromNanos, Kind.SLOW_SENDER, node, node, untilNanos - fromNanos, MILLI << random.nextInt(5)));
+        }
+        List<Kind> blows =
+                List.of(Kind.CRASH, Kind.CRASH, Kind.POWER_LOSS, Kind.BREAK_LINKS, Kind.PAUSE, Kind.PARTITION);
+        for (long at = fromNanos; at < untilNanos - 300 * MILLI; at += random.nextLong(200, 600) * MILLI) {
+            int node = random.nextInt(nodes);
+            int other = (node + 1 + random.nextInt(Math.max(1, nodes - 1))) % nodes;
+            int third = random.nextInt(nodes);
+            Kind blow = blows.get(random.nextInt(blows.size()));
+            long blowAt = at + random.nextLong(100 * MILLI);
+            long lasting = blow.canForget() ? random.nextLong(10, 300) * MILLI : random.nextLong(500, 1000) * MILLI;
+            faults.add(new Fault(at, Kind.CUT_ONE_WAY, node, other, 110 * MILLI, 0));
+            faults.add(new Fault(blowAt, blow, node, isBetweenTwo(blow) ? other : node, lasting, 1L << node));
+            if (random.nextBoolean()) {
+                faults.add(new Fault(blowAt + random.nextLong(lasting), Kind.CRASH, third, third, 20 * MILLI, 0));
+            }
+        }
+        faults.removeIf(fault -> !allowed.contains(fault.kind()));
+        faults.sort(Comparator.comparingLong(Fault::atNanos));
+        return faults;
+    }
+
     private static boolean isBetweenTwo(Kind kind) {
         return kind == Kind.CUT_ONE_WAY || kind == Kind.BREAK_LINKS || kind == Kind.SLOW_LINK;
     }

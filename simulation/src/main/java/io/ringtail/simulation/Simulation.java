@@ -1,5 +1,8 @@
 package io.ringtail.simulation;
 
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.simulation.check.BoundsKept;
 import io.ringtail.simulation.check.Convergence;
 import io.ringtail.simulation.check.EveryIncrementCounts;
@@ -22,9 +25,6 @@ import io.ringtail.simulation.check.Version;
 import io.ringtail.simulation.check.Violation;
 import io.ringtail.simulation.check.WalksMeetEveryKey;
 import io.ringtail.simulation.world.SimulatedWorld;
-import io.ringtail.cluster.message.MessageType;
-import io.ringtail.cluster.replica.ReplicaData;
-import io.ringtail.cluster.topology.ConsistencyLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -56,6 +56,11 @@ public final class Simulation {
     private static final int DUPLICATES_ONE_IN = 3;
     private static final double DUPLICATES_MAX = 0.05;
 
+    /** These rely on what links promise: each message arrives once, and in its order. */
+    private static final Set<MessageType> SENT_ONCE =
+            EnumSet.of(
+                    MessageType.FORWARD, MessageType.SUBMIT, MessageType.PROPOSE, MessageType.LOCK, MessageType.LEAD);
+
     private final SimulationOptions options;
     private final SimulatedWorld world;
     private final SimulatedCluster cluster;
@@ -72,6 +77,7 @@ public final class Simulation {
     private final List<Fault> faults = new ArrayList<>();
     private @Nullable FinalState stateBeforeReads;
     private @Nullable List<String> walked;
+    private int strictCommands;
 
     public Simulation(long seed, SimulationOptions options, NodeFactory factory) {
         this.options = options;
@@ -104,21 +110,74 @@ public final class Simulation {
 
     /** Lives the whole run. */
     public SimulationResult run() {
+        return run(() -> {
+            work();
+            settle();
+            readLast();
+            rest();
+            walk();
+            check();
+        });
+    }
+
+    /** In place of {@link #run}: a shorter run, with as many faults, that checks linearizability. */
+    public SimulationResult runStrict() {
+        return run(() -> {
+            long nanos = options.faultSeconds() * SECOND / 3;
+            boolean ambushes = random.nextInt(3) != 0;
+            if (random.nextInt(3) == 0) {
+                // Early, for partitions begin to move only when the members have been the same for a while.
+                StrictClients early = new StrictClients(world, cluster, "early-");
+                early.stop();
+                runUntil(early::isDone);
+                EnumSet<Fault.Kind> changes = kinds();
+                changes.removeIf(kind -> !kind.changesMembers());
+                suffer(FaultPlan.draw(random, 1, world.nowNanos(), world.nowNanos() + STEP_NANOS, changes));
+                runFor(SECOND);
+            }
+            runFor(SECOND / 2);
+            long from = world.nowNanos();
+            suffer(ambushes
+                    ? FaultPlan.drawAmbushes(random, nodes, from, from + nanos, kinds())
+                    : FaultPlan.draw(random, nodes, from, from + nanos, kinds()));
+            StrictClients strict = new StrictClients(world, cluster, "");
+            for (int i = 0; i < options.clients(); i++) {
+                strict.run();
+            }
+            runFor(nanos);
+            cluster.heal();
+            strict.stop();
+            runUntil(() -> strict.isDone() && NothingLeaked.check(leftovers()).isEmpty());
+            violations.addAll(strict.check(hasFaults()));
+            violations.addAll(NothingLeaked.check(leftovers()));
+            strictCommands = strict.askedCount();
+        });
+    }
+
+    private Map<Integer, Map<String, Long>> leftovers() {
+        Map<Integer, Map<String, Long>> leftovers = new TreeMap<>();
+        for (int i = 0; i < cluster.size(); i++) {
+            SimulatedNode node = cluster.node(i);
+            if (node != null && !cluster.isGone(i)) {
+                leftovers.put(i, node.leftovers());
+            }
+        }
+        return leftovers;
+    }
+
+    private SimulationResult run(Runnable onceFormed) {
         try {
             if (form()) {
-                work();
-                settle();
-                readLast();
-                rest();
-                walk();
-                check();
+                onceFormed.run();
             }
         } catch (RuntimeException | AssertionError e) {
             violations.add(thrown(e));
         } finally {
             cluster.close();
         }
-        return new SimulationResult(world.seed(), nodes, history, faults, violations, world.eventsRun(), world.traceHash());
+        int operations = history.operations().size() + strictCommands;
+        return new SimulationResult(
+                world.seed(), nodes, operations, history, faults, violations, world.eventsRun(), world.traceHash());
     }
 
     private static Violation thrown(Throwable e) {
@@ -170,7 +229,7 @@ public final class Simulation {
         boolean hasFaults = hasFaults();
         if (hasFaults && random.nextInt(DUPLICATES_ONE_IN) == 0) {
             double probability = random.nextDouble() * DUPLICATES_MAX;
-            world.network().duplicate(probability, type -> type != MessageType.FORWARD.code());
+            world.network().duplicate(probability, type -> !SENT_ONCE.contains(MessageType.of(type)));
         }
         for (int i = 0; i < options.clients(); i++) {
             SimulatedClient client = new SimulatedClient(world, cluster, workload, history, i);
@@ -345,17 +404,15 @@ public final class Simulation {
         }
         violations.addAll(bounds.check());
         List<RingAgreement.Adoption> last = new ArrayList<>();
-        Map<Integer, Map<String, Long>> leftovers = new TreeMap<>();
         for (int i = 0; i < cluster.size(); i++) {
             if (cluster.isGone(i)) {
                 continue;
             }
             SimulatedNode node = Objects.requireNonNull(cluster.node(i));
             last.add(cluster.adoption(i, node));
-            leftovers.put(i, node.leftovers());
         }
         violations.addAll(RingAgreement.check(cluster.adoptions(), last));
-        violations.addAll(NothingLeaked.check(leftovers));
+        violations.addAll(NothingLeaked.check(leftovers()));
         if (walked != null) {
             violations.addAll(WalksMeetEveryKey.check(walked, state));
         }

@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Spec;
 
 /**
@@ -51,6 +51,9 @@ public final class SimulationCommand implements Callable<Integer> {
             description = "of each cluster (default: 3 to 6, as the seed says)")
     private int nodes;
 
+    @Option(names = "--strict", description = "check that counters, locks, queues and transfers are linearizable")
+    private boolean strict;
+
     @Option(names = "--reference", hidden = true, description = "had a model of a node simulated; without effect")
     private boolean reference;
 
@@ -85,13 +88,15 @@ public final class SimulationCommand implements Callable<Integer> {
         long operations = 0;
         long faults = 0;
         while ((seeds == 0 || run < seeds) && (run == 0 || System.nanoTime() - startNanos < limitNanos)) {
-            SimulationResult result = new Simulation(seed + run, options, factories.get()).run();
+            Simulation simulation = new Simulation(seed + run, options, factories.get());
+            SimulationResult result = strict ? simulation.runStrict() : simulation.run();
             run++;
-            operations += result.history().operations().size();
+            operations += result.operations();
             faults += result.faults().size();
             if (!result.isGood()) {
                 out.print(result.report());
                 out.println("to repeat it: ./ringtail simulate --seed " + result.seed() + " --seeds 1"
+                        + (strict ? " --strict" : "")
                         + (nodes == 0 ? "" : " --nodes " + nodes)
                         + (flaw == null ? "" : " --flaw " + flaw));
                 out.flush();

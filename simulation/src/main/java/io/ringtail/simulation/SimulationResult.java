@@ -14,8 +14,8 @@ import java.util.Set;
  */
 public record SimulationResult(
         long seed,
-        int nodes,
-        History history,
+        int nodes, int operations, History history,
+
         List<Fault> faults,
         List<Violation> violations,
         long events,
@@ -34,7 +34,7 @@ public record SimulationResult(
     public String report() {
         StringBuilder text = new StringBuilder(4096);
         text.append("seed ").append(seed).append(", ").append(nodes).append(" nodes, ");
-        text.append(history.operations().size()).append(" operations, ").append(faults.size()).append(" faults: ");
+        text.append(operations).append(" operations, ").append(faults.size()).append(" faults: ");
         text.append(violations.size()).append(violations.size() == 1 ? " violation" : " violations").append('\n');
         violations.stream().limit(VIOLATIONS_SHOWN).forEach(violation -> text.append(violation).append('\n'));
         text.append("faults:\n");

@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +34,16 @@ public final class SeedRange {
             SimulationOptions options,
             Supplier<NodeFactory> nodes,
             Consumer<SimulationResult> each) {
+        return firstBad(from, through, seed -> new Simulation(seed, options, nodes.get()).run(), each);
+    }
+
+    public static @Nullable SimulationResult firstBad(
+            long from, long through, LongFunction<SimulationResult> run, Consumer<SimulationResult> each) {
         AtomicLong next = new AtomicLong(from);
         AtomicReference<@Nullable SimulationResult> bad = new AtomicReference<>();
         Runnable work = () -> {
             for (long seed = next.getAndIncrement(); seed <= through && bad.get() == null; seed = next.getAndIncrement()) {
-                SimulationResult result = new Simulation(seed, options, nodes.get()).run();
+                SimulationResult result = run.apply(seed);
                 each.accept(result);
                 if (!result.isGood()) {
                     bad.compareAndSet(null, result);

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.ValuePart;
 import java.util.Collection;
@@ -18,6 +19,7 @@ public final class Attempt {
     private static final int RETRIES_MAX = 2000;
     private static final int MEMORY_RETRIES_MAX = 40;
     private static final int MEMORY_RETRY_MILLIS = 50;
+    private static final int LEADER_RETRY_MILLIS = 5;
 
     /** Which reply of the turn is the command's: a failed write is told there. Negative when it has none. */
     public int replyIndex;
@@ -29,6 +31,30 @@ public final class Attempt {
     public boolean writes;
     /** Whether only a replica may run it, under its slot's lock. */
     public boolean needsReplica;
+    /** Whether it runs under locks that leaders have granted, and ends with an entry. */
+    public boolean isLed;
+
+    /** Whether it is led, and has the locks of all slots. */
+    public boolean clears;
+
+    /** Whether its handler has made all its changes without a read. Its records are not fetched ahead then. */
+    public boolean readsNothing;
+
+    /** Whether its changes have to get their versions from this node. */
+    public boolean writesHere;
+
+    /** Whether a read has to run under locks: it has not found its records at one moment, or a key has expired. */
+    boolean locksReads;
+
+    /** Whether it has tried for locks in vain, and waits for them from now on. */
+    public boolean hasLackedLocks;
+
+    /** What a led command reads at, if that is not the connection's level. */
+    @Nullable ConsistencyLevel readLevel;
+
+    /** Until when it waits for a leader; 0 before it has had to. */
+    long leaderDueNanos;
+
     /** How much of large values has to be fetched: all, none, or none if this node has them in memory. */
     public ValuePart wanted = ValuePart.ALL;
 
@@ -46,6 +72,10 @@ public final class Attempt {
 
     public void nextCommand() {
         needsReplica = false;
+        readsNothing = false;
+        locksReads = false;
+        hasLackedLocks = false;
+        leaderDueNanos = 0;
         missedPages = 0;
         fetchedPages = 0;
         retries = 0;
@@ -75,9 +105,9 @@ public final class Attempt {
         return isPlaced;
     }
 
-    /** Whether writers keep freeing the pages that it reads, so that it has to keep them out. */
+    /** Whether writers keep changing what it reads, so that it has to keep them out. */
     public boolean isOvertaken() {
-        return missedPages >= PageRecords.MISSED_UNTIL_LOCKED;
+        return locksReads || missedPages >= PageRecords.MISSED_UNTIL_LOCKED;
     }
 
     /** Counts a restart for {@link Restart.Reason#LATER}; false when there have been too many. */
@@ -91,6 +121,6 @@ public final class Attempt {
     }
 
     public long retryMillis() {
-        return memoryRetries > 0 ? MEMORY_RETRY_MILLIS : 1;
+        return memoryRetries > 0 ? MEMORY_RETRY_MILLIS : leaderDueNanos != 0 ? LEADER_RETRY_MILLIS : 1;
     }
 }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -287,7 +288,32 @@ final class Changes {
         }
     }
 
-    void commit(Commit to) {
+    /** Whether the key of some change is as wanted. A clearing has none. */
+    boolean hasKey(Predicate<Key> wanted) {
+        for (int i = 0; i < count; i++) {
+            if (changes.get(i).kind != Kind.CLEAR && wanted.test(changes.get(i).key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean clears() {
+        return !clears.isEmpty();
+    }
+
+    /** The key of the only change, if that is a value or a tombstone; null otherwise. */
+    @Nullable Key ofSoleRegister() {
+        Change first = changes.getFirst();
+        return count == 1 && first.kind == Kind.RECORD && !first.register.isEmpty() ? first.key : null;
+    }
+
+    /** About what the changes take in a message. */
+    long encodedBytes() {
+        return bytes + borrowedBytes - (long) CHANGE_BYTES * count;
+    }
+
+    void commit(ChangeSink to) {
         try {
             for (int i = 0; i < count; i++) {
                 Change change = changes.get(i);

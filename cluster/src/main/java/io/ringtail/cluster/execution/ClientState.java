@@ -1,6 +1,8 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.leader.Submission;
 import io.ringtail.cluster.quorum.Acceptances;
+import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.ring.TokenRanges;
@@ -24,6 +26,7 @@ public final class ClientState {
     long writtenHlc;
     boolean staysOnLoop;
     @Nullable Suspension suspension;
+    @Nullable Submission submission;
 
     private @Nullable ConsistencyLevel readLevel;
     private @Nullable ConsistencyLevel writeLevel;
@@ -46,6 +49,26 @@ public final class ClientState {
 
     public void writeLevel(@Nullable ConsistencyLevel level) {
         writeLevel = level;
+        // Writes through a leader and past it could overtake each other.
+        unsettled.awaitAll();
+        submission = null;
+    }
+
+    /** What the current command reads at. */
+    @Nullable ConsistencyLevel fetchLevel() {
+        return attempt.readLevel != null ? attempt.readLevel : readLevel;
+    }
+
+    /** One step of a led transaction or script has met what one Redis would not have: none of it is committed. */
+    public void failWhole(QuorumException cause) {
+        if (attempt.isLed && !String.valueOf(cause.getMessage()).startsWith("ERR")) {
+            fetched.failure = cause;
+        }
+    }
+
+    /** See {@link Fetched#lacksLocks}. */
+    public boolean lacksLocks() {
+        return fetched.lacksLocks;
     }
 
     /**
@@ -116,6 +139,7 @@ public final class ClientState {
      */
     public void nextCommand() {
         attempt.nextCommand();
+        writtenHlc = 0;
         if (fetched.count > 0 && --fetched.ahead < 0) {
             fetched.clear();
         }

@@ -5,7 +5,6 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ValuePatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The checks are made while a change is staged, and may throw an error or a {@link Restart}. The writes follow in
  * the same exclusive section, and never restart the command. Confined to its thread.
  */
-public interface Commit {
+public interface Commit extends ChangeSink {
     /** Throws unless the key can be written now. Null stands for all keys of a database. */
     void check(@Nullable Key key);
 
@@ -62,22 +61,6 @@ public interface Commit {
     default void withPages(Runnable writes) {
         writes.run();
     }
-
-    /** Writes the tombstones of pages. */
-    default void bury(FreedPages pages) {
-        Key key = new Key();
-        Record tombstone = pages.tombstone();
-        for (int i = 0; i < pages.ids().size(); i++) {
-            write(pages.key(i, key), tombstone, true);
-        }
-    }
-
-    /** Writes a record. It is whole if it was made of all that is held of the key. */
-    void write(Key key, Record record, boolean isWhole);
-
-    void patch(Key key, ValuePatch patch);
-
-    void clear(int database, long hlc);
 
     /** See {@link Execution#endTurn}. */
     long endTurn();

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.leader.Shards;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.engine.KeyListener;
@@ -46,6 +47,8 @@ public final class Execution implements AutoCloseable {
     private @Nullable Fetcher fetcher;
     private @Nullable Forwarder forwarder;
     private @Nullable ReplicaWaits waits;
+    private @Nullable Moment moment;
+    private @Nullable LedCommit led;
     /** As the command began. */
     private @Nullable Ring ring;
     private boolean isDistributed;
@@ -77,7 +80,9 @@ public final class Execution implements AutoCloseable {
         made.fetcher = new Fetcher(made, peers);
         made.forwarder = new Forwarder(peers);
         made.waits = new ReplicaWaits(peers);
-        made.clusterSource = new FetchedSource(made, peers.quorums());
+        made.moment = new Moment(made, peers.leaders().node);
+        made.clusterSource = new FetchedSource(made, peers.quorums(), made.moment);
+        made.led = new LedCommit(made, peers);
         made.clusterCommit = new ReplicaCommit(made, peers);
         return made;
     }
@@ -114,7 +119,7 @@ public final class Execution implements AutoCloseable {
         return Objects.requireNonNull(forwarder);
     }
 
-    boolean isReplicaOf(Key key) {
+    public boolean isReplicaOf(Key key) {
         Peers others = peers;
         return others == null || others.anyReplica(ring(), key, id -> id == others.selfId());
     }
@@ -212,7 +217,9 @@ public final class Execution implements AutoCloseable {
 
     /** Commits the staged changes as one. They are visible at once, and durable with the {@linkplain #endTurn turn}. */
     public void commit() {
-        overlay.commit();
+        if (!isDistributed || led == null || !led.commit(overlay)) {
+            overlay.commit();
+        }
     }
 
     /** Whether anything was committed since {@link #enter}. */
@@ -254,11 +261,63 @@ public final class Execution implements AutoCloseable {
         }
     }
 
+    // ---- leaders
+
+    /** Whether the client's writes of a key go through its leader. */
+    boolean isLed(Key key) {
+        return peers != null && peers.leaders().node.isActive()
+                && peers.leaders().node.shards().isStrict(key, client.writeLevel(), true);
+    }
+
+    /**
+     * Decides whether a command that is being placed is {@linkplain Attempt#isLed led}: one of its keys is strict.
+     *
+     * @param clears whether it clears a database
+     * @param writes whether it goes by the write level, or by the read level
+     */
+    public boolean leads(List<Key> keys, boolean clears, boolean writes) {
+        return led != null && led.leads(keys, clears, writes);
+    }
+
+    /** Whether keys need one lock of one leader. */
+    public boolean haveOneLock(List<Key> keys) {
+        Shards shards = Objects.requireNonNull(peers).leaders().node.shards();
+        for (int i = 1; i < keys.size(); i++) {
+            if (keys.get(i).slot() != keys.getFirst().slot() || shards.of(keys.get(i)) != shards.of(keys.getFirst())) {
+                return false;
+            }
+        }
+        return !keys.isEmpty();
+    }
+
+    /**
+     * A command has been answered, perhaps with an error. If it was led, the reply waits until its terms are proven.
+     */
+    public void confirm() {
+        if (led != null) {
+            led.confirm(client);
+        }
+    }
+
+    /** Before a handler runs: whether it only reads, and {@link #endReading} may restart it. */
+    public void beginReading(boolean isRead) {
+        if (moment != null) {
+            moment.begin(isRead);
+        }
+    }
+
+    /** Restarts a read whose records may not be of one moment. */
+    public void endReading() {
+        if (isDistributed && moment != null) {
+            moment.end();
+        }
+    }
+
     // ---- scripts
 
     /** Says that the command runs scripts, which may touch any key. Between {@link #enter} and {@link #admit}. */
     public void guardKeys() {
-        overlay.guard = isDistributed ? fetcher().scriptLocks : node.claims;
+        overlay.guard = isDistributed ? fetcher().borrowed : node.claims;
         if (client.attempt.isLong()) {
             if (client.suspension == null) {
                 Set<Long> touched = client.attempt.scripts().touched;
@@ -274,7 +333,7 @@ public final class Execution implements AutoCloseable {
             throw Restart.Reason.LATER.restart();
         }
         overlay.attach(suspension);
-        overlay.guard = isDistributed && fetcher != null ? fetcher.scriptLocks : suspension;
+        overlay.guard = isDistributed && fetcher != null ? fetcher.borrowed : suspension;
     }
 
     /** A script's thread has run a command. Threads that wait for the exclusive section go first. */
@@ -370,7 +429,7 @@ public final class Execution implements AutoCloseable {
 
     /** Whether so much waits for other nodes that this loop's clients should not be read from for a while. */
     public boolean isCongested() {
-        return peers != null && peers.quorums().isCongested();
+        return peers != null && (peers.quorums().isCongested() || peers.leaders().isCongested());
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.leader.Shard;
+import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.nio.ByteBuffer;
@@ -36,6 +38,9 @@ final class Fetched {
         boolean isCompared;
         boolean allAgree;
 
+        /** Whether the second read has found another version. */
+        boolean hasChanged;
+
         boolean hasRecord() {
             return state == State.READ;
         }
@@ -58,7 +63,27 @@ final class Fetched {
     /** How many later commands may use the records: those that had come when the reads began. */
     int ahead;
     int lockedSlot = -1;
-    ScriptLocks.@Nullable Held scriptLocks;
+
+    /** Of the locked slot, and this node's term in it; null for a command that needs no leader. */
+    @Nullable Shard shard;
+
+    long term;
+
+    /** Whether a lock was refused, or is worth nothing: the command has to be placed anew. */
+    boolean lacksLocks;
+
+    /** Whether all entries were read a second time, after the last of them had come; see {@link Moment}. */
+    boolean isVerified;
+
+    boolean wantsVerifying;
+
+    /** See {@link ClientState#failWhole}. */
+    @Nullable QuorumException failure;
+
+    /** Keys that the command has found expired, and that other clocks may not. */
+    final List<Key> ended = new ArrayList<>(0);
+
+    BorrowedLocks.@Nullable Held borrowed;
     /** Whether this node's store shows all that the command has written. */
     boolean isHeldHere = true;
     @Nullable Entry toCompare;
@@ -69,11 +94,11 @@ final class Fetched {
     private @Nullable Map<ByteBuffer, Entry> index;
 
     boolean isLocked() {
-        return lockedSlot >= 0 || (scriptLocks != null && !scriptLocks.slots.isEmpty());
+        return lockedSlot >= 0 || (borrowed != null && !borrowed.slots.isEmpty());
     }
 
     boolean holds(int slot) {
-        return lockedSlot == slot || (scriptLocks != null && scriptLocks.slots.get(slot));
+        return lockedSlot == slot || (borrowed != null && borrowed.slots.get(slot));
     }
 
     /** The entry of a key, a new one if it has none. */
@@ -92,6 +117,8 @@ final class Fetched {
         entry.key.setEncoded(key.bytes(), 0, key.size());
         entry.state = State.AWAITED;
         entry.isCompared = false;
+        entry.hasChanged = false;
+        isVerified = false;
         return entry;
     }
 
@@ -137,6 +164,10 @@ final class Fetched {
             }
         }
         gatherings.clear();
+        ended.clear();
+        failure = null;
+        lacksLocks = false;
+        wantsVerifying = false;
         index = null;
         toCompare = null;
         copy = null;

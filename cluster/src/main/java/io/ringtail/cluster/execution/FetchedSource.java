@@ -23,8 +23,10 @@ final class FetchedSource implements Source {
 
     private final Execution execution;
     private final Quorums quorums;
+    private final Moment moment;
 
-    FetchedSource(Execution execution, Quorums quorums) {
+    FetchedSource(Execution execution, Quorums quorums, Moment moment) {
+        this.moment = moment;
         this.execution = execution;
         this.quorums = quorums;
     }
@@ -38,14 +40,20 @@ final class FetchedSource implements Source {
             read(entry, into, part);
         } else if (attempt.isPlaced) {
             if (!readGathered(client.fetched, key, into)) {
+                if (attempt.isLed) {
+                    execution.fetcher().borrowed.reads(key);
+                }
                 client.fetched.add(key);
                 throw missing(part);
             }
         } else if (!attempt.showsReads
                 || client.unsettled.mayLackWrite(key)
                 || !quorums.readHere(
-                        key, client.readLevel(), into, part, client.unsettled.reads(), attempt.replyIndex)) {
+                        key, client.fetchLevel(), into, part, client.unsettled.reads(), attempt.replyIndex)) {
             throw missing(part);
+        }
+        if (entry != null || !attempt.isPlaced) {
+            moment.read(key, into, entry);
         }
     }
 
@@ -91,6 +99,9 @@ final class FetchedSource implements Source {
     @Override
     public boolean expect(Key key) {
         ClientState client = execution.client;
+        if (client.attempt.isLed && !execution.fetcher().borrowed.covers(key)) {
+            return false;
+        }
         return !client.attempt.isPlaced || client.fetched.add(key).state != Fetched.State.AWAITED;
     }
 
@@ -116,6 +127,7 @@ final class FetchedSource implements Source {
         if (client.attempt.isPlaced) {
             for (MemberGathering gathering : client.fetched.gatherings) {
                 if (gathering.isDone() && gathering.isOf(key, wanted, toChange)) {
+                    moment.walked();
                     return gathering.members();
                 }
             }
@@ -139,7 +151,7 @@ final class FetchedSource implements Source {
         Ring ring = execution.ring();
         Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
         int replicas = ring.replicas(keyspace, key.token()).count();
-        ConsistencyLevel read = Objects.requireNonNullElse(execution.client.readLevel(), keyspace.readLevel());
+        ConsistencyLevel read = Objects.requireNonNullElse(execution.client.fetchLevel(), keyspace.readLevel());
         ConsistencyLevel write = Objects.requireNonNullElse(execution.client.writeLevel(), keyspace.writeLevel());
         return read.scope() == ConsistencyLevel.Scope.ALL
                 && write.scope() == ConsistencyLevel.Scope.ALL

@@ -1,5 +1,9 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.cluster.leader.SlotLocks;
+import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.ReadGroup;
@@ -13,9 +17,9 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +34,7 @@ public final class Fetcher {
     /** Smaller values are fetched even if the command looks at a part of them only. */
     private static final int LEFT_BYTES_MIN = 4096;
 
-    final ScriptLocks scriptLocks;
+    final BorrowedLocks borrowed;
 
     /** Writes whose slot was let go of before they had their quorums, the oldest first. */
     private final ArrayDeque<WriteGroup> releasedEarly = new ArrayDeque<>();
@@ -40,6 +44,8 @@ public final class Fetcher {
     private final long selfId;
     private final Quorums quorums;
     private final SlotLocks locks;
+    private final Leadership leadership;
+    private final ValuePart small = new ValuePart().bytes(0, LEFT_BYTES_MIN - 1);
     private final Loop loop;
     private final FetchedMemory memory;
     private final Record probe = new Record();
@@ -48,10 +54,11 @@ public final class Fetcher {
     Fetcher(Execution execution, Peers peers) {
         this.execution = execution;
         this.peers = peers;
-        this.scriptLocks = new ScriptLocks(execution, peers);
+        this.borrowed = new BorrowedLocks(execution, peers);
         this.selfId = peers.selfId();
         this.quorums = peers.quorums();
-        this.locks = peers.locks();
+        this.locks = peers.leaders().node.locks;
+        this.leadership = peers.leaders().node;
         this.loop = peers.loop();
         this.memory = new FetchedMemory(quorums.memory());
     }
@@ -78,22 +85,22 @@ public final class Fetcher {
         for (int i = 0; i < count; i++) {
             of.add(keys[i]);
         }
-        return (slot < 0 || lock(client, slot)) && ask(client);
+        of.shard = client.attempt.isLed ? leadership.shards().of(keys[0]) : null;
+        return (slot < 0 || lock(client, slot)) && askLocked(client);
     }
 
-    /** {@link #fetch} for a script, under the locks of all its keys' slots. There is always something to wait for. */
+    /** {@link #fetch} under borrowed locks of all its keys' slots. There is always something to wait for. */
     public void fetchLocked(ClientState client, Key[] keys, int count, Runnable resume) {
         Fetched of = client.fetched;
         of.clear();
         memory.addKeys(of, count);
         client.attempt.isPlaced = true;
         of.resume = resume;
-        TreeMap<Integer, Key> bySlot = new TreeMap<>();
-        for (int i = 0; i < count; i++) {
-            bySlot.putIfAbsent(keys[i].slot(), of.add(keys[i]).key);
+        for (int i = 0; i < count && (!client.attempt.readsNothing || client.attempt.readLevel != null); i++) {
+            of.add(keys[i]);
         }
-        scriptLocks.lock(client, bySlot.values().iterator(), true, () -> {
-            if (ask(client)) {
+        borrowed.lock(client, Arrays.asList(keys).subList(0, count), true, () -> {
+            if (askLocked(client)) {
                 resume.run();
             }
         });
@@ -126,14 +133,15 @@ public final class Fetcher {
                 return;
             }
             of.lockedSlot = slot;
-            if (ask(client)) {
+            quorums.beginTurn();
+            if (askLocked(client)) {
                 of.resume.run();
             }
         });
         switch (grant) {
             case NOW -> of.lockedSlot = slot;
             case LATER -> client.note(selfId, "wait for slot", "another command has it");
-            case REFUSED -> throw new QuorumException("ERR too many commands wait for the slot of this key");
+            case REFUSED -> throw new QuorumException(SlotLocks.TOO_MANY);
         }
         return of.isLocked();
     }
@@ -142,7 +150,10 @@ public final class Fetcher {
     public void fetchAhead(ClientState client, Key[] keys, int count, int commands) {
         client.fetched.ahead = commands;
         for (int i = 0; i < count; i++) {
-            client.fetched.add(keys[i]);
+            // No replica shows a write that is on its way to its leader.
+            if (!client.unsettled.hasWrite(keys[i])) {
+                client.fetched.add(keys[i]);
+            }
         }
         boolean ignored = ask(client);
     }
@@ -150,15 +161,19 @@ public final class Fetcher {
     /** Brings what the last attempt at a placed command has missed; whether there is nothing to wait for. */
     public boolean fetchMissing(ClientState client) {
         Fetched of = client.fetched;
-        if (scriptLocks.tryMissing(client)) {
+        if (borrowed.tryMissing(client)) {
             return false;
         }
         MemberGathering gathering = of.pendingGathering();
         int number = of.number;
         if (gathering != null) {
+            of.isVerified = false;
             long nowMillis = execution.section.nowMillis();
-            gathering.begin(quorums, client.readLevel(), nowMillis, () -> of.number != number, of.resume);
+            gathering.begin(quorums, client.fetchLevel(), nowMillis, () -> of.number != number, of.resume);
             return false;
+        }
+        if (of.wantsVerifying) {
+            return verify(client);
         }
         if (of.toCompare != null) {
             return compare(of, of.toCompare);
@@ -228,6 +243,65 @@ public final class Fetcher {
         }
     }
 
+    private boolean askLocked(ClientState client) {
+        Fetched of = client.fetched;
+        if (of.shard != null) {
+            of.term = of.shard.term();
+            of.lacksLocks = of.term == 0;
+        }
+        return of.lacksLocks || ask(client);
+    }
+
+    /** Whether this node leads a key for the command, and nothing but its entries can have changed the key. */
+    private boolean leads(ClientState client, Key key) {
+        Fetched of = client.fetched;
+        return of.shard != null && of.lockedSlot == key.slot() && client.attempt.missedPages == 0
+                && leadership.shards().of(key) == of.shard
+                        && leadership.shards().isPlain(key, client.fetchLevel(), false);
+    }
+
+    /** Takes a record from this node's store, if it is known to be the latest. */
+    private boolean readCurrent(ClientState client, Fetched.Entry entry) {
+        try {
+            if (!leads(client, entry.key) || !quorums.readHeld(entry.key, probe, small) || probe.isPart()) {
+                return false;
+            }
+        } catch (UncheckedIOException e) {
+            // The quorum read meets the damage too, and asks another replica.
+            return false;
+        }
+        if (!leadership.currentKeys().has(entry.key, client.fetched.term, probe)
+                && !leadership.has(Flaw.LEADER_READS_ALONE)) {
+            return false;
+        }
+        entry.record = probe.isEmpty() ? entry.record.clear() : entry.record.copyOf(probe);
+        entry.state = Fetched.State.READ;
+        client.note(selfId, "read here", "the leader knows that it has the latest version");
+        return true;
+    }
+
+    /** Reads the versions of all entries again; whether nothing is left to wait for. */
+    private boolean verify(ClientState client) {
+        Fetched of = client.fetched;
+        int number = of.number;
+        of.wantsVerifying = false;
+        of.isVerified = true;
+        of.outstanding++;
+        for (Fetched.Entry entry : Arrays.asList(of.entries).subList(0, of.count)) {
+            if (entry.hasRecord() && !PageRecords.isPage(entry.key)) {
+                of.outstanding++;
+                quorums.readVersions(entry.key, client.fetchLevel(), loop.nanoTime(), (record, failure) -> {
+                    if (of.number == number) {
+                        entry.hasChanged =
+                                failure != null || !new Digest().set(record).isSameAs(new Digest().set(entry.record));
+                        end(of, entry, Fetched.State.READ);
+                    }
+                });
+            }
+        }
+        return --of.outstanding == 0;
+    }
+
     /** Asks for the entries that are new; whether nothing is left to wait for. */
     private boolean ask(ClientState client) {
         Fetched of = client.fetched;
@@ -235,7 +309,8 @@ public final class Fetcher {
         of.asked = of.count;
         // A command that had to start again gets whole values, and so do the keys that follow the first ones.
         ValuePart wanted = first == 0 && client.attempt.retries == 0 ? client.attempt.wanted : ValuePart.ALL;
-        boolean versionsOnly = wanted == ValuePart.NONE && !of.isLocked();
+        boolean versionsOnly = wanted == ValuePart.NONE
+                && (!of.isLocked() || (client.attempt.isLed && (of.count > 1 || of.shard == null)));
         boolean mayLeave = versionsOnly || (of.isLocked() && wanted != ValuePart.ALL && of.count == 1);
         long nowNanos = loop.nanoTime();
         // One more than there are, so that none of the answers that come at once is taken for the last.
@@ -245,7 +320,7 @@ public final class Fetcher {
                 prefetch(of, i);
             }
             Fetched.Entry entry = of.entries[i];
-            if (entry.state == Fetched.State.AWAITED) {
+            if (entry.state == Fetched.State.AWAITED && !readCurrent(client, entry)) {
                 of.outstanding++;
                 if (!mayLeave || !confirmHeld(client, entry, wanted, versionsOnly)) {
                     read(client, entry, versionsOnly, nowNanos);
@@ -274,7 +349,7 @@ public final class Fetcher {
         ReadListener told = trace == null ? listener : trace.watch(listener);
         try {
             if (versionsOnly) {
-                quorums.readVersions(entry.key, client.readLevel(), nowNanos, told);
+                quorums.readVersions(entry.key, client.fetchLevel(), nowNanos, told);
             } else {
                 quorums.read(entry.key, PageRecords.readLevel(client), nowNanos, told);
             }
@@ -294,7 +369,7 @@ public final class Fetcher {
             return false;
         }
         ReadGroup group = new ReadGroup();
-        if (!quorums.readHere(key, client.readLevel(), entry.record, ValuePart.NONE, group, 0)) {
+        if (!quorums.readHere(key, client.fetchLevel(), entry.record, ValuePart.NONE, group, 0)) {
             return false;
         }
         entry.record.detach();
@@ -326,6 +401,9 @@ public final class Fetcher {
     private void answered(ClientState client, Fetched.Entry entry, Record record, @Nullable String readFailure) {
         Fetched of = client.fetched;
         String failure = readFailure;
+        if (failure == null && leads(client, entry.key)) {
+            leadership.currentKeys().add(entry.key, of.term, record);
+        }
         if (failure != null || record.isEmpty()) {
             entry.record.clear();
         } else if (record.size() <= ReadListener.KEPT_BYTES) {
@@ -372,7 +450,8 @@ public final class Fetcher {
     public void release(ClientState client) {
         Fetched of = client.fetched;
         int slot = of.lockedSlot;
-        WriteGroup writes = client.unsettled.group;
+        // The locks of a led command that has written are with its entry.
+        WriteGroup writes = client.attempt.isLed ? null : client.unsettled.group;
         if (slot >= 0 && (of.isHeldHere || writes == null || writes.isDone())) {
             if (writes != null && releasedEarly.peekLast() != writes) {
                 releasedEarly.add(writes);
@@ -382,9 +461,14 @@ public final class Fetcher {
         } else if (slot >= 0 && writes != null) {
             writes.whenDone(() -> locks.release(slot));
         }
-        ScriptLocks.release(of, writes);
+        BorrowedLocks.release(of, writes);
         client.endSuspension();
         of.lockedSlot = -1;
+        of.shard = null;
+        client.attempt.hasLackedLocks |= of.lacksLocks;
+        client.attempt.isLed = false;
+        client.attempt.clears = false;
+        client.attempt.readLevel = null;
         of.clear();
         client.attempt.isPlaced = false;
     }

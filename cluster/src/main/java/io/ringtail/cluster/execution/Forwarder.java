@@ -1,6 +1,10 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.leader.Claim;
+import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.cluster.leader.Shard;
 import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
@@ -10,15 +14,81 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** Finds the node that runs a command which reads and then writes, and sends it there. Confined to its loop. */
 public final class Forwarder {
     private static final byte[] UNKNOWN_OUTCOME = "-TIMEOUT ".getBytes(StandardCharsets.US_ASCII);
 
+    /** In place of a member: a key has no leader now. */
+    public static final long NOBODY = -1;
+
     private final Peers peers;
 
     Forwarder(Peers peers) {
         this.peers = peers;
+    }
+
+    /**
+     * The node that has the lock of a key for a client's command: 0 when it is this node, or {@link #NOBODY}.
+     *
+     * @throws QuorumException when too few of the key's replicas can be reached
+     */
+    public long place(ClientState client, Key key) {
+        Leadership leadership = peers.leaders().node;
+        if (!leadership.isActive()) {
+            return primary(client, key);
+        }
+        Shard shard = leadership.shards().of(key);
+        long leader = leader(shard);
+        if (!client.attempt.isLed) {
+            // While all is well, commands of all levels meet at one lock.
+            boolean follows = leader != NOBODY && !peers.ringView().ring().datacenters().areSeveral();
+            return follows ? leader : primary(client, key);
+        }
+        RequestTrace trace = client.trace();
+        if (trace != null) {
+            Claim.trace(trace, leadership.routes().of(shard));
+        }
+        if (leader == NOBODY) {
+            peers.quorums().checkWritable(key, ConsistencyLevel.QUORUM);
+        }
+        return leader;
+    }
+
+    long leader(Shard shard) {
+        Claim claim = peers.leaders().leader(peers.leaders().node.routes(), shard);
+        return claim == null ? NOBODY : claim.memberId() == peers.selfId() ? 0 : claim.memberId();
+    }
+
+    /** Counts a command of one of this node's own clients, unless it is being tried again. */
+    public void count(ClientState client) {
+        if (client.attempt.leaderDueNanos == 0) {
+            peers.leaders().countOwnCommand();
+        }
+    }
+
+    /** Whether a command that has found no leader, or no lock, is to try again. */
+    public boolean isPatient(ClientState client) {
+        long nowNanos = peers.loop().nanoTime();
+        Attempt attempt = client.attempt;
+        if (attempt.leaderDueNanos == 0) {
+            attempt.leaderDueNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(peers.leaders().patienceMillis());
+        }
+        return nowNanos - attempt.leaderDueNanos < 0;
+    }
+
+    /** Has a command that a former leader has handed back started again in a moment. */
+    public void retrySoon(ClientState client, Runnable resume) {
+        peers.loop().schedule(resume, client.attempt.retryMillis());
+    }
+
+    /** By which other nodes know a client. */
+    long nameOf(ClientState client) {
+        if (client.copies.clientName == 0) {
+            client.copies.clientName = peers.forwarding().newClientName();
+        }
+        return client.copies.clientName;
     }
 
     /**
@@ -65,9 +135,6 @@ public final class Forwarder {
     public void forward(ClientState client, Key key, long memberId, ByteBuffer command, ForwardListener listener) {
         client.note(memberId, "forward", "it carries out what reads and then writes this key");
         int copies = peers.quorums().quorumOfWrite(key, client.writeLevel());
-        if (client.copies.clientName == 0) {
-            client.copies.clientName = peers.forwarding().newClientName();
-        }
         ForwardListener counting = (reply, at, size) -> {
             // A command that failed has written nothing, unless it says that it does not know.
             int compared = Math.min(size, UNKNOWN_OUTCOME.length);
@@ -77,7 +144,7 @@ public final class Forwarder {
             client.synced.changedElsewhere();
             listener.replied(reply, at, size);
         };
-        long name = client.copies.clientName;
+        long name = nameOf(client);
         if (!peers.forwarding().forward(memberId, name, command, client.attempt.extraMillis, counting)) {
             throw new QuorumException("NOREPLICAS the node that carries out commands on this key cannot be reached");
         }

@@ -2,6 +2,7 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.quorum.MemberSet;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -20,12 +21,12 @@ public interface Forwarding {
     boolean forward(long memberId, long client, ByteBuffer command, long extraMillis, ForwardListener listener);
 
     /**
-     * Asks for the lock of a slot at a member; 0 is this node.
+     * Asks a member, which may be this node, for locks.
      *
-     * @param told once, and not from within this call, whether it is granted
-     * @return gives the lock back, or stops waiting for it. It has to be called in any case
+     * @param wishes in the order of their slots
+     * @param told once, and not from within this call, whether all are granted
      */
-    Runnable lock(long memberId, int slot, boolean waits, Consumer<Boolean> told);
+    Loan borrow(long memberId, List<Loan.Wish> wishes, boolean waits, Consumer<Boolean> told);
 
     /**
      * Asks a member, which may be this one, how many nodes have what it has written for a client.

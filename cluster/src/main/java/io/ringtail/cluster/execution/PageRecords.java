@@ -84,8 +84,8 @@ final class PageRecords implements PageStore {
     /** The level at which the client's command fetches records now. */
     static @Nullable ConsistencyLevel readLevel(ClientState client) {
         int missed = client.attempt.missedPages;
-        if (missed < MISSED_UNTIL_QUORUM || Objects.equals(client.readLevel(), ConsistencyLevel.ALL)) {
-            return client.readLevel();
+        if (missed < MISSED_UNTIL_QUORUM || Objects.equals(client.fetchLevel(), ConsistencyLevel.ALL)) {
+            return client.fetchLevel();
         }
         return missed < MISSED_UNTIL_ALL ? ConsistencyLevel.QUORUM : ConsistencyLevel.ALL;
     }

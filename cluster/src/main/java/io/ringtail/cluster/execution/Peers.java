@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.Reachability;
 import io.ringtail.cluster.ring.ReplicaSet;
@@ -26,7 +27,7 @@ public record Peers(
         Quorums quorums,
         RingView ringView,
         Reachability reachability,
-        SlotLocks locks,
+        Leaders leaders,
         Forwarding forwarding,
         Supplier<@Nullable String> refusal,
         IntFunction<@Nullable String> needs) {

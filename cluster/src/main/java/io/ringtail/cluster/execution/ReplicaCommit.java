@@ -43,6 +43,9 @@ final class ReplicaCommit implements Commit {
         }
         if (key != null) {
             quorums.checkWritable(key, execution.client.writeLevel());
+            if (execution.client.attempt.isLed && !execution.fetcher().borrowed.covers(key)) {
+                throw Restart.Reason.FETCH.restart();
+            }
         }
     }
 
@@ -50,6 +53,11 @@ final class ReplicaCommit implements Commit {
     public void checkState(Key key) {
         Fetched fetched = execution.client.fetched;
         execution.overlay.guardRead(key);
+        if (execution.client.attempt.isLed) {
+            // Its quorum read has shown all earlier entries, so any node may make the next state.
+            check(key);
+            return;
+        }
         if (!fetched.holds(key.slot())) {
             throw (fetched.isLocked() ? Restart.Reason.PARTS : Restart.Reason.LOCK).restart();
         }
@@ -63,6 +71,9 @@ final class ReplicaCommit implements Commit {
 
     @Override
     public Record heldBeside(Key key) {
+        if (!execution.isReplicaOf(key)) {
+            return held.clear();
+        }
         // The fetch brings the record into memory, if it asks this node. The loop waits only when that keeps failing.
         boolean mayWait = execution.client.attempt.retries >= Section.REPEATED_MAX;
         if (!execution.storeSource.tryRead(key, held, ValuePart.ALL, mayWait)) {

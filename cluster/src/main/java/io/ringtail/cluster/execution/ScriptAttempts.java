@@ -13,7 +13,7 @@ public final class ScriptAttempts {
     public final long randomSeed = ThreadLocalRandom.current().nextLong();
 
     /** One key of each slot that it has come upon without the lock, in that order. */
-    final Map<Integer, Key> undeclared = new LinkedHashMap<>();
+    final Map<Loan.Wish, Key> undeclared = new LinkedHashMap<>();
 
     /** Tokens of the keys that it has touched while suspended. */
     final Set<Long> touched = new HashSet<>();

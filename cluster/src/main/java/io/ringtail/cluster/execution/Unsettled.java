@@ -18,9 +18,11 @@ public final class Unsettled {
     @Nullable WriteGroup group;
     /** The last writes with a clearing among them, or with a blind write that waits for {@link SteppedWrites}. */
     @Nullable WriteGroup barrier;
+
+    private boolean awaitsAll;
     /** Those of earlier turns, oldest first; as many as the connection may hold replies. */
     private final ArrayDeque<WriteGroup> unsettled = new ArrayDeque<>(0);
-    /** Keys that are being written without having been read: these writes may yet get a later version. */
+    /** Slots of writes that may yet get a later version, or that no store shows yet. */
     private final FewTokens blind = new FewTokens();
     /** Keys of writes under way that this node does not show. */
     private final FewTokens unheld = new FewTokens();
@@ -31,7 +33,18 @@ public final class Unsettled {
 
     /** Whether such a write may yet be repeated with a later time, which would void what the client writes now. */
     public boolean hasBarrier() {
-        return barrier != null && !barrier.isDone();
+        awaitsAll = awaitsAll && hasWrites();
+        return awaitsAll || (barrier != null && !barrier.isDone());
+    }
+
+    /** Has the next write wait for all earlier ones. */
+    void awaitAll() {
+        awaitsAll = hasWrites();
+    }
+
+    boolean hasWritesOfEarlierTurns() {
+        dropSettled();
+        return !unsettled.isEmpty();
     }
 
     /** The writes of this turn; null when there are none. */
@@ -52,7 +65,7 @@ public final class Unsettled {
     void wrote(Key key, boolean isLocked, boolean isHeld) {
         forgetSettledKeys();
         if (!isLocked) {
-            blind.add(key.token());
+            blind.add(key.slot());
         }
         if (!isHeld) {
             unheld.add(key.token());
@@ -86,7 +99,7 @@ public final class Unsettled {
      */
     public boolean hasWrite(Key key) {
         forgetSettledKeys();
-        return !blind.isEmpty() && blind.mayHave(key.token());
+        return !blind.isEmpty() && blind.mayHave(key.slot());
     }
 
     /** Whether what this node holds of a key may lack what the client has written to it. */

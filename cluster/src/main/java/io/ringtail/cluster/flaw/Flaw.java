@@ -61,5 +61,56 @@ public enum Flaw {
      * Of a key that keeps siblings the new one is sent alone, and says nevertheless that all that its node has ever
      * written of the key is known.
      */
-    SIBLING_SENT_ALONE
+    SIBLING_SENT_ALONE,
+
+    /** Partitions have no leaders, as while an older node is a member. */
+    NO_LEADERS,
+
+    /** A node that starts again has forgotten its terms. */
+    PROMISE_NOT_LOGGED,
+
+    /** A replica accepts entries of a term that it has promised to refuse. */
+    OLD_TERM_ACCEPTED,
+
+    /** A leader puts an entry into its store as it proposes it. */
+    STORED_BEFORE_COMMITTED,
+
+    /** A new leader does not finish the entries that it is told of. */
+    ENTRIES_NOT_ADOPTED,
+
+    /** A new leader finishes entries that an earlier leader has passed over. */
+    VOID_ENTRY_ADOPTED,
+
+    /** A replica forgets an entry as soon as its own store has it. */
+    APPLIED_ENTRY_NOT_KEPT,
+
+    /** A replica answers a read although it has accepted a change of the key that is not in its store. */
+    READ_PASSES_ENTRY,
+
+    /** A leader takes no notice of the clocks of those who elect it or submit writes. */
+    CLOCK_NOT_TOLD,
+
+    /** A command that has changed nothing is answered without a look at the term. */
+    UNCHANGED_UNCONFIRMED,
+
+    /** A leader trusts its own store from the start of its term. */
+    LEADER_READS_ALONE,
+
+    /** A write that has read nothing goes past the leader. */
+    BLIND_WRITE_UNLED,
+
+    /** A write of unknown outcome is submitted again without a look at its key. */
+    UNKNOWN_WRITE_REPEATED,
+
+    /** Each node judges by its own clock whether a key has expired. */
+    END_NOT_WRITTEN,
+
+    /** A read of several records does not check that they were current at one moment. */
+    MOMENT_UNCHECKED,
+
+    /** A leader goes on in its term after an entry or a loan has ended with an unknown outcome. */
+    TERM_OUTLIVES_DOUBT,
+
+    /** A hand-over ends although no leader was elected by the old and the new replicas together. */
+    HANDOVER_UNLED
 }

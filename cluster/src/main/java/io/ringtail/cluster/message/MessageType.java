@@ -81,9 +81,24 @@ public enum MessageType {
     OFFER_REPLY(55),
     /** Users and the secret of the cluster. */
     USERS(56),
-    USERS_REPLY(57);
+    USERS_REPLY(57),
+    /** Entries for the replicas of their partitions to accept. */
+    PROPOSE(60),
+    PROPOSE_REPLY(61),
+    /** Proposals that a majority has in its stores. Not answered. */
+    FORGET(62),
+    /** One step of an election. */
+    ELECT(64),
+    ELECT_REPLY(65),
+    /** What a node leads, and whom it reaches. Not answered. */
+    LEAD(66),
+    /** Asks a leader for a new term, which settles the entries of the old one. Not answered. */
+    RENEW(68),
+    /** Writes that have read nothing, for the leader of their keys. */
+    SUBMIT(70),
+    SUBMIT_REPLY(71);
 
-    private static final @Nullable MessageType[] BY_CODE = new MessageType[64];
+    private static final @Nullable MessageType[] BY_CODE = new MessageType[128];
 
     static {
         for (MessageType type : values()) {

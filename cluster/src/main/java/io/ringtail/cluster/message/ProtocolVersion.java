@@ -47,6 +47,9 @@ public final class ProtocolVersion {
     /** From which on nodes exchange users and secrets, and a forwarded script carries the permissions of its user. */
     public static final int USERS = 11;
 
+    /** From which on partitions have leaders. */
+    public static final int LEADERS = 11;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

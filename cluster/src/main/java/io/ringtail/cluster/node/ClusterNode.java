@@ -4,7 +4,6 @@ import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
-import io.ringtail.cluster.execution.SlotLocks;
 import io.ringtail.cluster.gossip.GossipListener;
 import io.ringtail.cluster.gossip.Gossiper;
 import io.ringtail.cluster.gossip.Liveness;
@@ -12,6 +11,7 @@ import io.ringtail.cluster.gossip.SelfReport;
 import io.ringtail.cluster.hint.HintBatch;
 import io.ringtail.cluster.hint.HintDelivery;
 import io.ringtail.cluster.hint.HintStore;
+import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.cluster.membership.Membership;
 import io.ringtail.cluster.membership.MembershipListener;
@@ -115,7 +115,7 @@ public final class ClusterNode implements RingView {
     private final long selfId;
     private final NodeClock clock;
     private final LocalCoordinator local;
-    private final SlotLocks locks = new SlotLocks();
+    private final Leadership leadership;
     private volatile @Nullable Membership membership;
     private volatile Standing standing = Standing.STRANGER;
     private volatile long clockAheadMillis;
@@ -156,6 +156,7 @@ public final class ClusterNode implements RingView {
                 options.heldElementsMax());
         none = Ring.of(Topology.alone(
                 1, "none", new Member(selfId, "none", 1, 1, 1, ""), 1, List.of(Keyspace.DEFAULT)));
+        leadership = new Leadership(store, this, clock, options.quorums(), place.random().nextLong());
         calls = new Calls(place.transport(), place.loop());
         times = new SettledTimes(options.maxDriftMillis(), options.flaws());
         gossiper = new Gossiper(
@@ -237,6 +238,11 @@ public final class ClusterNode implements RingView {
         }
 
         @Override
+        public boolean isOpenThrough(long hlc) {
+            return leadership.heldThrough(hlc) > 0;
+        }
+
+        @Override
         public long millis() {
             return clock.nowMillis();
         }
@@ -262,6 +268,11 @@ public final class ClusterNode implements RingView {
         @Override
         public Liveness liveness() {
             return gossiper.liveness();
+        }
+
+        @Override
+        public boolean hasLedHandover() {
+            return leadership.hasLedHandover(id -> !gossiper.isDown(id));
         }
 
         @Override
@@ -296,7 +307,7 @@ public final class ClusterNode implements RingView {
         ReentrantLock lock = place.store().writeLock();
         lock.lock();
         try {
-            return place.store().isEmpty() && place.hints().count() == 0;
+            return place.store().isEmpty() && place.hints().count() == 0 && leadership.heldThrough(Long.MAX_VALUE) == 0;
         } finally {
             lock.unlock();
         }
@@ -310,6 +321,7 @@ public final class ClusterNode implements RingView {
         hintDelivery.members(members.stream().mapToLong(Member::id).toArray());
         transfers.ringChanged(ring);
         cleanup.ringChanged(ring);
+        leadership.ringChanged();
         place.store().tombstoneRule(ring.isAlone() ? TombstoneRule.ALONE : times);
     }
 
@@ -348,6 +360,7 @@ public final class ClusterNode implements RingView {
         if (isMember() && !ring().isAlone()) {
             clock.awaitComparison();
         }
+        leadership.start(this::isMember);
         started = true;
         compareClocks();
     }
@@ -399,6 +412,7 @@ public final class ClusterNode implements RingView {
         transfers.stop();
         cleanup.stop();
         rebalancer.stop();
+        leadership.stop();
     }
 
     /**
@@ -409,6 +423,9 @@ public final class ClusterNode implements RingView {
     public DataLoop dataLoop(Loop loop, Transport transport, Runnable beginTurn, ForwardHandler forwarded) {
         DataLoop made = new DataLoop(this, loop, transport, beginTurn, forwarded);
         synchronized (dataLoops) {
+            if (dataLoops.isEmpty()) {
+                made.whenLinkChanges(leadership::linkChanged);
+            }
             dataLoops.add(made);
         }
         return made;
@@ -542,8 +559,8 @@ public final class ClusterNode implements RingView {
         return local;
     }
 
-    SlotLocks locks() {
-        return locks;
+    public Leadership leadership() {
+        return leadership;
     }
 
     /**
@@ -565,7 +582,7 @@ public final class ClusterNode implements RingView {
 
     /** Slots locked by commands under way. */
     public int lockedSlots() {
-        return locks.heldCount();
+        return leadership.locks.heldCount();
     }
 
     /**

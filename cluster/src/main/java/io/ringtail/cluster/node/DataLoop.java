@@ -5,7 +5,9 @@ import io.ringtail.cluster.antientropy.RepairServer;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.ForwardListener;
 import io.ringtail.cluster.execution.Forwarding;
+import io.ringtail.cluster.execution.Loan;
 import io.ringtail.cluster.execution.Peers;
+import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
@@ -57,6 +59,7 @@ public final class DataLoop implements TransportListener, Forwarding {
     private final Quorums quorums;
     private final Replica replica;
     private final Relay relay;
+    private final Leaders leaders;
     private final LentLocks lentLocks;
     private final RepairServer repairs;
     private final Reachability reachability;
@@ -100,16 +103,28 @@ public final class DataLoop implements TransportListener, Forwarding {
         calls = new Calls(transport, loop);
         reachability = id -> transport.isResponsive(id) && !node.liveness().isDown(id);
         HintSink hints = node.hintSink();
-        ReplicaData data = new ReplicaData(node.store(), node.settledTimes(), node.options().flaws());
+        ReplicaData data = new ReplicaData(
+                node.store(), node.settledTimes(), node.leadership().unapplied, node.options().flaws());
         quorums = new Quorums(
                 node.selfId(), calls, loop, node, reachability, data, node.clock(), hints, options, beginTurn);
         replica = new Replica(data, node, node.clock(), hints, options.memory(), loop, beginTurn);
         relay = new Relay(node.selfId(), replica, calls, reachability::isReachable, options.writeTimeoutMillis(), beginTurn);
         repairs = node.antiEntropy().server(loop, beginTurn);
+        leaders = new Leaders(
+                node.leadership(),
+                        new Leaders.Around(loop, calls, quorums, data, reachability, hints, this::acceptances));
         peers = new Peers(
-                node.selfId(), loop, quorums, node, reachability, node.locks(), this, node::refusal, this::needs);
+                node.selfId(), loop, quorums, node, reachability, leaders, this, node::refusal, this::needs);
         execution = Execution.onLoop(node.local(), peers);
         lentLocks = new LentLocks(this, node, forwardTimeoutMillis);
+    }
+
+    private Acceptances acceptances(long memberId, long clientName) {
+        return otherClients.computeIfAbsent(new OtherClient(memberId, clientName), _ -> new Acceptances());
+    }
+
+    public Leaders leaders() {
+        return leaders;
     }
 
     public Calls calls() {
@@ -195,7 +210,9 @@ public final class DataLoop implements TransportListener, Forwarding {
      * sure of its clock. On the loop.
      */
     public boolean canServeAll() {
-        return node.clock().refusal() == null && QuorumsInReach.ofAllPartitions(node.ring(), node.selfId(), reachability);
+        return node.clock().refusal() == null
+                && node.leadership().leaderlessCount() == 0
+                && QuorumsInReach.ofAllPartitions(node.ring(), node.selfId(), reachability);
     }
 
     /** Whether every other member is reached from here. */
@@ -224,15 +241,16 @@ public final class DataLoop implements TransportListener, Forwarding {
         MessageType type = reader.begin(message, offset, size);
         if (type == MessageType.FORWARD) {
             long id = reader.readLong();
-            OtherClient client = new OtherClient(from.memberId(), reader.readLong());
+            Acceptances acceptances = acceptances(from.memberId(), reader.readLong());
             int from0 = reader.skip(reader.remaining());
-            Acceptances acceptances = otherClients.computeIfAbsent(client, unused -> new Acceptances());
             forwardHandler.forwarded(from, id, acceptances, message, from0, offset + size - from0);
         } else if (type == MessageType.COPIES) {
             long id = reader.readLong();
             CopiesMessage.Question asked = CopiesMessage.Question.read(reader);
             tellCopies(from, id, new OtherClient(from.memberId(), asked.client()), asked.sync());
-        } else if (!replica.request(from, type, reader) && !relay.request(from, type, reader) && !repairs.request(from, type, reader)) {
+        } else if (!leaders.request(from, type, reader)
+                && !replica.request(from, type, reader)
+                && !relay.request(from, type, reader) && !repairs.request(from, type, reader)) {
             LinkService service = services.get(type);
             if (service == null) {
                 throw new MalformedMessageException(type + " on a data link");
@@ -262,7 +280,7 @@ public final class DataLoop implements TransportListener, Forwarding {
 
     /** Whether {@link #sendRequests} would have something for other nodes, but little. */
     public boolean hasFewRequests() {
-        return quorums.hasFewRequests();
+        return quorums.hasFewRequests() || leaders.hasFewRequests();
     }
 
     /**
@@ -270,6 +288,7 @@ public final class DataLoop implements TransportListener, Forwarding {
      * since in a sloppy keyspace a hint may be all that a replica has of a write.
      */
     public void sendRequests() {
+        leaders.endTurn();
         quorums.endTurn();
         long position = 0;
         String failure = null;
@@ -292,16 +311,19 @@ public final class DataLoop implements TransportListener, Forwarding {
     public void endTurn(long position, @Nullable String failure) {
         replica.endTurn(position, failure);
         quorums.logged(position, failure);
+        leaders.awaitedLog.logged(position, failure);
     }
 
     public void durable(long position) {
         replica.durable(position);
         quorums.durable(position);
+        leaders.awaitedLog.durable(position);
     }
 
     public void durableNoMore(String failure) {
         replica.durableNoMore(failure);
         quorums.durableNoMore(failure);
+        leaders.awaitedLog.durableNoMore(failure);
     }
 
     /** The log of the hints is durable up to {@code position}. */
@@ -342,6 +364,11 @@ public final class DataLoop implements TransportListener, Forwarding {
             }
 
             @Override
+            public boolean asksLeader() {
+                return true;
+            }
+
+            @Override
             public void failed(long member, boolean timedOut) {
                 String error = "-TIMEOUT the outcome of this command is unknown: the node that carries it out "
                         + (timedOut ? "did not answer within " + timeoutMillis + " ms" : "was lost") + "\r\n";
@@ -351,8 +378,8 @@ public final class DataLoop implements TransportListener, Forwarding {
     }
 
     @Override
-    public Runnable lock(long memberId, int slot, boolean waits, Consumer<Boolean> told) {
-        return lentLocks.borrow(memberId, slot, waits, told);
+    public Loan borrow(long memberId, List<Loan.Wish> wishes, boolean waits, Consumer<Boolean> told) {
+        return lentLocks.borrow(memberId, wishes, waits, told);
     }
 
     @Override

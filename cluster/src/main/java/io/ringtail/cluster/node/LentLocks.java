@@ -1,8 +1,11 @@
 package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.execution.Fetcher;
-import io.ringtail.cluster.execution.Forwarding;
-import io.ringtail.cluster.execution.SlotLocks;
+import io.ringtail.cluster.execution.Loan;
+import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.cluster.leader.Shard;
+import io.ringtail.cluster.leader.SlotLocks;
+import io.ringtail.cluster.leader.SlotLocks.Grant;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
@@ -10,104 +13,166 @@ import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.record.HashSlot;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Slot locks that scripts borrow from primaries, this node included: both sides of LOCK. One for each event loop;
- * confined to it.
+ * Slot locks that commands borrow from leaders and primaries, this node included: both sides of LOCK. A leader lends
+ * its term with them, and the borrower proposes its entry in that term.
  *
- * <p>A loan ends when the borrower says so, or when the connection that it was asked on has closed.
+ * <p>A loan ends when the borrower says so. If the borrower is lost, the terms end before the locks are free. One for
+ * each event loop; confined to it.
  */
 final class LentLocks {
+
     private static final int TRY = 0;
     private static final int WAIT = 1;
-    private static final int RELEASE = 2;
-
+    private static final int END = 2;
+    private static final int END_IN_DOUBT = 3;
     private static final int LOANS_MAX = 1 << 18;
-    private static final int LOOK_MILLIS = 100;
+    private static final int LOOK_MILLIS = 50;
 
-    /** The link is null for this node's own scripts. */
-    private record Loan(@Nullable ReplyPath link, long number, int slot) {}
+    private record Name(ReplyPath link, long number) {}
 
     private final DataLoop links;
     private final ClusterNode node;
+    private final Leadership leadership;
     private final int timeoutMillis;
-
-    /** Each with whether it has its lock, or waits for it. */
-    private final Map<Loan, Boolean> loans = new LinkedHashMap<>();
-
+    private final Map<Name, Lent> loans = new LinkedHashMap<>();
+    private final MessageWriter message = new MessageWriter();
     private long borrowed;
     private boolean looksSoon;
 
     LentLocks(DataLoop links, ClusterNode node, int timeoutMillis) {
         this.links = links;
         this.node = node;
+        this.leadership = node.leadership();
         this.timeoutMillis = timeoutMillis;
         links.serve(MessageType.LOCK, this::request);
     }
 
-    /** See {@link Forwarding#lock}. */
-    Runnable borrow(long memberId, int slot, boolean waits, Consumer<Boolean> told) {
-        Loan loan = new Loan(null, ++borrowed, slot);
-        if (memberId == 0) {
-            lend(loan, waits, isGranted -> links.loop().execute(() -> told.accept(isGranted)));
-            return () -> end(loan);
+    // ---- the borrower
+
+    /** See {@link Forwarding#borrow}. */
+    Loan borrow(long memberId, List<Loan.Wish> wishes, boolean waits, Consumer<Boolean> told) {
+        if (memberId == node.selfId()) {
+            Lent lent = new Lent(wishes, waits, (_, isGranted) -> links.loop().execute(() -> told.accept(isGranted)));
+            lent.goOn();
+            return lent;
         }
-        Calls.Callback callback = new Calls.Callback() {
-            @Override
-            public void replied(long member, MessageType type, MessageReader body) {
-                node.clock().observe(body.readLong());
-                told.accept(body.readBoolean());
+        Borrowed loan = new Borrowed(memberId, wishes.size(), told);
+        MessageWriter out = loan.begin(waits ? WAIT : TRY);
+        for (Loan.Wish wish : wishes) {
+            Shard shard = wish.shard();
+            out.writeVarint(wish.slot()).writeBoolean(shard != null).writeLong(shard == null ? 0 : shard.id);
+        }
+        loan.isSent = links.calls().version(memberId) >= ProtocolVersion.MESSAGES
+                && links.calls().send(memberId, out, timeoutMillis, loan);
+        if (!loan.isSent) {
+            links.loop().execute(() -> told.accept(false));
+        }
+        return loan;
+    }
+
+    private final class Borrowed implements Loan, Calls.Callback {
+        private final long number = ++borrowed;
+        private final long memberId;
+        private final long[] terms;
+        private final Consumer<Boolean> told;
+        private boolean isSent;
+
+        Borrowed(long memberId, int wishes, Consumer<Boolean> told) {
+            this.memberId = memberId;
+            this.terms = new long[wishes];
+            this.told = told;
+        }
+
+        MessageWriter begin(int operation) {
+            return Calls.begin(message, MessageType.LOCK)
+                    .writeByte(operation).writeLong(number).writeLong(node.clock().nowHlc());
+        }
+
+        @Override
+        public void replied(long member, MessageType type, MessageReader body) {
+            boolean isGranted = followsClock(body.readLong()) && body.readBoolean();
+            Arrays.setAll(terms, _ -> isGranted ? body.readLong() : 0);
+            told.accept(isGranted);
+        }
+
+        @Override
+        public void failed(long member, boolean timedOut) {
+            told.accept(false);
+        }
+
+        @Override
+        public boolean asksLeader() {
+            return true;
+        }
+
+        @Override
+        public long term(int wish) {
+            return terms[wish];
+        }
+
+        /** The link's queue may be full. */
+        @Override
+        public void end(boolean isSettled) {
+            if (isSent && !links.calls().tell(memberId, begin(isSettled ? END : END_IN_DOUBT))
+                    && node.ring().topology().indexOf(memberId) >= 0) {
+                links.loop().schedule(() -> end(isSettled), LOOK_MILLIS);
             }
-
-            @Override
-            public void failed(long member, boolean timedOut) {
-                told.accept(false);
-            }
-        };
-        if (links.calls().version(memberId) >= ProtocolVersion.MESSAGES
-                && links.calls().send(memberId, message(waits ? WAIT : TRY, loan), timeoutMillis, callback)) {
-            return () -> giveBack(memberId, loan);
-        }
-        links.loop().execute(() -> told.accept(false));
-        return () -> {};
-    }
-
-    private static MessageWriter message(int operation, Loan loan) {
-        return Calls.begin(new MessageWriter(), MessageType.LOCK)
-                .writeByte(operation)
-                .writeLong(loan.number)
-                .writeVarint(loan.slot);
-    }
-
-    /** The link's queue may be full. */
-    private void giveBack(long memberId, Loan loan) {
-        if (!links.calls().tell(memberId, message(RELEASE, loan)) && node.ring().topology().indexOf(memberId) >= 0) {
-            links.loop().schedule(() -> giveBack(memberId, loan), LOOK_MILLIS);
         }
     }
+
+    /** The next holder of a lock has to write above all earlier holders. */
+    private boolean followsClock(long hlc) {
+        node.clock().observe(hlc);
+        return node.clock().nowHlc() >= hlc;
+    }
+
+    // ---- the lender
 
     private void request(ReplyPath from, long id, MessageReader in) {
-        int operation = in.readVarint(RELEASE);
-        Loan loan = new Loan(from, in.readLong(), in.readVarint(HashSlot.COUNT - 1));
-        in.finish();
-        if (operation == RELEASE) {
-            end(loan);
+        int operation = in.readVarint(END_IN_DOUBT);
+        Name name = new Name(from, in.readLong());
+        boolean isSound = followsClock(in.readLong());
+        if (operation >= END) {
+            end(name, operation == END && isSound);
             return;
         }
-        lend(loan, operation == WAIT, isGranted -> afterLockedWrites(node.dataLoops().iterator(), () -> {
-            MessageWriter answer = Calls.beginReply(new MessageWriter(), MessageType.LOCK_REPLY, id);
-            answer.writeLong(node.clock().nowHlc()).writeBoolean(isGranted);
-            from.send(answer.bytes(), 0, answer.size());
-        }));
-        lookSoon();
+        List<Loan.Wish> wishes = new ArrayList<>();
+        while (in.remaining() > 0) {
+            int slot = in.readVarint(HashSlot.COUNT - 1);
+            boolean isLed = in.readBoolean();
+            Shard shard = leadership.shards().of(in.readLong());
+            isSound &= (!isLed || shard != null) && (wishes.isEmpty() || wishes.getLast().slot() <= slot);
+            wishes.add(new Loan.Wish(slot, isLed ? shard : null));
+        }
+        Lent lent = new Lent(wishes, operation == WAIT, (loan, isGranted) -> {
+            List<DataLoop> earlier = loan.isLed() ? List.of() : node.dataLoops();
+            afterLockedWrites(earlier.iterator(), () -> answer(from, id, loan, isGranted));
+        });
+        if (!isSound || loans.size() >= LOANS_MAX || loans.putIfAbsent(name, lent) != null) {
+            answer(from, id, lent, false);
+        } else {
+            lent.goOn();
+            lookSoon();
+        }
     }
 
-    /** Earlier holders let go when their writes are in this node's store. The borrower may read other replicas. */
+    private void answer(ReplyPath to, long id, Lent loan, boolean isGranted) {
+        Calls.beginReply(message, MessageType.LOCK_REPLY, id).writeLong(node.clock().nowHlc()).writeBoolean(isGranted);
+        Arrays.stream(loan.terms).forEach(message::writeLong);
+        to.send(message.bytes(), 0, message.size());
+    }
+
+    /** Without leaders, holders let go when their writes are in this node's store. The borrower may read others. */
     private void afterLockedWrites(Iterator<DataLoop> loops, Runnable then) {
         if (loops.hasNext()) {
             DataLoop next = loops.next();
@@ -118,32 +183,98 @@ final class LentLocks {
         }
     }
 
-    private void lend(Loan loan, boolean waits, Consumer<Boolean> told) {
-        if (loans.size() >= LOANS_MAX || loans.putIfAbsent(loan, false) != null) {
-            told.accept(false);
-            return;
+    private final class Lent implements Loan {
+        private final List<Wish> wishes;
+        private final long[] terms;
+        private final boolean waits;
+        private final BiConsumer<Lent, Boolean> told;
+
+        /** So many wishes, from the first on, have their locks. */
+        private int taken;
+
+        private boolean isEnded;
+        private boolean isTold;
+
+        Lent(List<Wish> wishes, boolean waits, BiConsumer<Lent, Boolean> told) {
+            this.wishes = wishes;
+            this.terms = new long[wishes.size()];
+            this.waits = waits;
+            this.told = told;
         }
-        SlotLocks locks = node.locks();
-        Runnable granted = () -> {
-            if (loans.replace(loan, false, true)) {
-                told.accept(true);
-            } else {
-                locks.release(loan.slot);
+
+        boolean isLed() {
+            return wishes.isEmpty() || wishes.getFirst().shard() != null;
+        }
+
+        private boolean repeatsSlot(int wish) {
+            return wish > 0 && wishes.get(wish - 1).slot() == wishes.get(wish).slot();
+        }
+
+        void goOn() {
+            SlotLocks locks = leadership.locks;
+            for (; taken < wishes.size(); taken++) {
+                int slot = wishes.get(taken).slot();
+                if (repeatsSlot(taken) || locks.tryAcquire(slot)) {
+                    continue;
+                }
+                Grant grant = waits ? locks.acquire(slot, links.loop(), () -> granted(slot)) : Grant.REFUSED;
+                if (grant == Grant.REFUSED) {
+                    end(true);
+                }
+                if (grant != Grant.NOW) {
+                    return;
+                }
             }
-        };
-        SlotLocks.Grant grant = waits
-                ? locks.acquire(loan.slot, links.loop(), granted)
-                : locks.tryAcquire(loan.slot) ? SlotLocks.Grant.NOW : SlotLocks.Grant.REFUSED;
-        switch (grant) {
-            case NOW -> granted.run();
-            case LATER -> {}
-            case REFUSED -> told.accept(false);
+            for (int i = 0; i < terms.length; i++) {
+                Shard shard = wishes.get(i).shard();
+                terms[i] = shard == null ? 0 : shard.term();
+                if (shard != null && terms[i] == 0) {
+                    end(true);
+                    return;
+                }
+            }
+            isTold = true;
+            told.accept(this, true);
+        }
+
+        private void granted(int slot) {
+            if (isEnded) {
+                leadership.locks.release(slot);
+            } else {
+                taken++;
+                goOn();
+            }
+        }
+
+        @Override
+        public long term(int wish) {
+            return terms[wish];
+        }
+
+        @Override
+        public void end(boolean isSettled) {
+            isEnded = true;
+            while (taken > 0) {
+                Wish wish = wishes.get(--taken);
+                if (wish.shard() != null) {
+                    leadership.currentKeys().forget(wish.slot());
+                    leadership.doubt(wish.shard(), isSettled ? 0 : terms[taken]);
+                }
+                if (!repeatsSlot(taken)) {
+                    leadership.locks.release(wish.slot());
+                }
+            }
+            if (!isTold) {
+                isTold = true;
+                told.accept(this, false);
+            }
         }
     }
 
-    private void end(Loan loan) {
-        if (Boolean.TRUE.equals(loans.remove(loan))) {
-            node.locks().release(loan.slot);
+    private void end(Name name, boolean isSettled) {
+        Lent lent = loans.remove(name);
+        if (lent != null) {
+            lent.end(isSettled);
         }
     }
 
@@ -154,8 +285,13 @@ final class LentLocks {
         }
     }
 
+    /** Only a term makes it safe to take a lock from a borrower that may be alive. */
     private void endOrphans() {
-        loans.keySet().stream().filter(loan -> loan.link != null && !loan.link.isOpen()).toList().forEach(this::end);
+        new LinkedHashMap<>(loans).forEach((name, lent) -> {
+            if (!name.link.isOpen() || (lent.isLed() && !links.reaches(name.link.memberId()))) {
+                end(name, false);
+            }
+        });
         looksSoon = false;
         lookSoon();
     }

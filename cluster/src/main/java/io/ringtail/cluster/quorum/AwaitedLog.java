@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * synced past a position, the operations up to it go on, in order. Confined to the loop. At most as many wait as there
  * are operations under way.
  */
-final class AwaitedLog {
+public final class AwaitedLog {
     /** Something that waits. Told once. */
     @FunctionalInterface
-    interface Waiter {
+    public interface Waiter {
         /** @param failure why it will not become durable; null when it is */
         void settled(@Nullable String failure);
     }
@@ -29,7 +29,7 @@ final class AwaitedLog {
     private long durablePosition;
 
     /** Has {@code waiter} told when the end of this turn is durable. */
-    void add(Waiter waiter) {
+    public void add(Waiter waiter) {
         inTurn.add(waiter);
     }
 
@@ -44,7 +44,7 @@ final class AwaitedLog {
      * @param position that must be durable, 0 when it counts as it is
      * @param failure why the log did not take it; null when it did
      */
-    void logged(long position, @Nullable String failure) {
+    public void logged(long position, @Nullable String failure) {
         if (inTurn.isEmpty()) {
             return;
         }
@@ -62,7 +62,7 @@ final class AwaitedLog {
     }
 
     /** The log is durable up to {@code position}. */
-    void durable(long position) {
+    public void durable(long position) {
         durablePosition = Math.max(durablePosition, position);
         Wait oldest;
         while ((oldest = unsynced.peek()) != null && oldest.position <= durablePosition) {
@@ -72,7 +72,7 @@ final class AwaitedLog {
     }
 
     /** The log will not become durable any more. */
-    void durableNoMore(String failure) {
+    public void durableNoMore(String failure) {
         Wait oldest;
         while ((oldest = unsynced.poll()) != null) {
             oldest.waiter.settled(failure);

@@ -69,8 +69,19 @@ final class Clearing {
     }
 
     void clear(int database, long hlc, WriteGroup group, int replyIndex) {
-        Ring ring = ringView.ring();
-        Attempt attempt = new Attempt(ring, database, hlc, group, replyIndex);
+        Attempt attempt = new Attempt(ringView.ring(), database, hlc, group, replyIndex);
+        check(attempt);
+        group.began();
+        attempt.tell(group.acceptances());
+        attempt.begin();
+    }
+
+    void check() {
+        check(new Attempt(ringView.ring(), 0, 0, new WriteGroup(), 0));
+    }
+
+    private void check(Attempt attempt) {
+        Ring ring = attempt.ring;
         Set<Long> unreachable = new HashSet<>();
         for (Member member : ring.topology().members()) {
             if (member.id() != selfId && !reachability.isReachable(member.id())) {
@@ -81,9 +92,6 @@ final class Clearing {
             throw new QuorumException("NOREPLICAS too few members can be reached to clear a database: "
                     + unreachable.size() + " of " + ring.topology().members().size() + " cannot");
         }
-        group.began();
-        attempt.tell(group.acceptances());
-        attempt.begin();
     }
 
     /** One clearing under way. */
@@ -200,7 +208,12 @@ final class Clearing {
             for (int partition = 0; partition < ring.topology().partitions(); partition++) {
                 for (Keyspace keyspace : keyspaces) {
                     ReplicaSet replicaSet = ring.replicasOf(keyspace, partition);
-                    if ((sloppyToo || !keyspace.sloppy()) && !suffices(replicaSet, keyspace.writeLevel(), without)) {
+                    // A new leader that finishes it for no client must not depend on more than a majority.
+                    boolean isAdopted = group.isCommitted() && group.acceptances() == null;
+                    ConsistencyLevel level = isAdopted && replicaSet.isMajority(keyspace.writeLevel())
+                            ? ConsistencyLevel.QUORUM
+                            : keyspace.writeLevel();
+                    if ((sloppyToo || !keyspace.sloppy()) && !suffices(replicaSet, level, without)) {
                         return false;
                     }
                 }
@@ -257,7 +270,7 @@ final class Clearing {
             if (unanswered > 0 || ended) {
                 return;
             }
-            if (!repeated && Long.compareUnsigned(latest, hlc) > 0) {
+            if (!repeated && !group.isCommitted() && Long.compareUnsigned(latest, hlc) > 0) {
                 // What comes to be written with later times from now on was not acknowledged when this began.
                 repeated = true;
                 if (acceptances != null) {

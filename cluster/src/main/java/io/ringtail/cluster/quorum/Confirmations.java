@@ -106,7 +106,8 @@ final class Confirmations {
         Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
         ReplicaSet replicaSet = ring.replicas(keyspace, key.token());
         Plan plan = plan(ring, keyspace, replicaSet, level == null ? keyspace.readLevel() : level);
-        if (!plan.possible || !data.read(key, into, part)) {
+        if (!plan.possible || (plan.count > 0 && data.unapplied().mayHave(key.token()))
+                || !data.read(key, into, part)) {
             return false;
         }
         long newest = into.maxHlc();

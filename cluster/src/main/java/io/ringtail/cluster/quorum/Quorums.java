@@ -196,6 +196,11 @@ public final class Quorums {
         walks.page(request, level, listener);
     }
 
+    /** Throws when too few members can be reached for {@link #clear}. */
+    public void checkClearable() {
+        clearing.check();
+    }
+
     /** Throws when there is no memory for so many writes under way at a time. */
     public void checkRoomForWrites(int count) {
         long bytes = (long) count * Writes.OPERATION_BYTES;
@@ -358,5 +363,10 @@ public final class Quorums {
     /** The mean time a member takes to answer a write. */
     public long writeMicros(long memberId) {
         return writes.latency().meanMicros(memberId);
+    }
+
+    /** Counts the answer to a proposal for {@link #writeMicros}. */
+    public void noteWriteLatency(long memberId, long nanos) {
+        writes.latency().note(memberId, nanos);
     }
 }

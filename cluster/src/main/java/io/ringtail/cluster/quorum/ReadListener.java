@@ -20,4 +20,9 @@ public interface ReadListener {
     default @Nullable RequestTrace trace() {
         return null;
     }
+
+    /** Whether the read serves the entry that other reads of its key wait for. */
+    default boolean passesEntries() {
+        return false;
+    }
 }

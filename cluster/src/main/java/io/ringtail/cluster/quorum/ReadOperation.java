@@ -86,6 +86,9 @@ final class ReadOperation {
      * out to differ.
      */
     boolean leavesValue;
+
+    /** Whether replicas first wait for the entries that they have accepted. */
+    boolean isStrict;
     /** A record was left out of the merge, because that needs its value. */
     boolean lacksValue;
     boolean hasRecord;

@@ -9,6 +9,7 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.replica.ReplicaClock;
 import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;
@@ -22,6 +23,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +68,6 @@ final class Reads {
             this.listener = listener;
         }
     }
-
 
     private final long selfId;
     private final Calls calls;
@@ -213,6 +214,8 @@ final class Reads {
         int[] preference = replicaSet.preference();
         ConsistencyLevel level = operation.level == null ? keyspace.readLevel() : operation.level;
         Requirement requirement = Quota.of(ring, replicaSet, level, selfId);
+        operation.isStrict = !keyspace.sloppy() && replicaSet.isMajority(level)
+                && !(operation.listener != null && operation.listener.passesEntries());
         if (replicaSet.isJoint() && !keyspace.sloppy()) {
             operation.sides = new BothSides(ring, replicaSet, requirement, level);
         }
@@ -380,6 +383,41 @@ final class Reads {
         }
         operation.states[candidate] = ReadOperation.ASKED;
         operation.outstanding++;
+        if (!operation.isStrict || !data.unapplied().mayHave(operation.key.token())) {
+            readStore(operation, candidate);
+            return;
+        }
+        if (operation.trace != null) {
+            operation.trace.note(selfId, "wait for entry", "a change of the key is under way");
+        }
+        int attempt = operation.attempt;
+        data.unapplied().await(operation.key.token(), loop, isSettled -> {
+            outboxes.beginTurn();
+            if (operation.attempt == attempt && !isSettled) {
+                fail(operation, candidate, UnappliedKeys.UNSETTLED, true);
+            } else if (operation.attempt == attempt) {
+                readSettled(operation, candidate);
+            }
+        });
+    }
+
+    private void readSettled(ReadOperation operation, int candidate) {
+        int attempt = operation.attempt;
+        try {
+            readStore(operation, candidate);
+        } catch (UncheckedIOException | OutOfMemoryError e) {
+            fail(operation, candidate, "this node cannot read its data", false);
+        }
+        if (operation.attempt == attempt) {
+            evaluate(operation);
+        }
+    }
+
+    private static int strictFlag(ReadOperation operation) {
+        return operation.isStrict ? Replica.ENTRY_STRICT : 0;
+    }
+
+    private void readStore(ReadOperation operation, int candidate) {
         ValuePart part = operation.leavesValue ? ValuePart.NONE : ValuePart.ALL;
         if (data.read(operation.key, record, part)) {
             answeredHere(operation, candidate, record);
@@ -454,7 +492,7 @@ final class Reads {
             outbox.readsEpoch = operation.epoch;
         }
         MessageWriter message = outbox.addRead(operation, candidate);
-        message.writeByte(flags).writeKey(operation.key);
+        message.writeByte(flags | strictFlag(operation)).writeKey(operation.key);
         if (outbox.readsAreMany()) {
             // On an ordered link a read finds what was written before it.
             writes.send(outbox);
@@ -470,7 +508,9 @@ final class Reads {
         Outbox alone = new Outbox(memberId);
         alone.readsEpoch = operation.epoch;
         int wanted = operation.tellsVersions[candidate] ? Replica.ENTRY_DIGEST : recordFlags(operation);
-        alone.addRead(operation, candidate).writeByte(Replica.ENTRY_MAY_BLOCK | wanted).writeKey(operation.key);
+        alone.addRead(operation, candidate)
+                .writeByte(Replica.ENTRY_MAY_BLOCK | wanted | strictFlag(operation))
+                .writeKey(operation.key);
         send(alone);
     }
 

@@ -7,6 +7,7 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.replica.ReplicaClock;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.replica.ReplicaScan;
+import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
@@ -197,6 +198,21 @@ final class Walks {
         }
 
         private void readHere(ReplicaScan.Request request) {
+            if (request.fromToken() != request.throughToken() || !data.unapplied().mayHave(request.fromToken())) {
+                readStore(request);
+                return;
+            }
+            int asked = round;
+            data.unapplied().await(request.fromToken(), loop, isSettled -> {
+                if (asked == round && !ended && isSettled) {
+                    readStore(request);
+                } else if (asked == round && !ended) {
+                    failedAt(selfId, UnappliedKeys.UNSETTLED);
+                }
+            });
+        }
+
+        private void readStore(ReplicaScan.Request request) {
             int asked = round;
             boolean taken = loop.offload(() -> {
                 byte[] page;

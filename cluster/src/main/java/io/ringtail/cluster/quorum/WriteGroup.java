@@ -17,6 +17,7 @@ public final class WriteGroup {
     private @Nullable RequestTrace trace;
 
     private boolean isStep;
+    private boolean isCommitted;
     private int pending;
     private @Nullable Runnable whenDone;
     private @Nullable Runnable alsoWhenDone;
@@ -32,7 +33,7 @@ public final class WriteGroup {
         this.acceptances = acceptances;
     }
 
-    @Nullable Acceptances acceptances() {
+    public @Nullable Acceptances acceptances() {
         return acceptances;
     }
 
@@ -40,7 +41,7 @@ public final class WriteGroup {
         trace = of;
     }
 
-    @Nullable RequestTrace trace() {
+    public @Nullable RequestTrace trace() {
         return trace;
     }
 
@@ -53,6 +54,19 @@ public final class WriteGroup {
         step.trace = trace;
         step.isStep = true;
         return step;
+    }
+
+    /** A group of the same client for the records of a committed entry. They keep their versions. */
+    public WriteGroup ofCommitted() {
+        WriteGroup step = new WriteGroup(acceptances);
+        step.trace = trace;
+        step.isStep = true;
+        step.isCommitted = true;
+        return step;
+    }
+
+    boolean isCommitted() {
+        return isCommitted;
     }
 
     /** @param failure of the step; null if it went well */
@@ -69,11 +83,11 @@ public final class WriteGroup {
         return isStep;
     }
 
-    void began() {
+    public void began() {
         pending++;
     }
 
-    void ended() {
+    public void ended() {
         pending--;
         if (pending > 0) {
             return;
@@ -90,7 +104,7 @@ public final class WriteGroup {
         }
     }
 
-    void failed(int replyIndex, String error) {
+    public void failed(int replyIndex, String error) {
         List<Failure> known = failures;
         if (known == null) {
             known = new ArrayList<>();

@@ -91,6 +91,9 @@ final class WriteOperation {
      * counts as having come just before that one. A later version could undo a command that has read the key since.
      */
     boolean computed;
+
+    /** Whether it is part of a committed entry. Replicas take it as a copy, however old it is. */
+    boolean committed;
     /**
      * Whether the record is the whole state of a key that keeps siblings. A version that hides this one was written
      * after reading it. So the record never gets a later version, which would claim to supersede what has been written
@@ -135,6 +138,10 @@ final class WriteOperation {
     int repairAttempt;
     /** What the connection asked for; null is what the keyspace says. */
     @Nullable ConsistencyLevel level;
+
+    boolean isNew() {
+        return repairOf == null && !committed;
+    }
 
     void tell(@Nullable Acceptances of) {
         acceptances = of;
@@ -365,7 +372,7 @@ final class WriteOperation {
      * one has not been brought.
      */
     boolean isOvertaken(int target) {
-        return computed && (causal || standsFor[target] == 0);
+        return computed && (causal || committed || standsFor[target] == 0);
     }
 
     /**
@@ -373,7 +380,7 @@ final class WriteOperation {
      * not seen.
      */
     boolean mayBeRevised() {
-        return !causal && (!computed || sloppy);
+        return !causal && !committed && (!computed || sloppy);
     }
 
     /** Whether the targets that have not said no are too few. */
@@ -422,6 +429,7 @@ final class WriteOperation {
         uncertain = false;
         sloppy = false;
         computed = false;
+        committed = false;
         causal = false;
         decidedByVersion = false;
         isPatch = false;

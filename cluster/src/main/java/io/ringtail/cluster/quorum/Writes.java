@@ -315,6 +315,7 @@ final class Writes {
     private void tellOf(WriteOperation operation, WriteGroup group, int replyIndex, @Nullable ConsistencyLevel level) {
         operation.group = group;
         operation.late = group.isStep();
+        operation.committed = group.isCommitted();
         operation.trace = group.trace();
         operation.replyIndex = replyIndex;
         operation.level = level;
@@ -703,7 +704,7 @@ final class Writes {
         Acceptance acceptance;
         try {
             clock.observe(version.maxHlc());
-            acceptance = data.accept(written, version, operation.repairOf == null);
+            acceptance = data.accept(written, version, operation.isNew());
         } finally {
             data.unlock();
         }
@@ -762,7 +763,7 @@ final class Writes {
         Record copiedRecord = new Record().copyOf(version);
         int attempt = operation.attempt;
         long epoch = operation.epoch;
-        boolean isNew = operation.repairOf == null;
+        boolean isNew = operation.isNew();
         boolean taken = loop.offload(() -> {
             ReplicaData.Settled settled =
                     data.acceptWaiting(copiedKey, copiedRecord, isNew, () -> ringView.ring().epoch() == epoch);
@@ -814,7 +815,8 @@ final class Writes {
                 return;
             }
         }
-        if (hiddenBy != StoreSession.CLOSED_ACTOR && operation.isOvertaken(target) && !clock.isTooFarAhead(hiddenByHlc)) {
+        if (hiddenBy != StoreSession.CLOSED_ACTOR && operation.isOvertaken(target)
+                && (operation.committed || !clock.isTooFarAhead(hiddenByHlc))) {
             overtaken(operation, target);
             return;
         }
@@ -863,7 +865,8 @@ final class Writes {
             outbox.epoch = operation.epoch;
         }
         WriteOperation.Chunk chunk = chunkOf(operation);
-        outbox.add(operation, relay).writeByte(Replica.ENTRY_NEW).writeRaw(chunk.writer.bytes(), operation.offset, operation.size);
+        outbox.add(operation, relay).writeByte(newFlag(operation))
+                .writeRaw(chunk.writer.bytes(), operation.offset, operation.size);
         if (operation.trace != null) {
             operation.trace.note(relayId, "send", null);
         }
@@ -879,6 +882,10 @@ final class Writes {
         if (outbox.isFull()) {
             send(outbox);
         }
+    }
+
+    private static int newFlag(WriteOperation operation) {
+        return operation.isNew() ? Replica.ENTRY_NEW : 0;
     }
 
     private static WriteOperation.Chunk chunkOf(WriteOperation operation) {
@@ -900,7 +907,7 @@ final class Writes {
             operation.trace.note(
                     operation.targets[target], "send", standsFor == 0 ? null : String.format(Locale.ROOT, "stands in for %012x", standsFor));
         }
-        int flags = (operation.repairOf == null ? Replica.ENTRY_NEW : 0) | (operation.isPatch ? Replica.ENTRY_PATCH : 0);
+        int flags = newFlag(operation) | (operation.isPatch ? Replica.ENTRY_PATCH : 0);
         if (standsFor == 0 && chunkOf(operation).isMessage) {
             // On an ordered link what was written before it goes first.
             send(outbox);
@@ -1213,7 +1220,7 @@ final class Writes {
                     operation.uncertain |= uncertain;
                     WriteOperation.Chunk chunk = chunkOf(operation);
                     alone.addWrite(operation, target)
-                            .writeByte(Replica.ENTRY_NEW)
+                            .writeByte(newFlag(operation))
                             .writeRaw(chunk.writer.bytes(), operation.offset, operation.size);
                     if (operation.trace != null) {
                         operation.trace.note(memberId, "send", "the relay has not passed it on");
@@ -1308,8 +1315,7 @@ final class Writes {
      * which nobody has read for it.
      */
     private void checkPolicy(WriteOperation operation, Key written) {
-        if (operation.decidedByVersion
-                && !operation.causal
+        if (operation.decidedByVersion && !operation.causal && !operation.committed
                 && ringView.ring().keepsSiblings(written.bytes(), written.userKeyOffset(), written.userKeySize())) {
             throw new QuorumException("its keyspace has come to keep siblings meanwhile, send it again");
         }

@@ -184,6 +184,15 @@ public final class NodeClock implements ReplicaClock {
         return (long) LAST.getAcquire(this);
     }
 
+    /**
+     * Takes note of a time that this node has logged in an earlier run, outside of any record. The caller holds the
+     * lock.
+     */
+    public void restore(long hlc) {
+        REACHED_MILLIS.setRelease(this, Math.max(reachedMillis, HybridLogicalClock.millis(hlc)));
+        observe(hlc);
+    }
+
     /** Grows whenever something may have been written here. */
     public long changes() {
         return (long) CHANGES.getAcquire(this);

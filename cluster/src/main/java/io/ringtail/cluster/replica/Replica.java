@@ -68,6 +68,9 @@ public final class Replica implements AutoCloseable {
      */
     public static final int ENTRY_LEAVES_VALUE = 4;
 
+    /** Of a read's entry: it is part of a majority, and waits for {@link UnappliedKeys}. */
+    public static final int ENTRY_STRICT = 8;
+
     /**
      * In a read's answer: the versions; the record; to be asked again with {@link #ENTRY_MAY_BLOCK}; the disk failed;
      * the record without its value.
@@ -617,13 +620,35 @@ public final class Replica implements AutoCloseable {
         if (waiting == null || waitingKeys == null) {
             atTurnEnd(reply);
         } else {
-            readCold(reply, waiting, waitingKeys, waitingBytes, MEMORY_LOOKS);
+            readLater(reply, waiting, waitingKeys, waitingBytes);
         }
+    }
+
+    private void readLater(Reply reply, List<Integer> flags, List<Key> keys, long bytes) {
+        boolean isStrict = (flags.getFirst() & ENTRY_STRICT) != 0;
+        whenApplied(reply, isStrict, keys.getFirst().token(), () -> readCold(reply, flags, keys, bytes, MEMORY_LOOKS));
+    }
+
+    private void whenApplied(Reply reply, boolean waits, long token, Runnable read) {
+        if (!waits || !data.unapplied().mayHave(token)) {
+            read.run();
+            return;
+        }
+        data.unapplied().await(token, loop, isSettled -> {
+            if (isSettled) {
+                read.run();
+            } else {
+                refuse(reply.path, reply.type, reply.id, ReplyStatus.REFUSED, UnappliedKeys.UNSETTLED);
+            }
+        });
     }
 
     /** Reads what an entry asks for; false when that would have to wait for the disk. */
     private boolean read(Key key, int flags) {
         Record ignored = record.clear();
+        if ((flags & ENTRY_STRICT) != 0 && data.unapplied().mayHave(key.token())) {
+            return false;
+        }
         if ((flags & (ENTRY_DIGEST | ENTRY_LEAVES_VALUE)) == 0) {
             return data.read(key, record, beginning) && !record.isPart();
         }
@@ -722,7 +747,7 @@ public final class Replica implements AutoCloseable {
             }
             prefetch(ahead, false);
             for (int i = 0; i < ahead; i++) {
-                if (!holds(keys[i], digests[i])) {
+                if (data.unapplied().mayHave(keys[i].token()) || !holds(keys[i], digests[i])) {
                     out.writeVarint(first + i);
                     differing++;
                 }
@@ -753,7 +778,12 @@ public final class Replica implements AutoCloseable {
         }
         clock.observe(hlc);
         Reply reply = reply(from, MessageType.SCAN_REPLY, id);
-        boolean tellsHeader = from.version() >= ProtocolVersion.HEADERS_ABOVE;
+        whenApplied(reply, request.fromToken() == request.throughToken(), request.fromToken(), () ->
+                page(reply, request));
+    }
+
+    private void page(Reply reply, ReplicaScan.Request request) {
+        boolean tellsHeader = reply.path.version() >= ProtocolVersion.HEADERS_ABOVE;
         boolean taken = loop.offload(() -> {
             String failure = null;
             try {
@@ -772,7 +802,7 @@ public final class Replica implements AutoCloseable {
             });
         });
         if (!taken) {
-            refuse(from, MessageType.SCAN_REPLY, id, ReplyStatus.REFUSED, "too many requests wait for the disk");
+            refuse(reply.path, reply.type, reply.id, ReplyStatus.REFUSED, "too many requests wait for the disk");
         }
     }
 

@@ -35,12 +35,14 @@ public final class ReplicaData implements AutoCloseable {
 
     private final Store store;
     private final SettledTimes times;
+    private final UnappliedKeys unapplied;
     private final StoreSession session;
     private final Set<Flaw> flaws;
     private final Record held = new Record();
     private final HeldValues values = new HeldValues();
 
-    public ReplicaData(Store store, SettledTimes times, Set<Flaw> flaws) {
+    public ReplicaData(Store store, SettledTimes times, UnappliedKeys unapplied, Set<Flaw> flaws) {
+        this.unapplied = unapplied;
         this.store = store;
         this.times = times;
         this.session = store.session();
@@ -50,6 +52,25 @@ public final class ReplicaData implements AutoCloseable {
     /** Why writes are refused now; null when they are taken. */
     public @Nullable String refusal() {
         return store.refusal();
+    }
+
+    /** No later tombstone can have been forgotten anywhere. */
+    public long closedThrough() {
+        return times.closed();
+    }
+
+    public UnappliedKeys unapplied() {
+        return unapplied;
+    }
+
+    /**
+     * Merges a record of an entry that has just been committed. The caller holds the lock. Nothing that supersedes the
+     * record can have been forgotten yet, so the disk need not be asked.
+     */
+    public void apply(Key key, Record record) {
+        if (accept(key, record, false) == Acceptance.COLD && !times.isWhole(key, record)) {
+            session.merge(key, record);
+        }
     }
 
     /** Begins a stretch of {@link #accept}s. */
@@ -293,7 +314,6 @@ public final class ReplicaData implements AutoCloseable {
     public void release() {
         session.release();
     }
-
 
     @Override
     public void close() {

@@ -100,4 +100,12 @@ final class DatacenterQuorums {
                 ? eachQuorum
                 : (level.required(3) == 1 ? localOne : localQuorum)[datacenter];
     }
+
+    int largestLocalQuorum() {
+        int largest = 0;
+        for (Requirement local : localQuorum) {
+            largest = Math.max(largest, local.needed());
+        }
+        return largest;
+    }
 }

@@ -214,6 +214,21 @@ public final class ReplicaSet {
         return Math.max(1, ofBoth);
     }
 
+    /** Whether a level asks for more than half of all replicas, wherever its client is. */
+    public boolean isMajority(ConsistencyLevel level) {
+        return (byDatacenter == null || level.scope() != ConsistencyLevel.Scope.LOCAL)
+                && 2 * level.required(before) > before
+                && 2 * level.required(after) > after;
+    }
+
+    /** Whether every quorum of a level may meet one that is no {@linkplain #isMajority majority}. */
+    public boolean meetsMinorities(ConsistencyLevel level) {
+        DatacenterQuorums several = byDatacenter;
+        int minority = Math.max(before / 2, several == null ? 0 : several.largestLocalQuorum());
+        return level.required(before) + minority > before
+                || (several != null && level.scope() == ConsistencyLevel.Scope.EACH);
+    }
+
     /** Whether the partition is handed over: its replicas of before and of after are not the same. */
     public boolean isJoint() {
         return membersAfter != null;

@@ -48,6 +48,11 @@ public final class Settlement implements Books {
 
         /** Has later versions be greater than a hybrid time. */
         void observe(long hlc);
+
+        /** Whether this node holds an entry of up to that time, which may still reach the stores. */
+        default boolean isOpenThrough(long hlc) {
+            return false;
+        }
     }
 
     /** The times of members that this node knows of, in the order of the topology's. */
@@ -275,7 +280,7 @@ public final class Settlement implements Books {
                 && Long.compareUnsigned(hlc, HybridLogicalClock.lastOf(clock.millis())) <= 0
                 && Long.compareUnsigned(hlc, times.closed()) > 0;
         if (isGood) {
-            if (!hints.closeThrough(hlc)) {
+            if (clock.isOpenThrough(hlc) || !hints.closeThrough(hlc)) {
                 // Tried again soon, through the same time.
                 return;
             }

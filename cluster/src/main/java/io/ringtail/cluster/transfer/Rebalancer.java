@@ -84,6 +84,11 @@ public final class Rebalancer {
 
         Liveness liveness();
 
+        /** Whether no entry of the partitions under way is known to their old replicas alone. */
+        default boolean hasLedHandover() {
+            return true;
+        }
+
         /** Whether all members that are there speak a protocol in which that topology can be told. */
         boolean isUnderstood(Topology next);
 
@@ -250,7 +255,7 @@ public final class Rebalancer {
         if (transition.isMoving()) {
             if (aReceiverIsLeaving(ring)) {
                 propose(topology, topology.next(transition.withMoves(List.of())));
-            } else if (haveEnoughHandedOver(ring)) {
+            } else if (haveEnoughHandedOver(ring) && cluster.hasLedHandover()) {
                 propose(topology, topology.nextHandedOver());
             }
             return;

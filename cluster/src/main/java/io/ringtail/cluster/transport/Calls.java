@@ -42,6 +42,11 @@ public final class Calls {
 
         /** The outcome is unknown: the link broke, or there was no answer in time. */
         void failed(long memberId, boolean timedOut);
+
+        /** Whether the request is for a leader, so that {@link #leaderReplaced} ends it. */
+        default boolean asksLeader() {
+            return false;
+        }
     }
 
     private static final class Pending {
@@ -195,6 +200,11 @@ public final class Calls {
     /** Ends what was asked of a member whose link broke. */
     public void linkDown(long memberId) {
         failWhere(pending -> pending.memberId == memberId, false);
+    }
+
+    /** Ends what was asked of a silent member as a leader. */
+    public void leaderReplaced(long memberId) {
+        failWhere(pending -> pending.memberId == memberId && pending.callback.asksLeader(), false);
     }
 
     private void sweep() {

@@ -8,12 +8,15 @@ import io.ringtail.cluster.antientropy.RepairServer;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.ForwardListener;
 import io.ringtail.cluster.execution.Forwarding;
+import io.ringtail.cluster.execution.Loan;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.cluster.execution.Peers;
-import io.ringtail.cluster.execution.SlotLocks;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.hint.HintOptions;
 import io.ringtail.cluster.hint.HintStore;
+import io.ringtail.cluster.leader.Leaders;
+import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.cluster.leader.SlotLocks;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
@@ -309,7 +312,7 @@ public final class QuorumWorld implements AutoCloseable {
         public final Replica replica;
         public final Relay relay;
         public final ReplicaData data;
-        public final SlotLocks locks = new SlotLocks();
+        public final SlotLocks locks;
         public final Execution execution;
         /** {@code "2 name"}: for whom, which key. */
         public final List<String> hints = new ArrayList<>();
@@ -369,15 +372,19 @@ public final class QuorumWorld implements AutoCloseable {
             }
             clock = new NodeClock(this::wallMillis, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
             calls = new Calls(this, this);
-            data = new ReplicaData(store, times, Set.of());
+            Leadership leadership = new Leadership(store, this, clock, QuorumOptions.DEFAULT, 1);
+            locks = leadership.locks;
+            data = new ReplicaData(store, times, leadership.unapplied, Set.of());
             Reachability reachability = this::isReachable;
             quorums = new Quorums(
                     id, calls, this, this, reachability, data, clock, this, QuorumOptions.DEFAULT, this::beginTurn);
             replica = new Replica(data, this, clock, this, this, this::beginTurn);
             relay = new Relay(id, replica, calls, this::isReachable, QuorumOptions.DEFAULT.writeTimeoutMillis(), this::beginTurn);
+            Leaders leaders = new Leaders(leadership,
+                    new Leaders.Around(this, calls, quorums, data, reachability, this, (_, _) -> new Acceptances()));
             execution = Execution.onLoop(
                     new LocalCoordinator(store, this::wallMillis, clock, each -> ring().keepsSiblings(each.bytes(), each.userKeyOffset(), each.userKeySize()), Set.of(), 128),
-                    new Peers(id, this, quorums, this, reachability, locks, new TestForwarding(), () -> null,
+                    new Peers(id, this, quorums, this, reachability, leaders, new TestForwarding(), () -> null,
                             needed -> needed <= spokenByAll ? null : "not all can read that"));
         }
 
@@ -388,7 +395,7 @@ public final class QuorumWorld implements AutoCloseable {
             }
 
             @Override
-            public Runnable lock(long memberId, int slot, boolean waits, Consumer<Boolean> told) {
+            public Loan borrow(long memberId, List<Loan.Wish> wishes, boolean waits, Consumer<Boolean> told) {
                 throw new UnsupportedOperationException("no scripts run here");
             }
 

@@ -40,7 +40,8 @@ class ReplicaDataTest {
             }
         };
         try (Store store = Store.open(options, listener);
-                ReplicaData data = new ReplicaData(store, new SettledTimes(0, Set.of()), Set.of())) {
+                ReplicaData data =
+                        new ReplicaData(store, new SettledTimes(0, Set.of()), new UnappliedKeys(1), Set.of())) {
             Key key = new Key();
             Record record = new Record();
             data.lock();

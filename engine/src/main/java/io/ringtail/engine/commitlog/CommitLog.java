@@ -216,6 +216,11 @@ public final class CommitLog implements Closeable {
         pending.addClear(database, hlc);
     }
 
+    /** Adds a note to the next frame. The caller holds the write lock. */
+    public void addNote(long id, byte[] note) {
+        pending.addNote(id, note);
+    }
+
     /** Whether there is anything for {@link #append}. The caller holds the write lock. */
     public boolean hasPending() {
         return !pending.isEmpty();

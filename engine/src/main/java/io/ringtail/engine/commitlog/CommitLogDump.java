@@ -130,6 +130,14 @@ public final class CommitLogDump {
             }
         }
 
+        @Override
+        public void note(long id, byte[] note) throws IOException {
+            if (to != null) {
+                String what = note.length == 0 ? " removed" : " of " + note.length + " bytes";
+                to.append("    note " + Long.toHexString(id) + what + "\n");
+            }
+        }
+
         private static String printable(Key key) {
             StringBuilder text = new StringBuilder("\"");
             int end = Math.min(key.userKeySize(), SHOWN_KEY_BYTES);

@@ -323,6 +323,11 @@ public final class CommitLogRepair {
         public void clear(int database, long hlc) {
             frame.addClear(database, hlc);
         }
+
+        @Override
+        public void note(long id, byte[] note) {
+            frame.addNote(id, note);
+        }
     }
 
     /** Entries are read to see that they can be. */

@@ -23,4 +23,7 @@ public interface CommitLogReplay {
 
     /** A database was cleared: what in it is not newer than {@code hlc} is gone. */
     void clear(int database, long hlc) throws IOException;
+
+    /** A note takes the place of the one with its id; an empty one removes it. Readers of data pass over notes. */
+    default void note(long id, byte[] note) throws IOException {}
 }

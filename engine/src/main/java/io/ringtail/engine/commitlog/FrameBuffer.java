@@ -162,6 +162,12 @@ final class FrameBuffer implements AutoCloseable {
         entryCount++;
     }
 
+    void addNote(long id, byte[] note) {
+        ensureRoom((long) LogFormat.NOTE_HEADER_SIZE + note.length);
+        buffer.put(LogFormat.ENTRY_NOTE).putLong(id).putInt(note.length).put(note);
+        entryCount++;
+    }
+
     private static int putVarint(byte[] target, int offset, int value) {
         while ((value & ~0x7F) != 0) {
             target[offset++] = (byte) (value | 0x80);

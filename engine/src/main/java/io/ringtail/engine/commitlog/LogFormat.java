@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
  *           | 2 · database (1) · HLC (8)                     clear a database
  *           | 3 · position (8)                               where the frame before this segment's first one ended
  *           | 4 · varint key size · internal key · {@link PatchEntry}       change a part of a value
+ *           | 5 · id (8) · size (4) · bytes                  a note
  * </pre>
  */
 final class LogFormat {
     static final String FILE_TYPE = "RLOG";
-    /** Version 2 has {@link #ENTRY_PATCH}. */
-    static final int VERSION = 2;
+    /** Version 2 has {@link #ENTRY_PATCH}, version 3 {@link #ENTRY_NOTE}. */
+    static final int VERSION = 3;
 
     static final int SALT_OFFSET = FileHeader.SIZE;
     static final int SALT_CRC_OFFSET = SALT_OFFSET + 8;
@@ -42,6 +43,8 @@ final class LogFormat {
     static final byte ENTRY_CLEAR = 2;
     static final byte ENTRY_LINK = 3;
     static final byte ENTRY_PATCH = 4;
+    static final byte ENTRY_NOTE = 5;
+    static final int NOTE_HEADER_SIZE = 13;
     static final int CLEAR_SIZE = 10;
     static final int LINK_SIZE = 9;
 

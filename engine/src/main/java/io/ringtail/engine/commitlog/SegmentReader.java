@@ -326,6 +326,16 @@ final class SegmentReader implements Closeable {
                     at = entry + LogFormat.CLEAR_SIZE;
                     count++;
                 }
+                case LogFormat.ENTRY_NOTE -> {
+                    int from = entry + LogFormat.NOTE_HEADER_SIZE;
+                    int size = from > end ? -1 : (int) INT.get(window, from - Integer.BYTES);
+                    if (size < 0 || size > end - from) {
+                        throw malformed(entry - start, "note cut");
+                    }
+                    target.note((long) LONG.get(window, at), Arrays.copyOfRange(window, from, from + size));
+                    at = from + size;
+                    count++;
+                }
                 case LogFormat.ENTRY_LINK -> {
                     if (entry != start + FRAME_HEADER_SIZE || end - entry < LINK_SIZE) {
                         throw malformed(entry - start, "link entry out of place");

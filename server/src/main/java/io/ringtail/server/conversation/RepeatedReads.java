@@ -3,6 +3,7 @@ package io.ringtail.server.conversation;
 import io.ringtail.protocol.ReplyScanner;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.command.path.Dispatcher;
 import io.ringtail.server.command.path.Outcome;
 import io.ringtail.server.session.Session;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ final class RepeatedReads implements SideRun.Task {
     private static final int TOGETHER_MAX = 64;
 
     private static final byte[] NO_MEMORY = "-OOM ".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ONE_BY_ONE = ("-" + Dispatcher.ONE_BY_ONE).getBytes(StandardCharsets.US_ASCII);
 
     private final EventLoopContext context;
     private final Session client;
@@ -80,9 +82,9 @@ final class RepeatedReads implements SideRun.Task {
     }
 
     /** Whether one of the replies says so. */
-    private static boolean hasNoMemory(byte[] replies) {
+    private static boolean has(byte[] replies, byte[] error) {
         for (int at = 0; at < replies.length; at = ReplyScanner.end(replies, at)) {
-            if (Arrays.equals(replies, at, Math.min(replies.length, at + NO_MEMORY.length), NO_MEMORY, 0, NO_MEMORY.length)) {
+            if (Arrays.equals(replies, at, Math.min(replies.length, at + error.length), error, 0, error.length)) {
                 return true;
             }
         }
@@ -91,7 +93,7 @@ final class RepeatedReads implements SideRun.Task {
 
     @Override
     public void answered(byte[] some) {
-        if (replyCount() > 1 && hasNoMemory(some)) {
+        if (replyCount() > 1 && (has(some, NO_MEMORY) || has(some, ONE_BY_ONE))) {
             togetherMax = 1;
             end = begun;
             beginNext();

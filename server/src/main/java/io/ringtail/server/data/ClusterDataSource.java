@@ -9,6 +9,7 @@ import io.ringtail.cluster.gossip.GossipOptions;
 import io.ringtail.cluster.gossip.SelfReport;
 import io.ringtail.cluster.hint.HintOptions;
 import io.ringtail.cluster.hint.HintStore;
+import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.membership.MembershipSettings;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ClusterNode;
@@ -70,6 +71,9 @@ import org.slf4j.LoggerFactory;
  * run; {@link #close} closes the files.
  */
 public final class ClusterDataSource implements DataSource {
+
+    private static final int RETIRING_MILLIS_MAX = 2000;
+    private static final int SUCCESSION_MILLIS_MAX = 200;
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDataSource.class);
     private static final int OFFLOAD_THREADS = 4;
     /** As much as compaction gives way. */
@@ -345,6 +349,7 @@ public final class ClusterDataSource implements DataSource {
 
     @Override
     public void leave(long timeoutMillis) {
+        awaitRetirement();
         load.stop();
         control.loop().eventLoop().submit(node::stop).awaitUninterruptibly(timeoutMillis, TimeUnit.MILLISECONDS);
         network.close(timeoutMillis);
@@ -353,6 +358,20 @@ public final class ClusterDataSource implements DataSource {
             pool.close(timeoutMillis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Lets what other nodes have sent here end, so that their clients notice nothing of a planned stop. */
+    private void awaitRetirement() {
+        Leadership leadership = node.leadership();
+        leadership.retire();
+        boolean hasLed = !leadership.routes().of(node.selfId()).isEmpty();
+        for (int i = 0; i < RETIRING_MILLIS_MAX && !leadership.routes().of(node.selfId()).isEmpty(); i++) {
+            LockSupport.parkNanos(1_000_000);
+        }
+        // Once others have elected a successor, they have heard of it, and send nothing more.
+        for (int i = 0; i < SUCCESSION_MILLIS_MAX && hasLed && leadership.awaitsSuccessors(); i++) {
+            LockSupport.parkNanos(1_000_000);
         }
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What goes from one data center to the other, over real sockets: three nodes in each. */
+/** What goes from one data center to the other, over real sockets: three nodes in each, and no leaders. */
 @Timeout(value = Patience.SECONDS, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DatacenterTrafficTest {
     private static final int NODES = 6;
@@ -36,7 +36,9 @@ class DatacenterTrafficTest {
             try (WireClient client = new WireClient(cluster.port(0))) {
                 // Refused until every member has said that it holds nothing: a link may still be on its way up.
                 await("its keys have three replicas in each").atMost(Patience.LIMIT).until(
-                        () -> client.text("RT.KEYSPACE", "SET", "", "replication-factor", "dc1:3,dc2:3").equals("OK"));
+                        () -> client.text(
+                                "RT.KEYSPACE", "SET", "", "replication-factor", "dc1:3,dc2:3", "quorum", "sloppy")
+                                .equals("OK"));
                 cluster.await("every key to have its replicas", () -> IntStream.range(0, NODES)
                         .allMatch(i -> cluster.node(i).ring().epoch() == cluster.node(0).ring().epoch() && isPlaced(cluster.node(i).ring())));
                 assertThat(client.text("RT.CONSISTENCY", "WRITE", "ALL", "READ", "LOCAL_ONE")).isEqualTo("OK");

@@ -134,6 +134,9 @@ class EveryCommandInClusterTest {
             SETEX {t}e 100 v
             PSETEX {t}e 100000 v
             GETSET {t}a rooftop
+            DIGEST {t}n
+            DELEX {t}n IFEQ x
+            DELIFEQ {t}n x
             GETDEL {t}n
             GETEX {t}e PERSIST
             MGET {t}a other

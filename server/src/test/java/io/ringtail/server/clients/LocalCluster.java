@@ -1,8 +1,10 @@
 package io.ringtail.server.clients;
 
+import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.engine.Store;
+import io.ringtail.engine.record.Key;
 import io.ringtail.server.Server;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.data.DataCommands;
@@ -12,6 +14,7 @@ import io.ringtail.server.config.Configuration;
 import io.ringtail.server.data.ClusterDataSource;
 import io.ringtail.server.process.Patience;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * A cluster of several nodes in this process, on free ports of the loopback interface and real sockets between them.
@@ -55,6 +59,7 @@ public final class LocalCluster implements AutoCloseable {
                 cluster.add(settings);
             }
             cluster.await("every node to own something and to know of it", () -> cluster.isShared(count));
+            cluster.awaitLeaders();
             return cluster;
         } catch (IOException | RuntimeException e) {
             cluster.close();
@@ -111,6 +116,21 @@ public final class LocalCluster implements AutoCloseable {
             }
             LockSupport.parkNanos(20_000_000);
         }
+    }
+
+    /** Waits until all nodes see each partition led by the replica that is preferred for it. */
+    public void awaitLeaders() {
+        await("the preferred leaders", () ->
+                IntStream.range(0, servers.size()).allMatch(i -> node(i).leadership().isAtRest()));
+    }
+
+    /** The node that leads a key, as the first node sees it. */
+    public int leaderOf(String key) {
+        Leadership seen = node(0).leadership();
+        var claim = Objects.requireNonNull(
+                seen.routes().of(seen.shards().of(new Key().set(0, key.getBytes(StandardCharsets.UTF_8)))));
+        return IntStream.range(0, servers.size()).filter(i -> node(i).selfId() == claim.memberId())
+                .findFirst().orElseThrow();
     }
 
     public ClusterView view(int index) {

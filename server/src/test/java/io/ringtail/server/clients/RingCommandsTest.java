@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +34,11 @@ class RingCommandsTest {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         cluster = LocalCluster.start(directory, NODES, "partitions", "32");
+    }
+
+    @BeforeEach
+    void awaitLeaders() {
+        cluster.awaitLeaders();
     }
 
     @AfterAll
@@ -289,10 +295,13 @@ class RingCommandsTest {
             List<Object> set = list(client.ask("RT.TRACE SET " + key + " v1"));
             assertThat(set.get(0)).isEqualTo(RespClient.OK);
             assertThat(map(set.get(1))).containsEntry("coordinator", cluster.id(outside)).containsEntry("lost-steps", 0L);
+            int leader = cluster.leaderOf(key);
+            assertThat(steps(set.get(1), cluster.id(leader))).contains("leader");
+            Object atLeader = list(ask(leader, "RT.TRACE SET " + key + " v1")).get(1);
             for (int i = 0; i < 3; i++) {
-                assertThat(steps(set.get(1), cluster.id(nodes[i]))).contains("send");
+                assertThat(steps(atLeader, cluster.id(nodes[i]))).contains(nodes[i] == leader ? "accepted" : "propose");
             }
-            assertThat(steps(set.get(1), "")).containsExactly("write ended");
+            assertThat(steps(atLeader, "")).endsWith("committed");
 
             List<Object> get = list(client.ask("RT.TRACE GET " + key));
             assertThat(get.get(0)).isEqualTo("v1");
@@ -312,12 +321,26 @@ class RingCommandsTest {
     }
 
     @Test
+    void aReadThatIsFetchedAheadSeesTheWriteBeforeIt() throws Exception {
+        int outside = nodesOf("ahead")[3];
+        int other = 0;
+        while (nodesOf("ahead" + other)[3] != outside) {
+            other++;
+        }
+        try (RespClient client = connect(outside)) {
+            for (int i = 0; i < 20; i++) {
+                assertThat(client.pipeline("SET ahead " + i, "GET ahead" + other, "GET ahead")).endsWith("" + i);
+            }
+        }
+    }
+
+    @Test
     void aReadModifyWriteOfAnothersKeyIsForwarded() throws Exception {
         String key = "forwarded:count";
         int[] nodes = nodesOf(key);
         List<Object> traced = list(ask(nodes[3], "RT.TRACE INCR " + key));
         assertThat(traced.get(0)).isEqualTo(1L);
-        assertThat(steps(traced.get(1), cluster.id(nodes[0]))).containsExactly("forward");
+        assertThat(steps(traced.get(1), cluster.id(cluster.leaderOf(key)))).endsWith("leader", "forward");
     }
 
     @Test
@@ -335,8 +358,10 @@ class RingCommandsTest {
         assertThat(map(ask(here, "DEBUG PEER LIST"))).containsExactly(Map.entry(id, "CUT"));
         try {
             cluster.await("a hint", () -> {
-                try {
-                    return steps(list(ask(here, "RT.TRACE SET " + key + " v")).get(1), id).contains("hint");
+                try (RespClient client = connect(here)) {
+                    // So this node writes it, and not a leader that reaches all.
+                    assertThat(client.ask("RT.CONSISTENCY WRITE ONE")).isEqualTo(RespClient.OK);
+                    return steps(list(client.ask("RT.TRACE SET " + key + " v")).get(1), id).contains("hint");
                 } catch (IOException e) {
                     throw new AssertionError(e);
                 }

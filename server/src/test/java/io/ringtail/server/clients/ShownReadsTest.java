@@ -42,6 +42,8 @@ class ShownReadsTest {
         cluster = LocalCluster.start(directory, 3, "partitions", "64");
         writer = new WireClient(cluster.port(WRITER));
         reader = new WireClient(cluster.port(BEHIND));
+        // A leader would bring each write past the cut.
+        assertThat(writer.text("RT.KEYSPACE", "SET", "", "quorum", "sloppy")).isEqualTo("OK");
         assertThat(writer.text("RT.KEYSPACE", "SET", "one:", "replication-factor", "1", "FORCE")).isEqualTo("OK");
         cluster.await("the keyspace to be known", () -> cluster.node(BEHIND).ring().topology().keyspaces().size() == 2);
     }
@@ -55,9 +57,13 @@ class ShownReadsTest {
 
     /** From now on the third node misses what is written through the first. */
     private void cut() throws IOException {
+        cluster.awaitLeaders();
         cluster.await("no hints to be left", () -> cluster.node(WRITER).hints().count() == 0);
         assertThat(writer.text("DEBUG", "PEER", "CUT", cluster.id(BEHIND))).isEqualTo("OK");
         assertThat(reader.text("DEBUG", "PEER", "CUT", cluster.id(WRITER))).isEqualTo("OK");
+        long between = cluster.node(3 - WRITER - BEHIND).selfId();
+        cluster.await("the node between them to have all locks",
+                () -> cluster.node(BEHIND).leadership().routes().of(between).size() > 64);
     }
 
     @AfterEach

@@ -271,12 +271,17 @@ class MessagesTest {
             @Override
             public void send(byte[] message, int offset, int size) {}
         };
-        for (int i = 0; i < 4000; i++) {
-            byte[] message = new byte[9 + random.nextInt(14)];
+        for (int i = 0; i < 20_000; i++) {
+            byte[] message = new byte[i % 9 == 0 ? 36 : 9 + random.nextInt(60)];
             for (int at = 0; at < message.length; at++) {
                 message[at] = (byte) random.nextInt(random.nextInt(9) == 0 ? 256 : 5);
             }
-            message[0] = (byte) (MessageType.LISTEN.code() + 2 * (i % 4));
+            message[0] = (byte) (i % 10 < 4
+                    ? MessageType.LISTEN.code() + 2 * (i % 10) : MessageType.PROPOSE.code() + 2 * (i % 10 - 4));
+            if (message.length == 36) {
+                // As a LOCK it has one wish, and a clock that is not ahead.
+                message[18] = 0;
+            }
             Throwable thrown = catchThrowable(() -> links.request(closed, message, 0, message.length));
             assertThat(thrown == null || thrown instanceof MalformedMessageException).as("%s", thrown).isTrue();
         }

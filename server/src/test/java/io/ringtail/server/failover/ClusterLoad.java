@@ -30,6 +30,9 @@ import redis.clients.jedis.HostAndPort;
  */
 final class ClusterLoad implements AutoCloseable {
     private static final int KEYS_AT_A_TIME = 20;
+
+    /** Clients that use up the machine starve hand-overs, whose threads give way to them. Only a soak has the time. */
+    private static final long PACE_NANOS = Integer.getInteger("ringtail.soak.minutes", 0) > 0 ? 0 : 3_000_000;
     private static final Duration PATIENCE = Patience.LIMIT;
     private static final int LAST_SHOWN = 4;
     private static final long PAUSE_AFTER_ERROR_NANOS = 50_000_000;
@@ -140,6 +143,7 @@ final class ClusterLoad implements AutoCloseable {
                 current.add(next());
             }
             for (int turn = 0; !stopping; turn++) {
+                LockSupport.parkNanos(PACE_NANOS);
                 int index = turn % KEYS_AT_A_TIME;
                 Written key = current.get(index);
                 long began = System.nanoTime();

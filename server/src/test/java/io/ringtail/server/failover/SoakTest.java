@@ -66,8 +66,10 @@ final class SoakTest {
             FakeClocks clocks = FakeClocks.areAvailable() ? FakeClocks.of(cluster, Files.createDirectory(directory.resolve("clocks"))) : null;
             cluster.start();
             LOG.info("soak: {}, {}", network == null ? "on loopback" : "on network namespaces", clocks == null ? "without clocks" : "with clocks");
-            try {
+            try (LockHolders locks = new LockHolders(directory.resolve("locks"), cluster.addressesBut())) {
                 run(cluster, clocks);
+                LOG.info("soak: locks were taken {} times", locks.takenCount());
+                assertThat(locks.takenCount()).isPositive();
             } catch (Exception | AssertionError e) {
                 throw new AssertionError("-Dringtail.seed=" + SEED + ": " + e.getMessage() + "\n" + cluster.said(), e);
             }

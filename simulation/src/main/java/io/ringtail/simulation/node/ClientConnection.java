@@ -87,6 +87,11 @@ final class ClientConnection implements Entrance {
         ask(at, List.of(List.of(words)), replies -> answer.accept(replies.getFirst()));
     }
 
+    @Override
+    public void ask(List<List<String>> requests, Consumer<List<Reply>> answer) {
+        ask(ConsistencyLevel.QUORUM, requests, answer);
+    }
+
     /** Sends requests in one piece; {@code answer} is given the replies to all of them. */
     private void ask(ConsistencyLevel at, List<List<String>> requests, Consumer<List<Reply>> answer) {
         EmbeddedChannel to = connect();

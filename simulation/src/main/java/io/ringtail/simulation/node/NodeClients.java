@@ -200,6 +200,7 @@ final class NodeClients {
         leftovers.put(loop + " reads pending", data().quorums().pendingReads());
         leftovers.put(loop + " writes pending", data().quorums().pendingWrites());
         leftovers.put(loop + " bytes of writes pending", data().quorums().pendingWriteBytes());
+        leftovers.put(loop + " bytes for leaders", data().leaders().pendingBytes());
         leftovers.put(loop + " answers held", (long) data().heldReplies());
         leftovers.put(
                 loop + " commands under way", connections.values().stream().mapToLong(ClientConnection::awaitedCount).sum());

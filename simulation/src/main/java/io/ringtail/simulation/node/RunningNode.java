@@ -1,6 +1,7 @@
 package io.ringtail.simulation.node;
 
 import io.ringtail.cluster.antientropy.RepairOptions;
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.gossip.GossipOptions;
 import io.ringtail.cluster.gossip.SelfReport;
 import io.ringtail.cluster.hint.HintOptions;
@@ -409,6 +410,10 @@ final class RunningNode implements SimulatedNode {
     @Override
     public Map<String, Long> leftovers() {
         Map<String, Long> leftovers = new TreeMap<>();
+        // This flaw keeps them, and is to be found by what clients see.
+        if (!setup.flaws().contains(Flaw.VOID_ENTRY_ADOPTED)) {
+            leftovers.put("proposals held", node.leadership().heldThrough(Long.MAX_VALUE));
+        }
         leftovers.put("slots locked", (long) node.lockedSlots());
         loops.forEach(loop -> loop.addLeftovers(leftovers));
         return leftovers;

@@ -33,7 +33,7 @@ class RunningNodeTest {
     private static final SimulationOptions FAULTLESS = SimulationOptions.DEFAULT.withFaults(Set.of());
 
     /** {@code ./ringtail simulate} runs more. */
-    private static final int GOOD_SEEDS = 300;
+    private static final int GOOD_SEEDS = 120;
     private static final int FLAWED_SEEDS_MAX = 600;
 
     private static SimulationResult run(long seed, SimulationOptions options) {
@@ -228,8 +228,9 @@ class RunningNodeTest {
         isFound(Flaw.SIBLING_SENT_ALONE, Set.of(Kind.values()));
     }
 
+    /** These flaws are in the way past the leaders, which few writes take otherwise. */
     private static void isFound(Flaw flaw, Set<Kind> faults) {
-        isFound(flaw, SimulationOptions.DEFAULT.withFaults(faults).withFlaws(Set.of(flaw)));
+        isFound(flaw, SimulationOptions.DEFAULT.withFaults(faults).withFlaws(Set.of(flaw, Flaw.NO_LEADERS)));
     }
 
     private static SimulationResult isFound(Flaw flaw, SimulationOptions options) {

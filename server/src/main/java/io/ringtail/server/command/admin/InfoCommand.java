@@ -371,6 +371,8 @@ final class InfoCommand {
                 .add("cluster_frozen", node.isFrozen() ? 1 : 0)
                 .add("cluster_members", isMember ? topology.members().size() : 0)
                 .add("cluster_members_down", node.liveness().downCount())
+                .add("cluster_linearizable", node.leadership().isActive() ? 1 : 0)
+                .add("cluster_partitions_leaderless", node.leadership().leaderlessCount())
                 .add("cluster_members_suspected", node.liveness().suspectedCount())
                 .add("cluster_share_imbalance_percent",
                         isMember ? String.format(Locale.ROOT, "%.1f", Shares.of(node.ring()).imbalancePercent()) : "0.0")

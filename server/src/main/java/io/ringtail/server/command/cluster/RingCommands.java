@@ -17,6 +17,7 @@ import io.ringtail.cluster.gossip.NodeLoad;
 import io.ringtail.cluster.gossip.SelfReport;
 import io.ringtail.cluster.hint.HintStore;
 import io.ringtail.cluster.hint.PendingHints;
+import io.ringtail.cluster.leader.Claim;
 import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
@@ -278,7 +279,7 @@ public final class RingCommands {
             Member member = members.get(i);
             MemberState state = states.get(member.id());
             PeerMetrics.Link link = links.get(member.id());
-            reply.mapHeader(29);
+            reply.mapHeader(31);
             Fields.text(reply, "id", member.name());
             Fields.text(reply, "address", address(member));
             Fields.number(reply, "node-port", member.nodePort());
@@ -306,6 +307,9 @@ public final class RingCommands {
             load(reply, said.load());
             Fields.number(reply, "protocol-version", spoken(node, member, said, link));
             Fields.number(reply, "hints-here", node.hints().pending(member.id()).count());
+            List<Claim> claims = node.leadership().routes().of(member.id());
+            Fields.number(reply, "leads", claims.size());
+            Fields.number(reply, "leads-since-millis", claims.stream().mapToLong(Claim::sinceMillis).max().orElse(0));
         }
     }
 

@@ -11,6 +11,7 @@ public final class DataCommands {
 
     public static void register(CommandTable table) {
         StringCommands.register(table);
+        ConditionCommands.register(table);
         CounterCommands.register(table);
         LcsCommands.register(table);
         BitmapCommands.register(table);

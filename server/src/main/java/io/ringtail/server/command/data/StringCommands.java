@@ -42,6 +42,8 @@ final class StringCommands {
     private static final long EXAT = 1 << 7;
     private static final long PXAT = 1 << 8;
     private static final long ANY_EXPIRY = EX | PX | EXAT | PXAT;
+    private static final long IF_FIRST = 1 << 9;
+    private static final long ANY_IF = 15 * IF_FIRST;
     private static final int INDEX_SHIFT = 16;
 
     private StringCommands() {}
@@ -59,7 +61,8 @@ final class StringCommands {
                         "1.0.0",
                         "O(1)",
                         "Stores a value, on conditions and with an expiry if asked; creates or replaces the key.",
-                        "key value [NX|XX] [GET] [EX seconds|PX milliseconds|EXAT unix-time-seconds"
+                        "key value [NX|XX|IFEQ value|IFNE value|IFDEQ digest|IFDNE digest] [GET] "
+                                + "[EX seconds|PX milliseconds|EXAT unix-time-seconds"
                                 + "|PXAT unix-time-milliseconds|KEEPTTL]");
         table.add("setnx", 3, StringCommands::setnx)
                 .flags(WRITE, DENYOOM, FAST, READS_FIRST)
@@ -163,17 +166,18 @@ final class StringCommands {
     }
 
     private static void setWithOptions(Call call) {
-        long options = options(call, 3, NX | XX | GET | KEEPTTL | ANY_EXPIRY);
+        long options = options(call, 3, NX | XX | ANY_IF | GET | KEEPTTL | ANY_EXPIRY);
+        boolean compares = (options & ANY_IF) != 0;
         long expireAtMillis = (options & ANY_EXPIRY) != 0 ? expireAtMillis(call, options, "set") : 0;
         DataView data = call.data();
         ReplyWriter reply = call.reply();
         Key key = call.key(1);
         boolean get = (options & GET) != 0;
         boolean found = false;
-        if ((options & (GET | KEEPTTL)) != 0) {
+        if ((options & (GET | KEEPTTL | ANY_IF)) != 0) {
             Record record = call.record();
-            found = data.read(key, record, get ? ValuePart.ALL : ValuePart.NONE);
-            if (get && found && record.showsCollection()) {
+            found = data.read(key, record, get || compares ? ValuePart.ALL : ValuePart.NONE);
+            if ((get || compares) && found && record.showsCollection()) {
                 throw CommandException.WRONG_TYPE;
             }
             if (found && (options & KEEPTTL) != 0) {
@@ -185,7 +189,8 @@ final class StringCommands {
         } else if ((options & (NX | XX)) != 0) {
             found = data.exists(key);
         }
-        if ((options & (found ? NX : XX)) != 0) {
+        if ((options & (found ? NX : XX)) != 0
+                || (compares && !ConditionCommands.holds(call, conditionIndex(call), found ? call.record() : null))) {
             if (!get) {
                 reply.nullBulk();
             }
@@ -397,20 +402,20 @@ final class StringCommands {
             long option = option(call, i);
             long contradicting =
                     switch ((int) option) {
-                        case (int) NX -> XX;
-                        case (int) XX -> NX;
+                        case (int) NX -> XX | ANY_IF;
+                        case (int) XX -> NX | ANY_IF;
                         case (int) GET -> 0;
-                        default -> (ANY_EXPIRY | KEEPTTL | PERSIST) & ~option;
+                        default -> ((option & ANY_IF) != 0
+                                ? NX | XX | ANY_IF : ANY_EXPIRY | KEEPTTL | PERSIST) & ~option;
                     };
             if ((option & allowed) == 0 || (options & contradicting) != 0) {
                 throw CommandException.SYNTAX;
             }
             options |= option;
+            if ((option & (ANY_EXPIRY | ANY_IF)) != 0 && ++i == call.count()) {
+                throw CommandException.SYNTAX;
+            }
             if ((option & ANY_EXPIRY) != 0) {
-                i++;
-                if (i == call.count()) {
-                    throw CommandException.SYNTAX;
-                }
                 options = (options & ((1L << INDEX_SHIFT) - 1)) | ((long) i << INDEX_SHIFT);
             }
         }
@@ -437,7 +442,17 @@ final class StringCommands {
         } else if (call.is(index, "PERSIST")) {
             return PERSIST;
         }
-        return 0;
+        int condition = ConditionCommands.condition(call, index);
+        return condition < 0 ? 0 : IF_FIRST << condition;
+    }
+
+    /** Where the last condition of a {@code SET} stands. */
+    private static int conditionIndex(Call call) {
+        int found = 0;
+        for (int i = 3; i < call.count(); i += (option(call, i) & (ANY_EXPIRY | ANY_IF)) != 0 ? 2 : 1) {
+            found = (option(call, i) & ANY_IF) != 0 ? i : found;
+        }
+        return found;
     }
 
     private static long expireAtMillis(Call call, long options, String command) {

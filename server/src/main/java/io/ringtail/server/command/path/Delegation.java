@@ -1,5 +1,7 @@
 package io.ringtail.server.command.path;
 
+import io.ringtail.cluster.execution.Forwarder;
+import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.ReplyWriter;
@@ -26,6 +28,8 @@ final class Delegation {
     private static final String IN_PARTS_ERROR = "INPARTS this command has to be carried out in parts";
     private static final byte[] IN_PARTS = "-INPARTS ".getBytes(StandardCharsets.US_ASCII);
 
+    private static final byte[] MOVED = ("-" + Leaders.MOVED + "\r\n").getBytes(StandardCharsets.US_ASCII);
+
     private final CommandTable table;
     private final Call call;
     private final MessageWriter outgoing = new MessageWriter();
@@ -44,6 +48,12 @@ final class Delegation {
         ForwardedRequest.write(outgoing, session, request, reply);
         ByteBuffer body = ByteBuffer.wrap(outgoing.bytes(), 0, outgoing.size()).position(ForwardedRequest.BODY_OFFSET);
         call.execution().forwarder().forward(session.state(), key, primary, body, (array, offset, size) -> {
+            Forwarder forwarder = call.execution().forwarder();
+            if (Arrays.equals(array, offset, offset + size, MOVED, 0, MOVED.length)
+                    && forwarder.isPatient(session.state())) {
+                forwarder.retrySoon(session.state(), session.connection()::runAgain);
+                return;
+            }
             boolean mayComeBack = command.has(CommandFlag.FIRST_KEY) || command.has(CommandFlag.RUNS_QUEUE);
             Parts parts = mayComeBack && isInParts(array, offset, size) ? partsOf(command, session, kept) : null;
             if (parts == null) {
@@ -60,7 +70,7 @@ final class Delegation {
                 && Arrays.equals(array, offset, offset + IN_PARTS.length, IN_PARTS, 0, IN_PARTS.length);
     }
 
-    /** Each part commits by itself. A commit of all parts or none belongs here, in the place of {@link Parts}. */
+    /** For commands without a leader. Each part commits by itself. */
     Outcome runInParts(Command command, Session session, Request request, ReplyWriter reply) {
         if (session.isForwarded()) {
             reply.error(IN_PARTS_ERROR);

@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Dispatcher {
     public static final Request EXEC = Request.of("EXEC".getBytes(StandardCharsets.US_ASCII));
+    /** The error with which {@link #repeat} says that each read has to run by itself. No client sees it. */
+    public static final String ONE_BY_ONE = "ALONE a read needs its leader";
+
     /** Requests behind one that waits whose records are fetched with its own. */
     private static final int FETCHED_AHEAD_MAX = 63;
 
@@ -186,7 +189,8 @@ public final class Dispatcher {
             return trace(session, command, request, reply);
         }
         if (command.has(CommandFlag.WORKER) && !execution.mayBlock()) {
-            return Outcome.NEEDS_WORKER;
+            // No store shows a write before its leader has committed it.
+            return session.state().unsettled.hasWrites() ? Outcome.BEHIND : Outcome.NEEDS_WORKER;
         }
         announce(session, command, request);
         if (command.has(CommandFlag.BLOCKING) && mayWait(command, session, request)) {

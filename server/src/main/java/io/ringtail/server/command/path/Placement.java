@@ -6,6 +6,7 @@ import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.Fetcher;
 import io.ringtail.cluster.execution.Restart;
 import io.ringtail.cluster.execution.Unsettled;
+import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.ValuePart;
@@ -26,14 +27,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides where a command runs, has it run there, and starts it again when an attempt ends with a {@link Restart}.
  *
- * <p>On a node alone every command runs at once. So do reads and blind writes in a cluster. A command that reads and
- * then writes runs at the primary of its slot, under the slot's lock; with keys of several slots it runs in parts.
+ * <p>On a node alone every command runs at once. So do reads and blind writes of one key in a cluster. Any other
+ * command runs under the locks of its slots, which their leaders grant. Where no key is strict, it runs at the primary
+ * of its slot; with keys of several slots it then runs in parts.
  *
  * <p>One for each {@link Dispatcher}; confined to its thread.
  */
 final class Placement {
     private static final String RING_CHANGES =
             "CLUSTERDOWN the cluster is letting nodes in and its partitions change owners, try again";
+
+    /** Arguments of a request that another node takes. */
+    private static final int FORWARDED_MAX = 1 << 20;
 
     private final CommandTable table;
     private final Execution execution;
@@ -114,20 +119,22 @@ final class Placement {
         attempt.showsReads &= command.has(CommandFlag.READONLY) && !command.has(CommandFlag.NO_MULTI);
         if (!attempt.writes && attempt.isOvertaken()) {
             // A read keeps writers out as a write does: at the primary, under the slot's lock.
-            attempt.writes = plan.clear().addKeys(command, request, session.database()).slot() != Plan.SEVERAL_SLOTS;
+            attempt.writes = plan.clear().addKeys(command, request, session.database()).slot() != Plan.SEVERAL_SLOTS
+                    || execution.leads(plan.list(), false, false);
+            execution.fetcher().release(session.state());
             attempt.needsReplica = true;
             attempt.showsReads = false;
         }
-        if (!attempt.writes || (transaction != null && transaction.failed())) {
-            return null;
-        }
         Unsettled unsettled = session.state().unsettled;
+        if (!attempt.writes || (transaction != null && transaction.failed())) {
+            // Until they have ended, no store shows a clearing, and nobody counts the copies of a write.
+            boolean needsAll = command.firstKey() == 0 && command.name().startsWith("wait");
+            return (needsAll ? unsettled.hasWrites() : unsettled.hasBarrier()) ? Outcome.BEHIND : null;
+        }
+        attempt.writesHere = session.tracker() != null && session.tracker().noLoop;
         // A clearing and a write may each be repeated with a later time, so one has to end before the other begins.
         if (unsettled.hasBarrier() || (Plan.clears(command) && unsettled.hasWrites())) {
             return Outcome.BEHIND;
-        }
-        if (transaction != null && !session.isForwarded() && plan.clears(transaction)) {
-            return delegation.runInParts(command, session, request, reply);
         }
         if (unsettled.hasReads()) {
             // It must not change what an earlier read has shown and may have to show again.
@@ -145,6 +152,11 @@ final class Placement {
         ClientState client = session.state();
         Attempt attempt = client.attempt;
         Fetcher fetcher = execution.fetcher();
+        if (client.lacksLocks()) {
+            boolean isFirst = !attempt.hasLackedLocks;
+            fetcher.release(client);
+            return isFirst ? place(command, session, request, reply) : awaitLeader(session);
+        }
         if (attempt.isPlaced() && command.has(CommandFlag.RUNS_QUEUE)) {
             fetcher.checkAllRead(client);
         }
@@ -152,6 +164,7 @@ final class Placement {
         Restart.Reason reason = runner.run(command, session, request, reply);
         if (reason == null) {
             if (attempt.isPlaced() && attempt.writes) {
+                execution.confirm();
                 fetcher.release(client);
             } else if (attempt.isPlaced()) {
                 fetcher.leave(client);
@@ -168,7 +181,9 @@ final class Placement {
         fetcher.release(client);
         return switch (reason) {
             case FETCH -> place(command, session, request, reply);
-            case LOCK -> placeAtReplica(command, session, request, reply);
+            case LOCK -> attempt.writes
+                    ? placeAtReplica(command, session, request, reply)
+                    : begin(command, session, request, reply);
             case PARTS -> delegation.runInParts(command, session, request, reply);
             case WORKER, CALLBACK, LATER, LONG_WORK, BUSY, SUSPENDED -> await(reason, command, session, reply);
         };
@@ -203,6 +218,21 @@ final class Placement {
             return Outcome.BEHIND;
         }
         attempt.needsReplica |= command.has(CommandFlag.CHANGES_COLLECTION);
+        boolean clears = transaction == null ? Plan.clears(command) : plan.clears(transaction);
+        if (clears && !unsettled.isEmpty()) {
+            return Outcome.BEHIND;
+        }
+        boolean isRead = transaction == null && command.has(CommandFlag.READONLY) && !command.has(CommandFlag.SCRIPT);
+        if (attempt.writes && execution.leads(plan.list(), clears, !isRead)) {
+            Outcome outcome = placeAtLeader(command, session, request, reply);
+            if (!attempt.isPlaced()) {
+                execution.fetcher().release(client);
+            }
+            return outcome;
+        }
+        if (clears && transaction != null && !session.isForwarded()) {
+            return delegation.runInParts(command, session, request, reply);
+        }
         boolean locks = attempt.writes
                 && plan.count() > 0
                 && (!command.has(CommandFlag.KEYWISE) || attempt.needsReplica || plan.withSiblings() != null);
@@ -221,16 +251,53 @@ final class Placement {
             // The connection must not hold writes or reads that are carried out again later.
             return unsettled.isEmpty() ? Outcome.BESIDE : Outcome.BEHIND;
         }
-        long primary = session.isForwarded() ? 0 : execution.forwarder().primary(client, leading);
+        long primary = session.isForwarded() ? 0 : execution.forwarder().place(client, leading);
         return primary == 0
                 ? fetch(session, leading.slot())
                 : delegation.forward(primary, leading, session, request, reply);
     }
 
+    /** A command with one lock goes to that lock. Any other borrows its locks, at a replica of its first key. */
+    private @Nullable Outcome placeAtLeader(Command command, Session session, Request request, ReplyWriter reply) {
+        ClientState client = session.state();
+        Attempt attempt = client.attempt;
+        // What a client tracks is noted where it is connected.
+        boolean stays = attempt.clears || attempt.readsNothing || attempt.writesHere || request.count() > FORWARDED_MAX
+                || (session.tracker() != null && command.has(CommandFlag.READONLY));
+        boolean hasOneLock = !stays && execution.haveOneLock(plan.list());
+        if (hasOneLock && attempt.mayRunBeside && canRunBeside(command, session)) {
+            return client.unsettled.isEmpty() ? Outcome.BESIDE : Outcome.BEHIND;
+        }
+        if (!session.isForwarded()) {
+            execution.forwarder().count(client);
+        }
+        if (hasOneLock || !(stays || session.isForwarded() || execution.isReplicaOf(plan.keys()[0]))) {
+            Key first = plan.keys()[0];
+            long leader = execution.forwarder().place(client, first);
+            if (leader == 0 && hasOneLock) {
+                return fetch(session, first.slot());
+            }
+            if (session.isForwarded()) {
+                reply.error(Leaders.MOVED);
+                return Outcome.ANSWERED;
+            }
+            return leader > 0 ? delegation.forward(leader, first, session, request, reply) : awaitLeader(session);
+        }
+        execution.fetcher().fetchLocked(client, plan.keys(), plan.count(), session.connection()::runAgain);
+        return Outcome.AWAITED;
+    }
+
+    private Outcome awaitLeader(Session session) {
+        if (!execution.forwarder().isPatient(session.state())) {
+            throw new QuorumException(Leaders.NONE);
+        }
+        return Outcome.POSTPONED;
+    }
+
     /** A script with keys of several slots runs at the primary of its first key, which borrows the other locks. */
     private Outcome placeScript(Session session, Request request, ReplyWriter reply) {
         Key first = plan.keys()[0];
-        long primary = session.isForwarded() ? 0 : execution.forwarder().primary(session.state(), first);
+        long primary = session.isForwarded() ? 0 : execution.forwarder().place(session.state(), first);
         if (primary != 0) {
             return delegation.forward(primary, first, session, request, reply);
         }
@@ -291,6 +358,9 @@ final class Placement {
                         return execution.fetcher().fetchMissing(client) ? Outcome.POSTPONED : Outcome.AWAITED;
                     }
                     execution.abandon(client);
+                    if (reason == Restart.Reason.LOCK) {
+                        throw new QuorumException(Dispatcher.ONE_BY_ONE);
+                    }
                     return reason == Restart.Reason.WORKER ? Outcome.NEEDS_WORKER : Outcome.POSTPONED;
                 }
             }

@@ -14,6 +14,7 @@ import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Transaction;
 import io.ringtail.server.session.WatchedKey;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,10 @@ final class Plan {
     /** The first {@link #count} are valid. */
     Key[] keys() {
         return keys;
+    }
+
+    List<Key> list() {
+        return Arrays.asList(keys).subList(0, count);
     }
 
     int count() {

@@ -106,12 +106,16 @@ final class Runner {
         Session session = call.session();
         call.begin(command, request, reply, session.database());
         call.messages().begin(messaging.eventFlags());
+        if (execution.isDistributed()) {
+            execution.beginReading(command.usesNamedKeysOnly());
+        }
         boolean writes = command.has(CommandFlag.WRITE) || transaction != null || command.has(CommandFlag.SCRIPT);
         if (!writes && !command.has(CommandFlag.EXCLUSIVE) && !session.state().attempt.isOvertaken()) {
             if (command.has(CommandFlag.READONLY)) {
                 execution.awaitExclusive();
             }
             call.run(command);
+            execution.endReading();
             publish(session, call.messages());
             return true;
         }
@@ -162,6 +166,7 @@ final class Runner {
             } else {
                 queue.stage();
             }
+            execution.endReading();
             execution.commit();
             if (tracker != null && transaction != null) {
                 TrackedReads.committed(services, tracker, transaction);
@@ -210,7 +215,11 @@ final class Runner {
     String errorOf(Command command, Throwable thrown) {
         String client = call.session().peer();
         return switch (thrown) {
-            case CommandException _, QuorumException _, ScriptAbort _ -> String.valueOf(thrown.getMessage());
+            case CommandException _, ScriptAbort _ -> String.valueOf(thrown.getMessage());
+            case QuorumException e -> {
+                call.session().state().failWhole(e);
+                yield String.valueOf(e.getMessage());
+            }
             case WriteRefusedException e -> CommandErrors.writeRefused(e);
             case UncheckedIOException e -> {
                 String reason = (e.getCause() == null ? e : e.getCause()).getMessage();

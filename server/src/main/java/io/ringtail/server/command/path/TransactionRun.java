@@ -199,7 +199,8 @@ final class TransactionRun {
             }
             if (session.state().awaitsElements()) {
                 // They may be too many for an event loop. As a part of its own, the command can go to a worker.
-                throw Preparation.elementsWanted(command, request) > 1 ? Restart.Reason.PARTS.restart() : e;
+                boolean mayPart = !session.state().attempt.isLed;
+                throw mayPart && Preparation.elementsWanted(command, request) > 1 ? Restart.Reason.PARTS.restart() : e;
             }
             if (e.reason() != Restart.Reason.FETCH || progress.hasScripts) {
                 throw e;

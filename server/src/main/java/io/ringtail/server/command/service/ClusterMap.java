@@ -6,6 +6,7 @@ import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.gossip.MemberState;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.ring.SlotStretches;
 import io.ringtail.cluster.ring.TokenRanges;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
@@ -215,7 +216,7 @@ public final class ClusterMap {
 
     private void writeSlots(ReplyWriter out) {
         out.arrayHeader(masters.ranges().size());
-        for (SlotMasters.Range range : masters.ranges()) {
+        for (SlotStretches.Range range : masters.ranges()) {
             List<Integer> replicas = replicas(range.master());
             out.arrayHeader(3 + replicas.size());
             out.integer(range.firstSlot());
@@ -249,11 +250,12 @@ public final class ClusterMap {
         int[] shards = IntStream.range(0, states.length).filter(i -> masters.masterOf(i) == SlotMasters.NOBODY).toArray();
         out.arrayHeader(shards.length);
         for (int master : shards) {
-            List<SlotMasters.Range> ranges = masters.ranges().stream().filter(range -> range.master() == master).toList();
+            List<SlotStretches.Range> ranges =
+                    masters.ranges().stream().filter(range -> range.master() == master).toList();
             out.mapHeader(2);
             out.bulk("slots");
             out.arrayHeader(2 * ranges.size());
-            for (SlotMasters.Range range : ranges) {
+            for (SlotStretches.Range range : ranges) {
                 out.integer(range.firstSlot());
                 out.integer(range.lastSlot());
             }
@@ -296,7 +298,7 @@ public final class ClusterMap {
                 .append(state == DOWN ? ",fail" : state == SUSPECTED ? ",fail?" : "")
                 .append(' ').append(master == SlotMasters.NOBODY ? "-" : NodeIds.longName(member(master).id()))
                 .append(" 0 0 ").append(ring.epoch()).append(state == UP ? " connected" : " disconnected");
-        for (SlotMasters.Range range : masters.ranges()) {
+        for (SlotStretches.Range range : masters.ranges()) {
             if (range.master() == index) {
                 line.append(' ').append(range.firstSlot());
                 if (range.size() > 1) {

@@ -3,6 +3,7 @@ package io.ringtail.server.command.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.ring.SlotStretches;
 import io.ringtail.cluster.ring.TokenRanges;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
@@ -51,7 +52,7 @@ class SlotMastersTest {
     private static List<Integer> slots(Ring ring, SlotMasters masters) {
         int[] slots = new int[ring.topology().members().size()];
         int next = 0;
-        for (SlotMasters.Range range : masters.ranges()) {
+        for (SlotStretches.Range range : masters.ranges()) {
             assertThat(range.firstSlot()).isEqualTo(next);
             slots[range.master()] += range.size();
             next = range.lastSlot() + 1;
@@ -76,7 +77,7 @@ class SlotMastersTest {
         for (int nodes : new int[] {3, 4, 5, 6, 8}) {
             Ring ring = ring(nodes, 1024);
             int replicated = 0;
-            for (SlotMasters.Range range : masters(ring, 0).ranges()) {
+            for (SlotStretches.Range range : masters(ring, 0).ranges()) {
                 for (int slot = range.firstSlot(); slot <= range.lastSlot(); slot++) {
                     int[] preference = ring.preferenceOf(slot / 16);
                     replicated += IntStream.range(0, 3).anyMatch(i -> preference[i] == range.master()) ? 1 : 0;
@@ -89,11 +90,11 @@ class SlotMastersTest {
     @Test
     void othersShareWhatOneThatIsDownHadAndKeepTheirOwn() {
         Ring ring = ring(5, 1024);
-        List<SlotMasters.Range> before = masters(ring, 0).ranges();
+        List<SlotStretches.Range> before = masters(ring, 0).ranges();
         SlotMasters after = masters(ring, 0, 2);
         assertThat(slots(ring, after).get(2)).isZero();
         assertThat(slots(ring, after)).filteredOn(count -> count > 0).allMatch(count -> Math.abs(count - HashSlot.COUNT / 4) <= 2);
-        for (SlotMasters.Range range : before) {
+        for (SlotStretches.Range range : before) {
             if (range.master() != 2) {
                 assertThat(after.ranges()).anyMatch(each -> each.master() == range.master()
                         && each.firstSlot() <= range.firstSlot() && each.lastSlot() >= range.lastSlot());
@@ -133,7 +134,7 @@ class SlotMastersTest {
         Ring ring = ring(3, 1);
         SlotMasters masters = masters(ring, 0, 1);
         long next = 0;
-        for (SlotMasters.Range range : masters.ranges()) {
+        for (SlotStretches.Range range : masters.ranges()) {
             TokenRanges tokens = masters.tokensOf(range.master());
             int index = tokens.from(next);
             assertThat(tokens.first(index)).isEqualTo(next);

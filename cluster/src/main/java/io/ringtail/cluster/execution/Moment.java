@@ -1,0 +1,103 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sees to it that a read without locks shows one moment. One record that a majority has shown always does.
+ *
+ * <ul>
+ *   <li>Records from this node's store do, if no entry came between them. Other replicas confirm them afterwards.
+ *   <li>Fetched records do, if a second read of all finds the same versions. Otherwise the command takes locks.
+ *   <li>A key that has expired may be alive by another node's clock. So the command goes to the leader, which
+ *       deletes the key if it has expired there.
+ * </ul>
+ *
+ * <p>One for each event loop; confined to it.
+ */
+final class Moment {
+
+    private final Execution execution;
+    private final Leadership leadership;
+    private boolean isWatching;
+    private long changesBefore;
+    private int shownCount;
+    private Fetched.@Nullable Entry firstFetched;
+    private boolean hasSeveral;
+    private boolean hasChanged;
+    private boolean hasEnded;
+
+    Moment(Execution execution, Leadership leadership) {
+        this.execution = execution;
+        this.leadership = leadership;
+    }
+
+    void begin(boolean watches) {
+        isWatching = watches && leadership.isActive() && !execution.client.attempt.writes;
+        changesBefore = leadership.changeCount();
+        shownCount = 0;
+        firstFetched = null;
+        hasSeveral = false;
+        hasChanged = false;
+        hasEnded = false;
+    }
+
+    private boolean isWatched(Key key) {
+        return isWatching && leadership.shards().isStrict(key, execution.client.readLevel(), false);
+    }
+
+    /** The command has read a record: from this node's store if the entry is null. */
+    void read(Key key, Record record, Fetched.@Nullable Entry entry) {
+        ClientState client = execution.client;
+        if (record.hasEnds() && (client.attempt.isLed || isWatched(key)) && hasExpired(key, record)) {
+            hasEnded = true;
+            if (client.attempt.isLed && entry != null) {
+                client.fetched.ended.add(entry.key);
+            }
+        }
+        if (entry == null) {
+            shownCount++;
+        } else if (isWatched(key) && !PageRecords.isPage(key)) {
+            firstFetched = firstFetched == null ? entry : firstFetched;
+            hasSeveral |= entry != firstFetched;
+            hasChanged |= entry.hasChanged;
+        }
+    }
+
+    /** The command has walked elements. Each change of an element changes its header. */
+    void walked() {
+        hasSeveral |= firstFetched != null;
+    }
+
+    private boolean hasExpired(Key key, Record record) {
+        LocalCoordinator node = execution.node;
+        long nowMillis = execution.section.nowMillis();
+        // In this order: a record shows what it holds at the moment asked for last.
+        boolean wasLive = record.isLive(0);
+        return !record.isLive(nowMillis) && wasLive && !key.hasSubkey() && !node.keepsSiblings(key)
+                && node.store().refusal() == null && !leadership.has(Flaw.END_NOT_WRITTEN);
+    }
+
+    /** The handler has ended. Restarts the command unless its reply may stand. */
+    void end() {
+        ClientState client = execution.client;
+        if (!isWatching) {
+            return;
+        }
+        if (hasEnded || (hasSeveral && hasChanged)) {
+            client.attempt.locksReads = true;
+            throw Restart.Reason.LOCK.restart();
+        }
+        boolean isTorn = shownCount > 1 && !execution.section.isHeld()
+                && (changesBefore != leadership.changeCount() || changesBefore % 2 != 0);
+        boolean isMixed = shownCount > 0 && firstFetched != null;
+        if ((isTorn || isMixed || (hasSeveral && !client.fetched.isVerified))
+                && !leadership.has(Flaw.MOMENT_UNCHECKED)) {
+            client.fetched.wantsVerifying = true;
+            throw Restart.Reason.FETCH.restart();
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.ringtail.cluster.leader;
+
+/**
+ * How much this node's own clients write, as a small number that seldom changes. Plain clients often know one address
+ * only. If that node leads, their commands save a hop. Confined to the first loop.
+ */
+final class Demand {
+
+    /** By so much a replica has to exceed all others to lead: about eight times the commands. */
+    static final int LEAD = 3;
+
+    private static final long PERIOD_MILLIS = 1000;
+    private static final long UNIT_PER_PERIOD = 256;
+
+    private final Leaders at;
+    private long dueNanos;
+    private long countBefore;
+    private long perPeriod;
+
+    Demand(Leaders at) {
+        this.at = at;
+        dueNanos = at.nanosIn(PERIOD_MILLIS);
+    }
+
+    /** A binary logarithm. It rises at once and falls slowly, so that pauses move no leader. */
+    int level() {
+        if (at.isPast(dueNanos)) {
+            long count = at.node.loops.stream().mapToLong(loop -> loop.ownCommands.get()).sum();
+            perPeriod = at.node.isWarmingUp ? 0 : Math.max(count - countBefore, perPeriod * 7 / 8);
+            countBefore = count;
+            dueNanos = at.nanosIn(PERIOD_MILLIS);
+        }
+        return Long.SIZE - 1 - Long.numberOfLeadingZeros(perPeriod / UNIT_PER_PERIOD | 1);
+    }
+}

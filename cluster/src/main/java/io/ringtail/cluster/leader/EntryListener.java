@@ -1,0 +1,28 @@
+package io.ringtail.cluster.leader;
+
+import io.ringtail.cluster.quorum.WriteGroup;
+
+/** The holder of an entry's locks. It is told once how the entry has ended, on its loop, and then lets go of them. */
+public interface EntryListener {
+
+    enum Fate {
+        /** Committed, and in the stores of a majority that includes this node. */
+        APPLIED,
+        /** Committed, and in the stores of as many replicas as its level asks for. */
+        STORED,
+        /** It will never take effect. */
+        VOID,
+        /** The next leader decides. The terms of its locks must end before the locks go to anybody else. */
+        UNKNOWN;
+
+        public boolean isDone() {
+            return this == APPLIED || this == STORED;
+        }
+    }
+
+    /** Has the client's trace, and counts acceptances for {@code WAIT}. */
+    WriteGroup group();
+
+    /** @param error a reply; empty if it is done */
+    void ended(Fate fate, String error);
+}

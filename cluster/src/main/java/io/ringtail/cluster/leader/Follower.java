@@ -1,0 +1,198 @@
+package io.ringtail.cluster.leader;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.transport.Calls;
+import io.ringtail.cluster.transport.ReplyPath;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers leaders and candidates from the {@link EntryLog}. What an answer promises is in the commit log before it
+ * goes. Layouts: {@code docs/formats/node-protocol.md}. One for each loop; confined to it.
+ */
+final class Follower {
+
+    private final Leaders at;
+    private final Leadership node;
+
+    Follower(Leaders at) {
+        this.at = at;
+        this.node = at.node;
+    }
+
+    /** Whether this node can take part now. The caller holds the write lock. */
+    Verdict admit(long memberId, long epoch, boolean writes) {
+        boolean isFrozen = node.ringView.isFrozen();
+        long own = node.ringView.ring().epoch();
+        if (epoch > own) {
+            node.ringView.heardOfEpoch(memberId, epoch);
+        }
+        if (isFrozen || epoch != own) {
+            return Verdict.OTHER_EPOCH;
+        }
+        return writes && node.store.refusal() != null ? Verdict.UNWRITABLE : Verdict.ACCEPTED;
+    }
+
+    private MessageWriter answer(MessageWriter out, MessageType type, long id, Verdict verdict) {
+        return Calls.beginReply(out, type, id).writeByte(verdict.ordinal()).writeLong(node.ringView.ring().epoch());
+    }
+
+    private void send(ReplyPath to, MessageType type, long id, Verdict verdict) {
+        MessageWriter out = answer(at.message, type, id, verdict);
+        to.send(out.bytes(), 0, out.size());
+    }
+
+    // ---- entries
+
+    void propose(ReplyPath from, long id, MessageReader in) {
+        long epoch = in.readLong();
+        long proposalId = in.readLong();
+        byte[] body = in.readBytes(in.remaining());
+        in.finish();
+        List<LogEntry> entries = LogEntry.allOf(body);
+        node.locked(() -> {
+            Verdict verdict = accept(from.memberId(), epoch, proposalId, body, entries);
+            if (verdict != Verdict.ACCEPTED || body[0] == LogEntry.CHECK) {
+                send(from, MessageType.PROPOSE_REPLY, id, verdict);
+            } else {
+                at.afterLog(failure ->
+                        send(from, MessageType.PROPOSE_REPLY, id, failure == null ? verdict : Verdict.UNLOGGED));
+            }
+        });
+    }
+
+    /** Also for this node's own proposals. The caller holds the write lock. */
+    Verdict accept(long proposerId, long epoch, long id, byte[] body, List<LogEntry> entries) {
+        Verdict verdict = admit(proposerId, epoch, body[0] != LogEntry.CHECK);
+        if (verdict != Verdict.ACCEPTED || node.log.find(id) != null) {
+            return verdict;
+        }
+        long hlc = LogEntry.longAt(body, LogEntry.NEWEST_OFFSET);
+        if (node.clock.isTooFarAhead(hlc)) {
+            return Verdict.CLOCK;
+        }
+        if (node.log.refuses(entries)) {
+            return Verdict.DEPOSED;
+        }
+        node.clock.observe(hlc);
+        if (body[0] == LogEntry.APPLY) {
+            node.log.apply(entries, at.around.data());
+        }
+        if (body[0] == LogEntry.APPLY ? !node.has(Flaw.APPLIED_ENTRY_NOT_KEPT) : body[0] != LogEntry.CHECK) {
+            node.log.accept(id, body, entries, proposerId, at.loop.nanoTime());
+        }
+        return Verdict.ACCEPTED;
+    }
+
+    /** Takes a message that is not answered. */
+    void told(long memberId, MessageType type, MessageReader in) {
+        long ignored = in.readLong();
+        if (type == MessageType.LEAD) {
+            node.heard(memberId, Status.read(memberId, in), in.readBoolean());
+        } else if (type == MessageType.FORGET) {
+            node.locked(() -> {
+                while (in.remaining() > 0) {
+                    node.log.forget(in.readLong());
+                }
+            });
+        }
+        while (type == MessageType.RENEW && in.remaining() > 0) {
+            renew(node.shards().of(in.readLong()), in.readLong());
+        }
+    }
+
+    void renew(@Nullable Shard shard, long throughTerm) {
+        node.sawTerm(throughTerm);
+        long term = shard == null ? 0 : shard.term();
+        if (shard != null && term <= throughTerm) {
+            node.endTerm(shard, term);
+        }
+    }
+
+    // ---- elections
+
+    void elect(ReplyPath from, long id, MessageReader in) {
+        long epoch = in.readLong();
+        Poll.Step step = Poll.Step.values()[in.readVarint(Poll.Step.values().length - 1)];
+        long term = in.readLong();
+        MessageWriter out = answer(new MessageWriter(), MessageType.ELECT_REPLY, id, Verdict.ACCEPTED);
+        Consumer<Boolean> logged = isSo -> {
+            if (isSo) {
+                from.send(out.bytes(), 0, out.size());
+            } else {
+                send(from, MessageType.ELECT_REPLY, id, Verdict.UNLOGGED);
+            }
+        };
+        node.locked(() -> {
+            Verdict verdict = admit(from.memberId(), epoch, true);
+            if (verdict != Verdict.ACCEPTED) {
+                send(from, MessageType.ELECT_REPLY, id, verdict);
+                return;
+            }
+            vote(from.memberId(), step, term, in, out);
+            switch (step) {
+                case PROBE -> logged.accept(true);
+                case PROMISE -> afterSync(logged);
+                case ESTABLISH -> at.afterLog(failure -> logged.accept(failure == null));
+            }
+        });
+    }
+
+    private void vote(long candidateId, Poll.Step step, long term, MessageReader in, MessageWriter out) {
+        Shards shards = node.shards();
+        Set<Shard> granted = new HashSet<>();
+        out.writeLong(node.clock.nowHlc()).writeLong(node.sawTerm(term));
+        while (in.remaining() > 0) {
+            Shard shard = shards.of(in.readLong());
+            boolean grants = shard != null && grant(candidateId, step, term, shard) && granted.add(shard);
+            out.writeBoolean(grants).writeLong(shard == null ? 0 : shard.established);
+        }
+        if (step != Poll.Step.PROBE) {
+            node.log.termsChanged();
+        }
+        if (step == Poll.Step.PROMISE) {
+            node.log.tell(granted, out);
+        }
+    }
+
+    private boolean grant(long candidateId, Poll.Step step, long term, Shard shard) {
+        long promised = shard.promised;
+        return switch (step) {
+            case PROBE -> {
+                Claim claim = node.routes.of(shard);
+                yield claim == null || claim.memberId() == candidateId;
+            }
+            case PROMISE -> {
+                shard.promised = Math.max(promised, term);
+                yield term > promised;
+            }
+            case ESTABLISH -> {
+                node.log.establish(shard, term);
+                yield term >= promised;
+            }
+        };
+    }
+
+    /** A promise is synced whatever the policy: no two leaders may have one term. */
+    private void afterSync(Consumer<Boolean> told) {
+        boolean isTaken = at.loop.offload(() -> {
+            try {
+                long ignored = node.store.append();
+                node.store.awaitDurable();
+                at.later(0, () -> told.accept(true));
+            } catch (IOException e) {
+                at.later(0, () -> told.accept(false));
+            }
+        });
+        if (!isTaken) {
+            told.accept(false);
+        }
+    }
+}

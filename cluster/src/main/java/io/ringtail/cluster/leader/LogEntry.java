@@ -1,0 +1,120 @@
+package io.ringtail.cluster.leader;
+
+import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.MessageReader;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * All changes of one command, with a <i>fence</i> for each shard that it has read or written: the shard and the term of
+ * its locks. It is a slice of the body of a proposal. Immutable.
+ *
+ * <pre>
+ *   body  = mode (1) · HLC of the oldest change (8) · HLC of the proposer (8) · entry…
+ *   entry = size of the entry (4) · fences (4) · (shard (8) · term (8))… · change…
+ * </pre>
+ */
+final class LogEntry {
+
+    /** Modes of a body. It has no changes: replicas only look at its terms. */
+    static final byte CHECK = 0;
+
+    /** Replicas hold it, and its records follow when it is committed. */
+    static final byte HOLD = 1;
+
+    /** The proposer has logged it, and one more replica is a majority: a replica that accepts it applies it. */
+    static final byte APPLY = 2;
+
+    static final int OLDEST_OFFSET = 1;
+    static final int NEWEST_OFFSET = 9;
+    static final int BODY_HEADER_SIZE = 17;
+    static final int HEADER_SIZE = 8;
+    static final int FENCE_SIZE = 16;
+
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    final byte[] body;
+    final int offset;
+    final int end;
+    final int fenceCount;
+
+    private LogEntry(byte[] body, int offset, int end, int fenceCount) {
+        this.body = body;
+        this.offset = offset;
+        this.end = end;
+        this.fenceCount = fenceCount;
+    }
+
+    static List<LogEntry> allOf(byte[] body) {
+        MessageReader in = new MessageReader().wrap(body, 0, body.length);
+        int ignored = in.skip(BODY_HEADER_SIZE);
+        List<LogEntry> entries = new ArrayList<>();
+        while (in.remaining() > 0) {
+            entries.add(read(in));
+        }
+        return entries;
+    }
+
+    static LogEntry read(MessageReader in) {
+        int size = in.readInt();
+        int fences = in.readInt();
+        if (fences < 1 || size < HEADER_SIZE + (long) FENCE_SIZE * fences) {
+            throw new MalformedMessageException("an entry of " + size + " bytes with " + fences + " fences");
+        }
+        int offset = in.skip(size - HEADER_SIZE) - HEADER_SIZE;
+        return new LogEntry(in.array(), offset, offset + size, fences);
+    }
+
+    static long longAt(byte[] body, int offset) {
+        return (long) LONG.get(body, offset);
+    }
+
+    long shardId(int fence) {
+        return longAt(body, offset + HEADER_SIZE + fence * FENCE_SIZE);
+    }
+
+    long term(int fence) {
+        return longAt(body, offset + HEADER_SIZE + fence * FENCE_SIZE + Long.BYTES);
+    }
+
+    int changesOffset() {
+        return offset + HEADER_SIZE + fenceCount * FENCE_SIZE;
+    }
+
+    boolean hasChanges() {
+        return changesOffset() < end;
+    }
+
+    /** Tells of each fence whose shard a ring has. */
+    void forEachFence(Shards shards, ObjLongConsumer<Shard> taker) {
+        for (int i = 0; i < fenceCount; i++) {
+            Shard shard = shards.of(shardId(i));
+            if (shard != null) {
+                taker.accept(shard, term(i));
+            }
+        }
+    }
+
+    List<Shard> shards(Shards shards) {
+        List<Shard> found = new ArrayList<>(fenceCount);
+        forEachFence(shards, (shard, _) -> found.add(shard));
+        return found;
+    }
+
+    /** Whether a later leader of one of its shards has finished it or made it void, or no shard of it is left. */
+    boolean isSettled(Shards shards) {
+        boolean hasShard = false;
+        for (int i = 0; i < fenceCount; i++) {
+            Shard shard = shards.of(shardId(i));
+            if (shard != null && shard.established > term(i)) {
+                return true;
+            }
+            hasShard |= shard != null;
+        }
+        return !hasShard;
+    }
+}

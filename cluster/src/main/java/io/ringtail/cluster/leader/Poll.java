@@ -1,0 +1,151 @@
+package io.ringtail.cluster.leader;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.transport.Calls;
+import io.ringtail.cluster.transport.ReplyPath;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** One step of an {@link Election}: one message to each replica, for all shards at once. Confined to its loop. */
+final class Poll implements Calls.Callback {
+
+    /** Its ordinal is a byte of the protocol. */
+    enum Step {
+        /** Whether the replica misses the leader too. It changes nothing, so one cut link deposes nobody. */
+        PROBE,
+        /** The replica refuses lower terms from now on, and tells its clock and its entries. */
+        PROMISE,
+        /** All entries of lower terms are settled. */
+        ESTABLISH
+    }
+
+    /** How long shards that have their majority wait for those that have not. */
+    private static final long STRAGGLER_MILLIS = 100;
+
+    /** An entry that a replica holds. */
+    record Told(LogEntry entry, boolean isCommitted) {}
+
+    final Set<Shard> won = new LinkedHashSet<>();
+    final List<Told> told = new ArrayList<>();
+
+    private final Leaders at;
+    private final Leadership node;
+    private final Consumer<Poll> ended;
+    private final Map<Long, List<Shards.Seat>> asked = new TreeMap<>();
+    private final Map<Shard, Integer> votes = new HashMap<>();
+    private final int wantedCount;
+    private boolean isOver;
+
+    private Poll(Leaders at, int wantedCount, Consumer<Poll> ended) {
+        this.at = at;
+        this.node = at.node;
+        this.wantedCount = wantedCount;
+        this.ended = ended;
+    }
+
+    static void begin(Leaders at, Shards shards, Step step, long term, Collection<Shard> wanted, Consumer<Poll> ended) {
+        Poll poll = new Poll(at, wanted.size(), ended);
+        for (Shard shard : wanted) {
+            Shards.Seat seat = Objects.requireNonNull(shards.seat(shard.id));
+            seat.candidates().forEach(member -> poll.asked.computeIfAbsent(member, _ -> new ArrayList<>()).add(seat));
+        }
+        poll.asked.entrySet().removeIf(each -> {
+            MessageWriter message = Calls.begin(new MessageWriter(), MessageType.ELECT);
+            message.writeLong(shards.ring.epoch()).writeByte(step.ordinal()).writeLong(term);
+            each.getValue().forEach(seat -> message.writeLong(seat.shard().id));
+            return !poll.send(each.getKey(), message);
+        });
+        at.later(poll.asked.isEmpty() ? 0 : at.patienceMillis(), poll::end);
+    }
+
+    private boolean send(long memberId, MessageWriter message) {
+        if (memberId != node.selfId) {
+            return at.speaksWith(memberId) && at.calls.send(memberId, message, at.patienceMillis(), this);
+        }
+        ReplyPath self = new ReplyPath() {
+            @Override
+            public long memberId() {
+                return memberId;
+            }
+
+            @Override
+            public void send(byte[] answer, int offset, int size) {
+                MessageReader in = behindId(Arrays.copyOfRange(answer, offset, offset + size));
+                at.later(0, () -> replied(memberId, MessageType.ELECT_REPLY, in));
+            }
+        };
+        at.follower.elect(self, 0, behindId(message.toByteArray()));
+        return true;
+    }
+
+    private static MessageReader behindId(byte[] message) {
+        return new MessageReader().wrap(message, 1 + Long.BYTES, message.length - 1 - Long.BYTES);
+    }
+
+    @Override
+    public void replied(long memberId, MessageType type, MessageReader in) {
+        if (!isOver && Verdict.read(memberId, in, node.ringView) == Verdict.ACCEPTED) {
+            int size = in.remaining();
+            int from = in.skip(size);
+            MessageReader kept = new MessageReader().wrap(Arrays.copyOfRange(in.array(), from, from + size), 0, size);
+            node.locked(() -> count(asked.getOrDefault(memberId, List.of()), kept));
+        }
+        failed(memberId, false);
+    }
+
+    private void count(List<Shards.Seat> seats, MessageReader in) {
+        long hlc = in.readLong();
+        node.clock.observe(node.has(Flaw.CLOCK_NOT_TOLD) ? 0 : hlc);
+        node.sawTerm(in.readLong());
+        boolean hasLearnt = false;
+        List<Shards.Seat> granted = new ArrayList<>();
+        for (Shards.Seat seat : seats) {
+            // A leader that cannot go above a replica's clock could write beneath what that replica holds.
+            if (in.readBoolean() && !node.clock.isTooFarAhead(hlc)) {
+                granted.add(seat);
+            }
+            hasLearnt |= node.log.establish(seat.shard(), in.readLong());
+        }
+        if (hasLearnt) {
+            node.log.termsChanged();
+        }
+        while (in.remaining() > 0) {
+            boolean isCommitted = in.readBoolean();
+            told.add(new Told(LogEntry.read(in), isCommitted));
+        }
+        for (Shards.Seat seat : granted) {
+            if (votes.merge(seat.shard(), 1, Integer::sum) == seat.council().majority()) {
+                won.add(seat.shard());
+            }
+        }
+    }
+
+    @Override
+    public void failed(long memberId, boolean timedOut) {
+        asked.remove(memberId);
+        if (asked.isEmpty() || won.size() == wantedCount) {
+            end();
+        } else if (!won.isEmpty()) {
+            at.later(STRAGGLER_MILLIS, this::end);
+        }
+    }
+
+    private void end() {
+        if (!isOver) {
+            isOver = true;
+            at.later(0, () -> ended.accept(this));
+        }
+    }
+}

@@ -1,0 +1,326 @@
+package io.ringtail.cluster.leader;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.leader.EntryListener.Fate;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.quorum.RequestTrace;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.transport.Calls;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Entries on their way from their commands to the stores.
+ *
+ * <ol>
+ *   <li>This node logs them, and sends them to the replicas of all their shards.
+ *   <li>When a majority of each shard has accepted them, they are committed. No store has them before.
+ *   <li>{@link Storing} writes their records. Then clients are answered, and the locks are free.
+ *   <li>All replicas forget the proposal.
+ * </ol>
+ *
+ * <p>Among three replicas the proposer and any other are a majority. That one knows at once that the entries are
+ * committed, and applies them. So a <i>quick</i> proposal takes one round trip. Confined to its loop.
+ */
+final class Proposal {
+
+    private static final long RETRY_MILLIS = 5;
+
+    /** The body until {@link #begin}. */
+    final MessageWriter draft;
+
+    private final Leaders at;
+    private final Leadership node;
+    private final long id;
+    private final Shards draftedOn;
+    private final @Nullable Council council;
+    private final @Nullable ConsistencyLevel level;
+    private final List<EntryListener> listeners = new ArrayList<>();
+    private final List<RequestTrace> traces = new ArrayList<>();
+
+    /** Members that may hold it, once for each time that they were sent it and have not refused. */
+    private final List<Long> holders = new ArrayList<>(4);
+
+    private boolean isQuick;
+    private long oldestHlc = Long.MAX_VALUE;
+    private byte[] body = {};
+    private List<LogEntry> entries = List.of();
+    private EntryLog.@Nullable Held held;
+    private long deadlineNanos;
+    private int unstored;
+    private boolean isAllStored = true;
+
+    Proposal(Leaders at, Draft first, MessageWriter draft) {
+        this.at = at;
+        this.node = at.node;
+        this.draft = draft.writeTagged(LogEntry.HOLD, 0, 0);
+        id = node.proposalIds.incrementAndGet();
+        draftedOn = first.shards;
+        council = first.council;
+        level = first.level;
+        isQuick = first.isQuick;
+    }
+
+    boolean isLike(Draft entry) {
+        return entry.isQuick == isQuick && entry.shards == draftedOn && Objects.equals(entry.council, council)
+                && (isQuick || Objects.equals(entry.level, level));
+    }
+
+    void add(Draft entry, EntryListener listener) {
+        entry.appendTo(draft);
+        oldestHlc = Math.min(oldestHlc, entry.oldestHlc);
+        listeners.add(listener);
+        RequestTrace trace = listener.group().trace();
+        if (trace != null) {
+            traces.add(trace);
+        }
+    }
+
+    private boolean hasChanges() {
+        return oldestHlc != Long.MAX_VALUE;
+    }
+
+    /** At the end of a turn, before the log is written. */
+    void begin() {
+        draft.setLong(LogEntry.OLDEST_OFFSET, oldestHlc);
+        draft.setLong(LogEntry.NEWEST_OFFSET, node.clock.nowHlc());
+        try {
+            body = draft.toByteArray();
+        } catch (OutOfMemoryError e) {
+            at.later(0, () -> end(Fate.VOID, "OOM there is no memory for this command now"));
+            return;
+        }
+        body[0] = hasChanges() ? LogEntry.HOLD : LogEntry.CHECK;
+        entries = LogEntry.allOf(body);
+        deadlineNanos = at.nanosIn(node.options.writeTimeoutMillis());
+        at.memory.add(body.length);
+        node.locked(new Round()::acceptHere);
+    }
+
+    /** One try, with the replicas of one epoch. */
+    private final class Round implements Calls.Callback {
+        private final Shards shards = node.shards();
+        private final Collection<Council> councils = councils(shards);
+        private final List<Long> accepted = new ArrayList<>(4);
+        private int unanswered;
+        private long sentNanos;
+        private boolean isOver;
+        private boolean isWorthAnother;
+        private String reason = "too few replicas have answered";
+        private @Nullable ThirdReplica third;
+
+        void acceptHere() {
+            isQuick &= shards == draftedOn && hasChanges();
+            Verdict verdict = at.follower.accept(node.selfId, shards.ring.epoch(), id, body, entries);
+            held = held == null ? node.log.find(id) : held;
+            if (isQuick && node.has(Flaw.STORED_BEFORE_COMMITTED)) {
+                node.log.apply(entries, at.around.data());
+            }
+            at.awaitedLog.add(failure -> {
+                count(node.selfId, failure == null || !hasChanges() ? verdict : Verdict.UNLOGGED);
+                if (!accepted.isEmpty()) {
+                    send();
+                }
+                if (unanswered == 0) {
+                    at.later(0, this::evaluate);
+                }
+            });
+        }
+
+        private void send() {
+            sentNanos = at.loop.nanoTime();
+            try {
+                MessageWriter message = Calls.begin(at.message, MessageType.PROPOSE);
+                message.writeLong(shards.ring.epoch()).writeLong(id).writeBytes(body, 0, body.length);
+                message.bytes()[message.size() - body.length] = isQuick ? LogEntry.APPLY : body[0];
+                for (Long member : members()) {
+                    if (member != node.selfId && at.speaksWith(member)) {
+                        send(member, message);
+                    }
+                }
+            } catch (OutOfMemoryError e) {
+                isWorthAnother = true;
+            }
+            at.message.sent();
+        }
+
+        private List<Long> members() {
+            return councils.size() == 1
+                    ? councils.iterator().next().members()
+                    : councils.stream().flatMap(each -> each.members().stream()).distinct().toList();
+        }
+
+        private void send(Long member, MessageWriter message) {
+            if (at.calls.send(member, message, node.options.writeTimeoutMillis(), this)) {
+                holders.add(member);
+                unanswered++;
+                note(member, "propose", "");
+            } else {
+                isWorthAnother = true;
+            }
+        }
+
+        @Override
+        public void replied(long memberId, MessageType type, MessageReader in) {
+            Verdict verdict = Verdict.read(memberId, in, node.ringView);
+            at.quorums.noteWriteLatency(memberId, at.loop.nanoTime() - sentNanos);
+            if (verdict != Verdict.ACCEPTED && verdict != Verdict.UNLOGGED) {
+                holders.remove(Long.valueOf(memberId));
+            }
+            count(memberId, verdict);
+            failed(memberId, false);
+        }
+
+        @Override
+        public void failed(long memberId, boolean timedOut) {
+            unanswered--;
+            evaluate();
+        }
+
+        private void count(long memberId, Verdict verdict) {
+            note(memberId, verdict == Verdict.ACCEPTED ? "accepted" : "refused", verdict.reason);
+            if (verdict == Verdict.ACCEPTED) {
+                accepted.add(memberId);
+                return;
+            }
+            reason = verdict.reason;
+            isWorthAnother |= verdict == Verdict.OTHER_EPOCH;
+            if (verdict == Verdict.DEPOSED) {
+                entries.forEach(entry -> entry.forEachFence(shards, node::endTerm));
+            }
+        }
+
+        private void evaluate() {
+            if (!isOver) {
+                at.quorums.beginTurn();
+                decide();
+            }
+            if (third != null && unanswered == 0) {
+                third.answered(accepted.size() == 3);
+                third = null;
+            }
+        }
+
+        private void decide() {
+            boolean isCommitted = !accepted.isEmpty();
+            for (Council each : councils) {
+                isCommitted &= each.hasMajority(accepted::contains);
+            }
+            isOver = isCommitted || unanswered == 0 || (isWorthAnother && shards != node.shards());
+            if (isCommitted) {
+                commit();
+            } else if (isOver && isWorthAnother && !at.isPast(deadlineNanos)) {
+                isQuick = false;
+                at.later(RETRY_MILLIS, () -> node.locked(new Round()::acceptHere));
+            } else if (isOver) {
+                giveUp(reason);
+            }
+        }
+
+        private void commit() {
+            note(0, "committed", "");
+            if (isQuick) {
+                node.locked(this::applyHere);
+            }
+            if (isQuick) {
+                third = new ThirdReplica(at, members(), accepted, entries, listeners);
+                at.afterLog(failure -> forget(failure == null ? holders : List.of()));
+            }
+            if (isQuick || !hasChanges()) {
+                end(Fate.APPLIED, "");
+            } else {
+                store();
+            }
+        }
+
+        private void applyHere() {
+            isQuick = at.follower.admit(node.selfId, shards.ring.epoch(), true) == Verdict.ACCEPTED;
+            if (isQuick) {
+                node.log.apply(entries, at.around.data());
+                node.log.forget(id);
+            }
+        }
+    }
+
+    private Collection<Council> councils(Shards shards) {
+        if (council != null && shards == draftedOn) {
+            return List.of(council);
+        }
+        Set<Council> found = new LinkedHashSet<>();
+        for (LogEntry entry : entries) {
+            entry.shards(shards).forEach(shard -> found.add(Objects.requireNonNull(shards.seat(shard.id)).council()));
+        }
+        return found;
+    }
+
+    private void store() {
+        unstored = entries.size();
+        for (int i = 0; i < entries.size(); i++) {
+            EntryListener listener = listeners.get(i);
+            new Storing(at, entries.get(i), level, listener.group(), error -> {
+                stored(error.isEmpty());
+                listener.ended(error.isEmpty() ? Fate.STORED : Fate.UNKNOWN, error);
+            }).begin();
+        }
+    }
+
+    private void stored(boolean isSo) {
+        isAllStored &= isSo;
+        if (--unstored == 0) {
+            at.memory.add(-body.length);
+            node.locked(isAllStored ? () -> node.log.forget(id) : this::leaveToNextLeader);
+            forget(isAllStored ? holders : List.of());
+        }
+    }
+
+    private void forget(List<Long> members) {
+        members.forEach(member -> at.proposer.forget(member, id, !isQuick));
+    }
+
+    private void leaveToNextLeader() {
+        if (held != null) {
+            held.proposerId = 0;
+        }
+    }
+
+    /** A proposal is taken back only if no other node can have heard of it. */
+    private void giveUp(String reason) {
+        if (reason.equals(Verdict.CLOCK.reason)) {
+            node.refusedHlc = LogEntry.longAt(body, LogEntry.NEWEST_OFFSET);
+        }
+        String unknown = "TIMEOUT the outcome of this write is unknown: " + reason;
+        String undone = reason.equals(Verdict.DEPOSED.reason)
+                ? Leaders.MOVED : "NOREPLICAS " + reason + "; nothing was written";
+        node.locked(() -> {
+            boolean isVoid = held == null || (holders.isEmpty() && !held.wasTold);
+            leaveToNextLeader();
+            if (isVoid) {
+                node.log.forget(id);
+            }
+            at.afterLog(failure -> at.later(0, () -> {
+                boolean staysVoid = isVoid && (held == null || (failure == null && node.store.refusal() == null));
+                end(staysVoid ? Fate.VOID : Fate.UNKNOWN, staysVoid ? undone : unknown);
+            }));
+        });
+    }
+
+    private void end(Fate fate, String error) {
+        at.memory.add(-body.length);
+        for (int i = 0; i < listeners.size(); i++) {
+            listeners.get(i).ended(fate, error);
+        }
+    }
+
+    private void note(long memberId, String step, String detail) {
+        for (int i = 0; i < traces.size(); i++) {
+            traces.get(i).note(memberId, step, detail);
+        }
+    }
+}

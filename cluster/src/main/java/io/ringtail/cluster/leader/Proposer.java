@@ -1,0 +1,91 @@
+package io.ringtail.cluster.leader;
+
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.transport.Calls;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gathers the entries of a turn into {@link Proposal}s, one for each set of replicas, and tells replicas which
+ * proposals they may forget. One for each loop; confined to it.
+ */
+public final class Proposer {
+
+    /** Bytes at which a proposal takes no further entries. */
+    private static final int PROPOSAL_BYTES = 1 << 20;
+
+    private static final long FORGET_MILLIS = 20;
+
+    private final Leaders at;
+    private final List<Proposal> open = new ArrayList<>();
+    private final ArrayDeque<MessageWriter> spare = new ArrayDeque<>();
+    private final Map<Long, MessageWriter> toForget = new TreeMap<>();
+    private @Nullable Draft draft;
+    private boolean forgetsSoon;
+    private boolean forgetsInTurn;
+
+    Proposer(Leaders at) {
+        this.at = at;
+    }
+
+    /** Begins an entry. Valid until the next call. */
+    public Draft draft(Shards shards, @Nullable ConsistencyLevel level) {
+        if (draft == null) {
+            draft = new Draft(shards);
+        }
+        return draft.begin(shards, level);
+    }
+
+    /** Has an entry proposed when the present turn ends. The listener is not told from within this call. */
+    public void propose(Draft entry, EntryListener listener) {
+        for (int i = open.size() - 1; i >= 0 && entry.council != null; i--) {
+            if (open.get(i).isLike(entry) && open.get(i).draft.size() < PROPOSAL_BYTES) {
+                open.get(i).add(entry, listener);
+                return;
+            }
+        }
+        Proposal made = new Proposal(at, entry, spare.isEmpty() ? new MessageWriter() : spare.pop());
+        made.add(entry, listener);
+        open.add(made);
+    }
+
+    void endTurn() {
+        if (forgetsInTurn) {
+            sendForgotten();
+        }
+        for (int i = 0; i < open.size(); i++) {
+            open.get(i).begin();
+            if (spare.size() < 4) {
+                spare.push(open.get(i).draft.beginBare());
+            }
+        }
+        open.clear();
+    }
+
+    /** @param isUrgent whether reads may wait for it */
+    void forget(long memberId, long proposalId, boolean isUrgent) {
+        toForget.computeIfAbsent(memberId, _ -> Calls.begin(new MessageWriter(), MessageType.FORGET))
+                .writeLong(proposalId);
+        forgetsInTurn |= isUrgent;
+        if (!isUrgent && !forgetsSoon) {
+            forgetsSoon = true;
+            at.loop.schedule(() -> {
+                forgetsSoon = false;
+                sendForgotten();
+            }, FORGET_MILLIS);
+        }
+    }
+
+    /** A replica that misses this asks for a new term. */
+    private void sendForgotten() {
+        forgetsInTurn = false;
+        toForget.forEach(at.calls::tell);
+        toForget.clear();
+    }
+}

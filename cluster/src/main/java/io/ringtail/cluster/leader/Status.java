@@ -1,0 +1,54 @@
+package io.ringtail.cluster.leader;
+
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.topology.Topology;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What a member tells all others whenever it changes: the body of LEAD. Immutable.
+ *
+ * @param isFit whether it can lead: its disk and its clock work, and it is not about to stop
+ * @param isSlow whether it is warming up, or its writes wait for a disk that has stalled, or for the time that its
+ *     versions have reached
+ * @param demand see {@link Demand}
+ * @param linked how many other members it reaches that say they reach it
+ * @param reached ids of the members that it reaches, its own included
+ */
+record Status(boolean isFit, boolean isSlow, int demand, int linked, Set<Long> reached, List<Claim> claims) {
+
+    static final Status UNKNOWN = new Status(false, false, 0, 0, Set.of(), List.of());
+
+    MessageWriter write(MessageWriter out) {
+        out.writeBoolean(isFit).writeBoolean(isSlow).writeByte(demand).writeVarint(linked).writeVarint(reached.size());
+        reached.forEach(out::writeLong);
+        out.writeVarint(claims.size());
+        for (Claim claim : claims) {
+            out.writeLong(claim.shardId()).writeLong(claim.term()).writeLong(claim.epoch());
+            out.writeLong(claim.sinceMillis()).writeBoolean(claim.isServing());
+        }
+        return out;
+    }
+
+    static Status read(long memberId, MessageReader in) {
+        Status status = new Status(
+                in.readBoolean(), in.readBoolean(), in.readByte(), in.readVarint(Topology.MAX_MEMBERS),
+                new HashSet<>(), new ArrayList<>());
+        for (int left = in.readVarint(Topology.MAX_MEMBERS); left > 0; left--) {
+            status.reached.add(in.readLong());
+        }
+        for (int left = in.readVarint(in.remaining()); left > 0; left--) {
+            status.claims.add(
+                    new Claim(memberId, in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean()));
+        }
+        return status;
+    }
+
+    /** The replica with the highest rank leads, so that a cut link leaves no client without its leader. */
+    int rank(Council council) {
+        return !isFit || !council.hasMajority(reached::contains) ? 0 : isSlow ? 1 : 2 + linked;
+    }
+}

@@ -1,0 +1,176 @@
+package io.ringtail.cluster.leader;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.replica.NodeClock;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.transport.Calls;
+import io.ringtail.cluster.transport.ReplyPath;
+import io.ringtail.engine.record.Record;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of a {@link Submission}: gives each write its version and proposes it, in the client's order, under
+ * a shared lock of its slot. Confined to its loop.
+ */
+final class SubmittedWrites {
+
+    static final int MAX_TEXT_SIZE = 1 << 12;
+
+    private final Leaders at;
+    private final Leadership node;
+    private final List<BlindWrite> writes;
+    private final @Nullable ConsistencyLevel level;
+    private final WriteGroup client;
+    private final Consumer<String> answer;
+    private final Runnable granted = this::granted;
+    private int next;
+    private int open = 1;
+    private String failure = "";
+
+    /** @param answer is told the last error, or an empty text, when each write has its state */
+    SubmittedWrites(
+            Leaders at, List<BlindWrite> writes, @Nullable ConsistencyLevel level, WriteGroup client,
+            Consumer<String> answer) {
+        this.at = at;
+        this.node = at.node;
+        this.writes = writes;
+        this.level = level;
+        this.client = client;
+        this.answer = answer;
+    }
+
+    static void request(Leaders at, ReplyPath from, long id, MessageReader in) {
+        long hlc = in.readLong();
+        WriteGroup client = new WriteGroup(at.around.otherClients().of(from.memberId(), in.readLong()));
+        ConsistencyLevel level = level(in.readText(MAX_TEXT_SIZE));
+        List<BlindWrite> writes = new ArrayList<>();
+        while (in.remaining() > 0) {
+            BlindWrite write = new BlindWrite(in.readBytes(in.remaining()));
+            write.term = in.readLong();
+            write.read(at.key, at.record);
+            writes.add(write);
+        }
+        NodeClock clock = at.node.clock;
+        Consumer<String> answer = error -> {
+            MessageWriter out = Calls.beginReply(at.message, MessageType.SUBMIT_REPLY, id);
+            out.writeLong(clock.nowHlc()).writeText(error);
+            writes.forEach(write -> out.writeByte(write.state.ordinal()));
+            from.send(out.bytes(), 0, out.size());
+        };
+        if (hlc > clock.nowHlc() && !at.node.has(Flaw.CLOCK_NOT_TOLD)) {
+            clock.observe(hlc);
+            if (hlc > clock.nowHlc()) {
+                answer.accept("NOREPLICAS " + Verdict.CLOCK.reason + "; nothing was written");
+                return;
+            }
+        }
+        at.quorums.beginTurn();
+        new SubmittedWrites(at, writes, level, client, answer).goOn(false);
+    }
+
+    private static @Nullable ConsistencyLevel level(String name) {
+        try {
+            return name.isEmpty() ? null : ConsistencyLevel.of(name);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedMessageException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void granted() {
+        at.quorums.beginTurn();
+        goOn(true);
+    }
+
+    /** @param hasLock whether the next write has the lock of its slot */
+    void goOn(boolean hasLock) {
+        boolean waits;
+        node.store.writeLock().lock();
+        try {
+            waits = proposeAll(hasLock);
+        } finally {
+            node.store.writeLock().unlock();
+        }
+        if (!waits) {
+            endOne();
+        }
+    }
+
+    /** Returns whether a write waits for its lock. Behind a write that cannot be made, all stay undone. */
+    private boolean proposeAll(boolean hasFirstLock) {
+        Shards shards = node.shards();
+        long wallMillis = node.clock.nowMillis();
+        boolean isAble = node.clock.refusal(wallMillis) == null;
+        for (boolean hasLock = hasFirstLock; next < writes.size(); next++, hasLock = false) {
+            BlindWrite write = writes.get(next);
+            write.read(at.key, at.record);
+            int slot = at.key.slot();
+            SlotLocks.Grant grant = hasLock ? SlotLocks.Grant.NOW : node.locks.acquire(slot, true, at.loop, granted);
+            if (grant != SlotLocks.Grant.NOW) {
+                failure = grant == SlotLocks.Grant.REFUSED ? SlotLocks.TOO_MANY : failure;
+                return grant == SlotLocks.Grant.LATER;
+            }
+            Shard shard = shards.of(at.key);
+            if (!isAble || write.term == 0 || shard.term() != write.term || shards.keyspace(at.key).keepsSiblings()) {
+                node.locks.release(slot);
+                return false;
+            }
+            Draft draft = at.proposer.draft(shards, level);
+            draft.fence(shard, write.term);
+            draft.write(at.key, versioned(at.record, node.clock.tick(wallMillis)));
+            at.proposer.propose(draft, new Proposed(write, shard, slot));
+            open++;
+        }
+        return false;
+    }
+
+    private Record versioned(Record sent, long hlc) {
+        long actor = node.store.actor();
+        return sent.isTombstone()
+                ? sent.setTombstone(hlc, actor)
+                : sent.setValue(
+                        hlc, actor, sent.expireAtMillis(), sent.valueArray(), sent.valueOffset(), sent.valueSize());
+    }
+
+    private void endOne() {
+        if (--open == 0) {
+            answer.accept(failure);
+        }
+    }
+
+    private final class Proposed implements EntryListener {
+        private final BlindWrite write;
+        private final Shard shard;
+        private final int slot;
+
+        Proposed(BlindWrite write, Shard shard, int slot) {
+            this.write = write;
+            this.shard = shard;
+            this.slot = slot;
+        }
+
+        @Override
+        public WriteGroup group() {
+            return client;
+        }
+
+        @Override
+        public void ended(Fate fate, String error) {
+            write.state = switch (fate) {
+                case APPLIED, STORED -> BlindWrite.State.DONE;
+                case VOID -> BlindWrite.State.UNDONE;
+                case UNKNOWN -> BlindWrite.State.UNKNOWN;
+            };
+            failure = fate == Fate.UNKNOWN ? error : failure;
+            node.release(shard, write.term, slot, fate);
+            endOne();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.ringtail.cluster.leader;
+
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.ring.RingView;
+
+/** A replica's answer to a proposal or to a step of an election. Its ordinal is a byte of the protocol. */
+enum Verdict {
+    ACCEPTED(""),
+    DEPOSED("another leader has been elected"),
+    OTHER_EPOCH("the topology is changing"),
+    UNWRITABLE("a replica's disk takes no writes"),
+    CLOCK("this node's clock is too far ahead"),
+    /** The replica holds the proposal, and its log may take it later. */
+    UNLOGGED("a replica's log could not take it");
+
+    private static final Verdict[] ALL = values();
+
+    final String reason;
+
+    Verdict(String reason) {
+        this.reason = reason;
+    }
+
+    /** Reads how an answer begins, and passes on what it tells of a later epoch. */
+    static Verdict read(long memberId, MessageReader in, RingView ringView) {
+        Verdict verdict = ALL[in.readVarint(ALL.length - 1)];
+        long epoch = in.readLong();
+        if (verdict == OTHER_EPOCH) {
+            ringView.heardOfEpoch(memberId, epoch);
+        }
+        return verdict;
+    }
+}

@@ -1,0 +1,132 @@
+package io.ringtail.cluster.replica;
+
+import io.ringtail.cluster.transport.Loop;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of entries that this node has accepted and not put into its store. Such an entry may be committed, and other
+ * replicas may show it. A read at a majority meets at least one replica that has accepted it, and waits there. So
+ * nobody sees half of an entry, and reads need no leader.
+ *
+ * <p>A reader asks here before it reads the store; a mark is removed after the store has changed. One for each node.
+ * Safe for concurrent use; marks are added and removed under the store's write lock.
+ */
+public final class UnappliedKeys {
+
+    /** Why a read has failed that waited here in vain. */
+    public static final String UNSETTLED = "a change of the key is neither committed nor void yet";
+
+    private static final int CELLS = 1 << 15;
+
+    /** The keys of one proposal. */
+    public static final class Mark {
+        /** Null for all keys. */
+        private final long @Nullable [] tokens;
+
+        private final Set<Wait> waits = new LinkedHashSet<>();
+
+        private Mark(long @Nullable [] tokens) {
+            this.tokens = tokens;
+        }
+    }
+
+    private static final class Wait {
+        final List<Mark> marks;
+        final Runnable passed;
+
+        Wait(List<Mark> marks, Runnable passed) {
+            this.marks = marks;
+            this.passed = passed;
+        }
+    }
+
+    private final AtomicIntegerArray cells = new AtomicIntegerArray(CELLS);
+    private final AtomicInteger ofAllKeys = new AtomicInteger();
+    private final Set<Mark> marks = new LinkedHashSet<>();
+    private final long patienceMillis;
+    private volatile boolean isIgnored;
+    private volatile boolean isEmpty = true;
+
+    public UnappliedKeys(long patienceMillis) {
+        this.patienceMillis = patienceMillis;
+    }
+
+    /** Lets all reads pass while there are no leaders, who could settle an entry. */
+    public void ignore(boolean isSo) {
+        isIgnored = isSo;
+    }
+
+    /** Null stands for all keys. */
+    public synchronized Mark add(long @Nullable [] tokens) {
+        Mark mark = new Mark(tokens);
+        marks.add(mark);
+        count(mark, 1);
+        return mark;
+    }
+
+    public synchronized void remove(Mark mark) {
+        marks.remove(mark);
+        count(mark, -1);
+        for (Wait wait : mark.waits) {
+            if (wait.marks.remove(mark) && wait.marks.isEmpty()) {
+                wait.passed.run();
+            }
+        }
+    }
+
+    private void count(Mark mark, int more) {
+        if (mark.tokens == null) {
+            ofAllKeys.addAndGet(more);
+        } else {
+            for (long token : mark.tokens) {
+                cells.setRelease(cell(token), cells.getPlain(cell(token)) + more);
+            }
+        }
+        isEmpty = marks.isEmpty();
+    }
+
+    private static int cell(long token) {
+        return (int) token & (CELLS - 1);
+    }
+
+    public boolean mayHave(long token) {
+        return !isEmpty && (cells.get(cell(token)) != 0 || ofAllKeys.get() != 0) && !isIgnored;
+    }
+
+    /**
+     * Waits for the entries that have a key now, and not for later ones.
+     *
+     * @param told on the loop, and not from within this call, whether they were settled in time
+     */
+    public synchronized void await(long token, Loop loop, Consumer<Boolean> told) {
+        Wait wait = new Wait(new ArrayList<>(1), () -> loop.execute(() -> told.accept(true)));
+        for (Mark mark : marks) {
+            if (mark.tokens == null || Arrays.stream(mark.tokens).anyMatch(each -> each == token)) {
+                wait.marks.add(mark);
+                mark.waits.add(wait);
+            }
+        }
+        if (wait.marks.isEmpty()) {
+            wait.passed.run();
+            return;
+        }
+        loop.schedule(() -> {
+            if (giveUp(wait)) {
+                told.accept(false);
+            }
+        }, patienceMillis);
+    }
+
+    private synchronized boolean giveUp(Wait wait) {
+        wait.marks.forEach(mark -> mark.waits.remove(wait));
+        return !wait.marks.isEmpty();
+    }
+}

@@ -1,0 +1,184 @@
+package io.ringtail.simulation;
+
+import io.ringtail.simulation.check.Linearizability;
+import io.ringtail.simulation.check.Linearizability.Meaning;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Random commands on a family of keys, each with what it means in one Redis. The keys of a family have different slots.
+ * Replies and collections are written as their elements with blanks between them. Confined to the world's thread.
+ */
+final class StrictCommands {
+
+    static final String NIL = "nil";
+
+    enum Kind { COUNTER, LOCK, QUEUE, SORTED_SET, HASH, ACCOUNTS }
+
+    /** @param lines requests with a semicolon between them; the last reply counts */
+    record Asked(String lines, boolean writes, Meaning meaning) {}
+
+    static final Asked FLUSH = new Asked("FLUSHALL", true, values -> {
+        values.clear();
+        return "OK";
+    });
+
+    private final Kind kind;
+    private final String name;
+    private final RandomGenerator random;
+    private final List<String> tokens = new ArrayList<>(List.of("none"));
+    private int serial = 1000;
+
+    StrictCommands(Kind kind, String name, RandomGenerator random) {
+        this.kind = kind;
+        this.name = name;
+        this.random = random;
+    }
+
+    /** Reads all that the family holds. */
+    Asked readAll() {
+        return switch (kind) {
+            case COUNTER, LOCK -> get(name);
+            case QUEUE -> transaction(range("LRANGE", key(0)), range("LRANGE", key(1)));
+            case SORTED_SET -> range("ZRANGE", name);
+            case HASH -> getAll("HMGET " + name, List.of("0", "1", "2", "3", "4"));
+            case ACCOUNTS -> getAll("MGET", List.of(key(0), key(1), key(2)));
+        };
+    }
+
+    Asked next() {
+        String fresh = Integer.toString(serial += 1000);
+        int choice = random.nextInt(8);
+        int first = random.nextInt(6);
+        return choice >= 6 ? readAll() : switch (kind) {
+            case COUNTER -> choice < 2 ? set(name, fresh) : add(name, 1);
+            case LOCK -> lock(choice, fresh);
+            case QUEUE -> queue(choice, key(first % 2), key((first + 1) % 2), fresh);
+            case SORTED_SET -> sortedSet(choice, fresh);
+            case HASH -> hash(choice, Integer.toString(first % 5), Integer.toString((first + 2) % 5), fresh);
+            case ACCOUNTS -> accounts(choice, key(first % 3), key((first + 1) % 3), fresh);
+        };
+    }
+
+    private String key(int index) {
+        return name + ":" + index;
+    }
+
+    private Asked lock(int choice, String fresh) {
+        if (choice < 4) {
+            String token = choice < 2 ? fresh + Linearizability.EXPIRES : fresh;
+            tokens.add(token);
+            return new Asked("SET " + name + " " + token + " NX" + (choice < 2 ? " PX 40" : ""), true,
+                    values -> values.putIfAbsent(name, token) == null ? "OK" : NIL);
+        }
+        if (random.nextInt(4) == 0) {
+            return new Asked("DEL " + name, true, values -> values.remove(name) == null ? "0" : "1");
+        }
+        String token = tokens.get(Math.max(0, tokens.size() - 1 - random.nextInt(3)));
+        return new Asked("DELIFEQ " + name + " " + token, true, values -> values.remove(name, token) ? "1" : "0");
+    }
+
+    private static Asked queue(int choice, String from, String to, String fresh) {
+        return switch (choice) {
+            case 0, 1 -> new Asked("RPUSH " + from + " " + fresh, true, values -> push(values, from, fresh));
+            case 2, 3 -> new Asked("LPOP " + from, true, values -> pop(values, from));
+            case 4 -> range("LRANGE", from);
+            default -> new Asked("LMOVE " + from + " " + to + " LEFT RIGHT", true, values -> {
+                String moved = pop(values, from);
+                if (!moved.equals(NIL)) {
+                    push(values, to, moved);
+                }
+                return moved;
+            });
+        };
+    }
+
+    private Asked sortedSet(int choice, String fresh) {
+        if (choice < 3) {
+            return new Asked("ZPOPMIN " + name, true, values -> {
+                String member = pop(values, name);
+                return member.equals(NIL) ? "" : member + " " + member;
+            });
+        }
+        return new Asked("ZADD " + name + " " + fresh + " " + fresh, true, values -> {
+            values.merge(name, fresh, (old, _) -> Stream.of((old + " " + fresh).split(" ", -1))
+                    .sorted(Comparator.comparingInt(Integer::parseInt)).collect(Collectors.joining(" ")));
+            return "1";
+        });
+    }
+
+    private Asked hash(int choice, String one, String other, String fresh) {
+        return switch (choice) {
+            case 0 -> new Asked("HDEL " + name + " " + one, true, values -> values.remove(one) == null ? "0" : "1");
+            case 1 -> new Asked("HINCRBY " + name + " " + one + " 1", true, add(one, 1).meaning);
+            case 2 -> new Asked("HLEN " + name, false, values -> Integer.toString(values.size()));
+            default -> new Asked(String.join(" ", "HSET", name, one, fresh, other, fresh), true, values -> {
+                int before = values.size();
+                values.putAll(Map.of(one, fresh, other, fresh));
+                return Integer.toString(values.size() - before);
+            });
+        };
+    }
+
+    private static Asked accounts(int choice, String from, String to, String fresh) {
+        return switch (choice) {
+            case 0 -> get(from);
+            case 1 -> add(from, 1);
+            case 2 -> new Asked(String.join(" ", "MSET", from, fresh, to, fresh), true, values -> {
+                values.putAll(Map.of(from, fresh, to, fresh));
+                return "OK";
+            });
+            default -> transaction(add(from, -7), add(to, 7));
+        };
+    }
+
+    private static Asked transaction(Asked first, Asked second) {
+        return new Asked("MULTI;" + first.lines + ";" + second.lines + ";EXEC", first.writes,
+                values -> first.meaning.apply(values) + " " + second.meaning.apply(values));
+    }
+
+    private static Asked get(String key) {
+        return getAll("GET", List.of(key));
+    }
+
+    private static Asked getAll(String command, List<String> keys) {
+        return new Asked(command + " " + String.join(" ", keys), false,
+                values -> keys.stream().map(key -> values.getOrDefault(key, NIL)).collect(Collectors.joining(" ")));
+    }
+
+    private static Asked range(String command, String key) {
+        return new Asked(command + " " + key + " 0 -1", false, values -> values.getOrDefault(key, ""));
+    }
+
+    private static Asked set(String key, String value) {
+        return new Asked("SET " + key + " " + value, true, values -> {
+            values.put(key, value);
+            return "OK";
+        });
+    }
+
+    private static Asked add(String key, int amount) {
+        return new Asked("INCRBY " + key + " " + amount, true, values -> {
+            String sum = Long.toString(Long.parseLong(values.getOrDefault(key, "0")) + amount);
+            values.put(key, sum);
+            return sum;
+        });
+    }
+
+    private static String push(Map<String, String> values, String key, String element) {
+        String list = (values.getOrDefault(key, "") + " " + element).strip();
+        values.put(key, list);
+        return Integer.toString(list.split(" ", -1).length);
+    }
+
+    private static String pop(Map<String, String> values, String key) {
+        String[] parts = values.getOrDefault(key, NIL).split(" ", 2);
+        values.compute(key, (_, _) -> parts.length == 1 ? null : parts[1]);
+        return parts[0];
+    }
+}
