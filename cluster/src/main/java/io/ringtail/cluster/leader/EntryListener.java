@@ -23,6 +23,6 @@ public interface EntryListener {
     /** Has the client's trace, and counts acceptances for {@code WAIT}. */
     WriteGroup group();
 
-    /** @param error a reply; empty if it is done */
+    /** The error is a reply, and empty if the entry is done. */
     void ended(Fate fate, String error);
 }

@@ -30,6 +30,7 @@ public final class Leadership {
     public final UnappliedKeys unapplied;
 
     final long selfId;
+    final long actor;
     final Store store;
     final RingView ringView;
     final NodeClock clock;
@@ -62,6 +63,7 @@ public final class Leadership {
     /** @param randomId where the ids of this node's proposals begin */
     public Leadership(Store store, RingView ringView, NodeClock clock, QuorumOptions options, long randomId) {
         this.selfId = store.nodeId();
+        this.actor = store.actor();
         this.store = store;
         this.ringView = ringView;
         this.clock = clock;

@@ -132,7 +132,7 @@ final class SubmittedWrites {
     }
 
     private Record versioned(Record sent, long hlc) {
-        long actor = node.store.actor();
+        long actor = node.actor;
         return sent.isTombstone()
                 ? sent.setTombstone(hlc, actor)
                 : sent.setValue(

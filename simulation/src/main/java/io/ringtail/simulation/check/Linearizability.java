@@ -70,7 +70,7 @@ public final class Linearizability {
 
     private Linearizability() {}
 
-    /** @param history of keys that no other commands touch, in the order of the calls */
+    /** Takes a history of keys that no other commands touch, in the order of the calls */
     public static List<Violation> check(String subject, List<Step> history) {
         Set<State> seen = new HashSet<>();
         Deque<State> open = new ArrayDeque<>(List.of(new State(new BitSet(), Map.of())));
