@@ -168,7 +168,7 @@ final class StrictClients {
         return error.isEmpty();
     }
 
-    private static String text(Reply reply) {
+    static String text(Reply reply) {
         return switch (reply) {
             case Reply.Bulk bulk -> new String(bulk.bytes(), StandardCharsets.UTF_8);
             case Reply.Int number -> Long.toString(number.value());

@@ -109,8 +109,5 @@ public enum Flaw {
     MOMENT_UNCHECKED,
 
     /** A leader goes on in its term after an entry or a loan has ended with an unknown outcome. */
-    TERM_OUTLIVES_DOUBT,
-
-    /** A hand-over ends although no leader was elected by the old and the new replicas together. */
-    HANDOVER_UNLED
+    TERM_OUTLIVES_DOUBT
 }

@@ -266,7 +266,7 @@ public final class Leadership {
      */
     public boolean hasLedHandover(LongPredicate isUp) {
         Shards now = shards();
-        return !isActive || has(Flaw.HANDOVER_UNLED) || now.seats.stream().allMatch(seat -> {
+        return !isActive || now.seats.stream().allMatch(seat -> {
             Claim claim = routes.of(seat.shard());
             return seat.replicas().receivers().length == 0
                     || !seat.council().hasMajority(isUp)

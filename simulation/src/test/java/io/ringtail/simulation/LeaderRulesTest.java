@@ -1,0 +1,166 @@
+package io.ringtail.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.simulation.check.Violation;
+import io.ringtail.simulation.node.RunningNodeFactory;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Each rule of the leaders is needed: something goes wrong without it that goes well with it. Node A leads at first.
+ */
+class LeaderRulesTest {
+
+    private static final int A = 0;
+    private static final int B = 1;
+    private static final int C = 2;
+
+    /** {@code ./ringtail simulate --strict} runs more. */
+    private static final int GOOD_SEEDS = 150;
+
+    private static @Nullable SimulationResult firstBad(int seeds, SimulationOptions options) {
+        return SeedRange.firstBad(1, seeds, seed ->
+                new Simulation(seed, options, new RunningNodeFactory()).runStrict(), _ -> {});
+    }
+
+    @Test
+    void randomRunsAreLinearizable() {
+        SimulationResult bad = firstBad(GOOD_SEEDS, SimulationOptions.DEFAULT);
+        assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NO_LEADERS", "BLIND_WRITE_UNLED", "END_NOT_WRITTEN", "MOMENT_UNCHECKED", "LEADER_READS_ALONE",
+        "OLD_TERM_ACCEPTED", "STORED_BEFORE_COMMITTED", "UNKNOWN_WRITE_REPEATED"})
+    void randomRunsFind(Flaw flaw) {
+        SimulationResult bad = firstBad(600, SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(flaw)));
+        assertThat(bad).isNotNull();
+        assertThat(bad.violations()).extracting(Violation::checker).contains("Linearizability");
+    }
+
+    /** The story gets keys that A leads, and returns what clients were told. */
+    private static void play(Flaw flaw, String right, String wrong, BiFunction<Stage, List<String>, String> story) {
+        for (Set<Flaw> flaws : List.of(Set.<Flaw>of(), Set.of(flaw))) {
+            try (Stage stage = new Stage(flaws)) {
+                assertThat(story.apply(stage, stage.keysLedBy(A))).as("with " + flaws)
+                        .matches(flaws.isEmpty() ? right : wrong);
+            }
+        }
+    }
+
+    private static String both(String command, List<String> keys) {
+        return command + " " + keys.get(0) + " 1 " + keys.get(1) + " 1";
+    }
+
+    /** A proposes two keys. Only B gets the entry, and A does not hear of that. */
+    private static void commitAtB(Stage stage, List<String> keys) {
+        stage.cut(A, C, true);
+        stage.cut(B, A, true);
+        var unused = stage.send(A, both("MSET", keys));
+        stage.pass(30);
+        stage.breakLinks(A, C);
+    }
+
+    /** What A has sent is lost with it. */
+    private static void killA(Stage stage) {
+        stage.breakLinks(A, B);
+        stage.breakLinks(A, C);
+        stage.crash(A, 2000);
+        stage.heal();
+        stage.pass(1000);
+    }
+
+    @Test
+    void aReaderSeesNoHalfOfAnEntry() {
+        play(Flaw.READ_PASSES_ENTRY, "1 (1|TIMEOUT.*)", "1 nil", (stage, keys) -> {
+            commitAtB(stage, keys);
+            stage.cut(A, C, false);
+            String first = stage.ask(B, "GET " + keys.get(0));
+            stage.cut(B, C, true);
+            stage.pass(300);
+            return first + " " + stage.insist(C, "GET " + keys.get(1));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ENTRIES_NOT_ADOPTED", "APPLIED_ENTRY_NOT_KEPT"})
+    void theNextLeaderFinishesWhatOneReplicaHasStored(Flaw flaw) {
+        play(flaw, "1 1", "1 nil", (stage, keys) -> {
+            commitAtB(stage, keys);
+            killA(stage);
+            String first = stage.ask(B, "GET " + keys.get(0));
+            stage.pass(3000);
+            stage.crash(B, 60_000);
+            return first + " " + stage.insist(C, "GET " + keys.get(1));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"VOID_ENTRY_ADOPTED", "PROMISE_NOT_LOGGED"})
+    void anEntryThatALeaderHasPassedOverStaysVoid(Flaw flaw) {
+        play(flaw, "2 nil", "2 1", (stage, keys) -> {
+            stage.cut(A, B, true);
+            stage.cut(A, C, true);
+            var unused = stage.send(A, both("MSET", keys));
+            stage.pass(30);
+            killA(stage);
+            assertThat(stage.ask(B, "SETNX " + keys.get(0) + " 2")).isEqualTo("1");
+            stage.pass(100);
+            stage.crash(B, 60_000);
+            stage.crash(C, 1000);
+            stage.pass(4000);
+            return stage.insist(C, "MGET " + keys.get(0) + " " + keys.get(1));
+        });
+    }
+
+    @Test
+    void theNextLeaderWritesAboveAClockThatWasAhead() {
+        play(Flaw.CLOCK_NOT_TOLD, "[2 ]+", ".*1.*", (stage, keys) -> {
+            stage.setClockAhead(A, 300_000);
+            stage.cut(A, C, true);
+            assertThat(stage.ask(A, "SET " + String.join(" 1;SET ", keys) + " 1")).isEqualTo("OK");
+            stage.pass(100);
+            killA(stage);
+            assertThat(stage.ask(C, "SET " + String.join(" 2;SET ", keys) + " 2")).isEqualTo("OK");
+            return stage.ask(B, "MGET " + String.join(" ", keys));
+        });
+    }
+
+    @Test
+    void aLeaderThatIsDeposedUnawaresDoesNotCallALockTaken() {
+        play(Flaw.UNCHANGED_UNCONFIRMED, "NOREPLICAS.*", "0", (stage, keys) -> {
+            assertThat(stage.ask(A, "SETNX " + keys.get(0) + " 1")).isEqualTo("1");
+            stage.pass(50);
+            for (int other : List.of(B, C)) {
+                stage.cut(other, A, true);
+                stage.crash(other, 1);
+            }
+            stage.pass(5);
+            assertThat(stage.insist(B, "DEL " + keys.get(0))).isEqualTo("1");
+            return stage.ask(A, "SETNX " + keys.get(0) + " 2");
+        });
+    }
+
+    @Test
+    void aBorrowerThatHasLostItsLocksCommitsNothingBesideTheNextHolder() {
+        play(Flaw.TERM_OUTLIVES_DOUBT, "1 [A-Z].*|0 .*", "1 1", (stage, keys) -> {
+            stage.cut(B, C, true);
+            CompletableFuture<String> borrower = stage.send(B, both("MSETNX", keys));
+            stage.passUntil(() -> stage.node(B).leftovers().get("proposals held") > 0);
+            stage.breakLinks(A, B);
+            stage.cut(B, A, true);
+            String next = stage.ask(A, "SETNX " + keys.get(0) + " 2");
+            stage.cut(B, C, false);
+            stage.passUntil(borrower::isDone);
+            return next + " " + borrower.join();
+        });
+    }
+}

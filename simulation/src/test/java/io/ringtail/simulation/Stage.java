@@ -1,0 +1,112 @@
+package io.ringtail.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.simulation.node.RunningNodeFactory;
+import io.ringtail.simulation.world.SimulatedWorld;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Three simulated nodes, to which a test does one thing after the other. They keep hints, and never compare their data.
+ */
+final class Stage implements AutoCloseable {
+
+    private static final long MILLI = 1_000_000;
+
+    private final SimulatedWorld world = new SimulatedWorld(1);
+    private final SimulatedCluster cluster;
+    private int clients;
+
+    Stage(Set<Flaw> flaws) {
+        cluster = new SimulatedCluster(world, new RunningNodeFactory(), SimulationOptions.DEFAULT.withFlaws(flaws),
+                List.of(Keyspace.DEFAULT), List.of(), 1, Mending.HINTS);
+        cluster.start(3, 0);
+        pass(3000);
+    }
+
+    void pass(long millis) {
+        world.runUntil(world.nowNanos() + millis * MILLI);
+    }
+
+    void passUntil(BooleanSupplier condition) {
+        for (int i = 0; !condition.getAsBoolean(); i++) {
+            assertThat(i).as("steps of waiting").isLessThan(2_000_000);
+            world.runUntil(world.nowNanos() + 10_000);
+        }
+    }
+
+    SimulatedNode node(int index) {
+        return Objects.requireNonNull(cluster.node(index));
+    }
+
+    /** Keys of different slots. */
+    List<String> keysLedBy(int node) {
+        String step = String.format(Locale.ROOT, "%012x leader", node(node).memberId());
+        return IntStream.range(0, 40).mapToObj(i -> "key" + i)
+                .filter(key -> ask(node, "RT.TRACE DEL " + key).contains(step))
+                .toList();
+    }
+
+    /** Requests have a semicolon between them; the last reply counts. */
+    CompletableFuture<String> send(int node, String lines) {
+        CompletableFuture<String> reply = new CompletableFuture<>();
+        Entrance entrance = node(node).entrance(clients++);
+        List<List<String>> requests =
+                Stream.of(lines.split(";", -1)).map(line -> List.of(line.split(" ", -1))).toList();
+        entrance.loop().arrive(0, () ->
+                entrance.ask(requests, all -> reply.complete(StrictClients.text(all.getLast()))));
+        return reply;
+    }
+
+    String ask(int node, String lines) {
+        CompletableFuture<String> reply = send(node, lines);
+        passUntil(reply::isDone);
+        return reply.join();
+    }
+
+    /** Asks until the node does not refuse. */
+    String insist(int node, String lines) {
+        String reply = ask(node, lines);
+        for (int i = 0; i < 1000 && reply.matches("(NOREPLICAS|CLUSTERDOWN).*"); i++) {
+            pass(5);
+            reply = ask(node, lines);
+        }
+        return reply;
+    }
+
+    /** What one node sends to another waits. */
+    void cut(int from, int to, boolean isCut) {
+        world.network().cut(cluster.machine(from), cluster.machine(to), isCut);
+    }
+
+    /** What waits between two nodes is lost. */
+    void breakLinks(int one, int other) {
+        world.network().breakLinks(cluster.machine(one), cluster.machine(other));
+    }
+
+    void crash(int node, long millis) {
+        cluster.suffer(new Fault(world.nowNanos(), Fault.Kind.CRASH, node, node, millis * MILLI, 0));
+    }
+
+    void setClockAhead(int node, long millis) {
+        cluster.machine(node).clock().jump(millis);
+    }
+
+    void heal() {
+        cluster.heal();
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
