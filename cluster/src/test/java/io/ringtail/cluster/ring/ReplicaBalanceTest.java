@@ -164,8 +164,10 @@ class ReplicaBalanceTest {
     /** A thousand nodes in racks, which take as long as all the rest, with {@code -Dringtail.balance.nodes=1000}. */
     static Stream<Arguments> clusters() {
         Stream<Arguments> always = Stream.of(5, 20, 100).flatMap(count -> RACKS.stream().map(racks -> arguments(count, 1024, racks)));
-        List<String> ofAThousand = Integer.getInteger("ringtail.balance.nodes", 100) < 1000 ? RACKS.subList(0, 1) : RACKS;
-        return Stream.concat(always, ofAThousand.stream().map(racks -> arguments(1000, 16_384, racks)));
+        List<String> ofAThousand = Integer.getInteger("ringtail.balance.nodes", 100) < 1000 ? List.of() : RACKS;
+        return Stream.concat(always, ofAThousand.isEmpty()
+                ? Stream.of(arguments(250, 4096, RACKS.getFirst()))
+                : ofAThousand.stream().map(racks -> arguments(1000, 16_384, racks)));
     }
 
     @ParameterizedTest
