@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -250,8 +251,17 @@ final class SimulatedClient {
             this.machine = machine;
             this.whenOver = whenOver;
             this.life = machine.life();
-            this.jumps = machine.clock().jumps();
-            this.wallMillis = machine.clock().millis();
+            this.jumps = jumpsOfDeciders();
+            this.wallMillis = deciders().mapToLong(each -> each.clock().millis()).min().orElseThrow();
+        }
+
+        /** Whose clock may say that a value has ended: the leader's, which any node may be. Siblings have none. */
+        private Stream<SimulatedMachine> deciders() {
+            return kind() == Kind.READ || kind() == Kind.READ_SET ? world.machines().stream() : Stream.of(machine);
+        }
+
+        private int jumpsOfDeciders() {
+            return deciders().mapToInt(each -> each.clock().jumps()).sum();
         }
 
         private void answer(Outcome outcome, @Nullable String result, @Nullable Version version, String remark) {
@@ -271,7 +281,7 @@ final class SimulatedClient {
             pending = null;
             for (Operation operation : operations) {
                 history.complete(operation, outcome, result, version, remark, world.nowNanos());
-                operation.wall(machine.clock().jumps() == jumps ? wallMillis : 0, cluster.highestWallMillis());
+                operation.wall(jumpsOfDeciders() == jumps ? wallMillis : 0, cluster.highestWallMillis());
             }
             whenOver.accept(operations.getFirst());
         }

@@ -182,7 +182,7 @@ final class Follower {
 
     /** A promise is synced whatever the policy: no two leaders may have one term. */
     private void afterSync(Consumer<Boolean> told) {
-        boolean isTaken = at.loop.offload(() -> {
+        boolean isTaken = at.loop.offloadUrgent(() -> {
             try {
                 long ignored = node.store.append();
                 node.store.awaitDurable();

@@ -137,9 +137,21 @@ final class Poll implements Calls.Callback {
         asked.remove(memberId);
         if (asked.isEmpty() || won.size() == wantedCount) {
             end();
-        } else if (!won.isEmpty()) {
-            at.later(STRAGGLER_MILLIS, this::end);
+        } else {
+            awaitStragglers();
         }
+    }
+
+    /** A member that has fallen silent is not waited for: those who refused may agree when they are asked again. */
+    private void awaitStragglers() {
+        boolean hasWon = !won.isEmpty();
+        at.later(STRAGGLER_MILLIS, () -> {
+            if (isOver || hasWon || asked.keySet().stream().noneMatch(at::reaches)) {
+                end();
+            } else {
+                awaitStragglers();
+            }
+        });
     }
 
     private void end() {

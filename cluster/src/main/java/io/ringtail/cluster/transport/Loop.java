@@ -24,6 +24,11 @@ public interface Loop extends Executor {
      */
     boolean offload(Runnable blocking);
 
+    /** As {@link #offload}, for short work that many clients wait for. It does not queue behind scans and repairs. */
+    default boolean offloadUrgent(Runnable blocking) {
+        return offload(blocking);
+    }
+
     /**
      * As {@link #offload}, for much work that nobody waits for: where threads can be ranked, those that serve clients
      * go first.

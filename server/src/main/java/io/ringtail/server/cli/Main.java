@@ -18,7 +18,7 @@ public final class Main {
     private Main() {}
 
     /** The program, with data on this machine. */
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws InterruptedException {
         logAsServersDo();
         if (System.getProperty("io.netty.jfr.enabled") == null) {
             // Netty would load JFR and define its events at each start, a quarter of all the work of one.
@@ -29,10 +29,13 @@ public final class Main {
             // servers run within the test's process.
             ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
         }
-        if (arguments.length > 0 && arguments[0].equals("server")) {
-            NativeCode.loadAhead();
+        Thread loading = arguments.length > 0 && arguments[0].equals("server") ? NativeCode.loadAhead() : null;
+        int exitCode = run(ClusterDataSource::open, Map.of(), GivenWords.of(arguments));
+        if (loading != null) {
+            // A library that is unpacked while the JVM ends prints a stack trace behind the reason for the end.
+            loading.join();
         }
-        System.exit(run(ClusterDataSource::open, Map.of(), GivenWords.of(arguments)));
+        System.exit(exitCode);
     }
 
     /**

@@ -147,7 +147,7 @@ public record CommandTraits(List<String> flags, Set<String> categories, List<Str
             String[] place = words.getFirst().split(":");
             boolean counted = place.length == 2;
             groups.add(new KeyGroup(
-                    place[0].replaceAll("@?[0-9]+", ""),
+                    place[0].replaceAll("@?-?[0-9]+", ""),
                     place[0].equals("?") ? 0 : Integer.parseInt(place[0].replaceAll(".*@", "")),
                     place.length < 3 ? 0 : Integer.parseInt(place[1]),
                     place.length < 3 ? 1 : Integer.parseInt(place[2]),

@@ -13,8 +13,8 @@ public final class NativeCode {
      * Loads it on a thread of its own, while the caller reads the configuration. A thread that needs some of it
      * meanwhile waits.
      */
-    public static void loadAhead() {
-        Thread ignored = Thread.ofPlatform().daemon().name("load-ahead").start(NativeCode::load);
+    public static Thread loadAhead() {
+        return Thread.ofPlatform().daemon().name("load-ahead").start(NativeCode::load);
     }
 
     private static void load() {

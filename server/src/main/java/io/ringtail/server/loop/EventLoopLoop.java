@@ -73,6 +73,11 @@ public final class EventLoopLoop implements Loop {
     }
 
     @Override
+    public boolean offloadUrgent(Runnable blocking) {
+        return pool.offerUrgent(blocking);
+    }
+
+    @Override
     public boolean offloadUnhurried(Runnable blocking) {
         return pool.offerUnhurried(blocking);
     }

@@ -24,6 +24,7 @@ public final class OffloadPool {
     private static final int CAUSES_MAX = 8;
 
     private final ThreadPoolExecutor threads;
+    private final ThreadPoolExecutor urgent;
     private final ThreadPoolExecutor unhurried;
 
     /**
@@ -32,6 +33,7 @@ public final class OffloadPool {
      */
     public OffloadPool(int threadCount, Runnable giveWay) {
         threads = pool(threadCount, "cluster-offload-", () -> {});
+        urgent = pool(threadCount, "cluster-urgent-", () -> {});
         unhurried = pool(threadCount, "cluster-unhurried-", giveWay);
     }
 
@@ -56,6 +58,11 @@ public final class OffloadPool {
     /** Runs a task on one of the threads; false when too many wait already, or the pool is closed. */
     public boolean offer(Runnable task) {
         return offer(threads, task);
+    }
+
+    /** Likewise, on a thread that takes no long tasks. */
+    public boolean offerUrgent(Runnable task) {
+        return offer(urgent, task);
     }
 
     /** Likewise, on a thread that gives way to others of the machine. */
@@ -126,8 +133,9 @@ public final class OffloadPool {
     public void close(long timeoutMillis) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         threads.shutdown();
+        urgent.shutdown();
         unhurried.shutdown();
-        for (ThreadPoolExecutor pool : List.of(threads, unhurried)) {
+        for (ThreadPoolExecutor pool : List.of(threads, urgent, unhurried)) {
             if (!pool.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 pool.shutdownNow();
             }

@@ -78,6 +78,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     private long progressMillis;
     /** Until then it may be dealing with large messages that were sent to it, and has time for nothing else. */
     private long busyUntilMillis;
+    private boolean hadBacklog;
     private long queuedBefore;
     private long appendedBefore;
 
@@ -408,7 +409,9 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         long queued = out.queuedBytes();
         long appended = out.appendedBytes();
         boolean progress = queued < queuedBefore + (appended - appendedBefore);
-        if (progress && queuedBefore > 0 && queued > 0) {
+        // What only waits for the end of this turn, such as a ping, says nothing about the peer.
+        boolean hasBacklog = out.backlogBytes() > 0;
+        if (progress && hadBacklog && hasBacklog) {
             // The system's own buffers were full all the time, so the peer reads. Its pong would come only after all
             // that waits before the ping.
             heardMillis = links.pulseMillis();
@@ -419,6 +422,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
             fail("it has not read for " + (links.pulseMillis() - progressMillis) + " ms while " + queued
                     + " bytes wait for it");
         }
+        hadBacklog = hasBacklog;
         queuedBefore = queued;
         appendedBefore = appended;
     }

@@ -64,9 +64,14 @@ final class SendQueue {
 
     /** Bytes that the system has not taken yet. */
     long queuedBytes() {
-        ChannelOutboundBuffer pending = context.channel().unsafe().outboundBuffer();
         ByteBuf buffer = filling;
-        return (pending == null ? 0 : pending.totalPendingWriteBytes()) + (buffer == null ? 0 : buffer.readableBytes());
+        return backlogBytes() + (buffer == null ? 0 : buffer.readableBytes());
+    }
+
+    /** The part of them that the channel has been given. */
+    long backlogBytes() {
+        ChannelOutboundBuffer pending = context.channel().unsafe().outboundBuffer();
+        return pending == null ? 0 : pending.totalPendingWriteBytes();
     }
 
     /** Bytes appended since the connection began. */

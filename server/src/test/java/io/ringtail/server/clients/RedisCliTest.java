@@ -155,7 +155,8 @@ class RedisCliTest {
             """);
         assertThat(result.exitCode()).as(result.output()).isZero();
         assertThat(result.output().replaceAll("\u001b\\[\\d+m", ""))
-                .contains("SET key value [NX|XX] [GET] [EX seconds|PX milliseconds|", "since: 1.0.0", "group: string")
+                .contains("SET key value [NX|XX|IFEQ value|", "[GET] [EX seconds|PX milliseconds|")
+                .contains("since: 1.0.0", "group: string")
                 .contains("CLIENT KILL ", "group: connection")
                 .contains("APPEND key value", "STRLEN key")
                 .contains("OK\na\nb\nOK\nQUEUED\nQUEUED\n1\na\nb\n")

@@ -13,6 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -434,6 +437,25 @@ class HostilePeersTest {
         }
         assertThat(log.warned("nothing was heard of it for 1")).isTrue();
         assertOthersGoOn();
+    }
+
+    @Test
+    void aBusyLoopDoesNotTakeItsOwnPingsForSignsOfLife() throws IOException {
+        PeerNode a = pair(PeerNode.impatient(1, 1000, 3000, 4 << 20));
+        try (ServerSocket listening = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            a.network.contact("127.0.0.1", listening.getLocalPort());
+            try (RawPeer _ = RawPeer.accept(listening).admit(STRANGER)) {
+                await().until(() -> a.control.isResponsive(STRANGER));
+                // Turns this long make a ping due at every pulse.
+                Future<?> busy = a.control.links.eventLoop().scheduleWithFixedDelay(
+                        () -> LockSupport.parkNanos(110_000_000), 0, 1, TimeUnit.MILLISECONDS);
+                try {
+                    await().until(() -> log.warned("nothing was heard of it"));
+                } finally {
+                    busy.cancel(false);
+                }
+            }
+        }
     }
 
     @Test

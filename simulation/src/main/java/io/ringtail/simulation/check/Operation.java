@@ -136,7 +136,7 @@ public final class Operation {
     /**
      * Says what clocks showed meanwhile, for values that end.
      *
-     * @param lowMillis what the coordinator's showed at least; 0 when that is not known
+     * @param lowMillis what the deciding node's showed at least; 0 when that is not known
      * @param highMillis what any node's has ever shown by the end
      */
     public void wall(long lowMillis, long highMillis) {

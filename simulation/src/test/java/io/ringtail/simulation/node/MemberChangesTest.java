@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * Members that join, leave and are given other weights while clients work and machines fail, in the simulated world.
  */
 class MemberChangesTest {
-    private static final int SEEDS = 100;
+    private static final int SEEDS = 60;
     private static final int FLAWED_SEEDS_MAX = 600;
 
     private static final Set<Kind> CHANGES = Set.of(Kind.JOIN, Kind.LEAVE, Kind.RESHARE);

@@ -85,6 +85,8 @@ class SettlementTest {
         FormedCluster cluster = form(seed, 3, Mending.REPAIR, flaws);
         cluster.writeAll(ConsistencyLevel.ALL);
         cluster.crash(2);
+        // Others take over what it has led.
+        cluster.runFor(2);
         cluster.deleteAll(0, ConsistencyLevel.QUORUM);
         cluster.runFor(30);
         cluster.restart(2);

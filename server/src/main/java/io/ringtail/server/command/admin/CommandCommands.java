@@ -137,7 +137,7 @@ final class CommandCommands {
             number(reply, "lastkey", group.last());
             number(reply, "keystep", group.step());
             // Of the arguments behind STREAMS the first half are keys.
-            number(reply, "limit", hasWord && group.last() < 0 ? 2 : 0);
+            number(reply, "limit", group.word().equals("STREAMS") ? 2 : 0);
         }
     }
 
