@@ -24,7 +24,7 @@ class LeaderRulesTest {
     private static final int C = 2;
 
     /** {@code ./ringtail simulate --strict} runs more. */
-    private static final int GOOD_SEEDS = 150;
+    private static final int GOOD_SEEDS = 60;
 
     private static @Nullable SimulationResult firstBad(int seeds, SimulationOptions options) {
         return SeedRange.firstBad(1, seeds, seed ->

@@ -181,6 +181,7 @@ final class Campaign {
         forEachClaim(shards, statuses.values(), routes::add);
         node.routes = routes;
         announce();
+        statuses.forEach((member, status) -> tellIfDeposed(shards, member, status));
         stand(shards, shards.seats.stream()
                 .filter(seat -> node.isActive && routes.of(seat.shard()) == null && !standingFor.contains(seat.shard()))
                 .filter(seat -> choice.of(seat) == node.selfId)
@@ -205,6 +206,23 @@ final class Campaign {
         forEachClaim(shards, statuses, (shard, claim) -> isNews[0] |= node.log.establish(shard, claim.term()));
         if (isNews[0]) {
             node.log.termsChanged();
+        }
+    }
+
+    /**
+     * A leader that was stalled may have missed a whole term of another. Nobody sends it commands, so nothing else
+     * would end its term, and as the best replica it would keep all others from standing.
+     */
+    private void tellIfDeposed(Shards shards, long memberId, Status status) {
+        MessageWriter message = Calls.begin(at.message, MessageType.RENEW);
+        int emptySize = message.size();
+        forEachClaim(shards, List.of(status), (shard, claim) -> {
+            if (claim.isServing() && claim.term() < shard.established) {
+                message.writeLong(shard.id).writeLong(claim.term());
+            }
+        });
+        if (memberId != node.selfId && message.size() > emptySize && !at.calls.tell(memberId, message)) {
+            isUnsettled = true;
         }
     }
 
