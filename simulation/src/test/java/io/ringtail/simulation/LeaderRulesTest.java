@@ -150,6 +150,24 @@ class LeaderRulesTest {
     }
 
     @Test
+    void aLeaderThatHasMissedAWholeTermStandsAgain() {
+        try (Stage stage = new Stage(Set.of())) {
+            List<String> keys = stage.keysLedBy(A);
+            stage.pause(A, 1000);
+            stage.pass(999);
+            stage.cut(B, A, true);
+            stage.cut(C, A, true);
+            stage.pass(20);
+            // The others have heard A, and give its shards back. It reads their claims and the end of them at once.
+            stage.pause(A, 220);
+            stage.cut(B, A, false);
+            stage.cut(C, A, false);
+            stage.pass(2000);
+            assertThat(keys).isNotEmpty().allMatch(key -> stage.ask(B, "SET " + key + " 1").equals("OK"));
+        }
+    }
+
+    @Test
     void aBorrowerThatHasLostItsLocksCommitsNothingBesideTheNextHolder() {
         play(Flaw.TERM_OUTLIVES_DOUBT, "1 [A-Z].*|0 .*", "1 1", (stage, keys) -> {
             stage.cut(B, C, true);

@@ -97,6 +97,10 @@ final class Stage implements AutoCloseable {
         cluster.suffer(new Fault(world.nowNanos(), Fault.Kind.CRASH, node, node, millis * MILLI, 0));
     }
 
+    void pause(int node, long millis) {
+        cluster.machine(node).pause(millis * MILLI);
+    }
+
     void setClockAhead(int node, long millis) {
         cluster.machine(node).clock().jump(millis);
     }
