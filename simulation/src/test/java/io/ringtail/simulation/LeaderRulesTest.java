@@ -153,15 +153,13 @@ class LeaderRulesTest {
     void aLeaderThatHasMissedAWholeTermStandsAgain() {
         try (Stage stage = new Stage(Set.of())) {
             List<String> keys = stage.keysLedBy(A);
-            stage.pause(A, 1000);
-            stage.pass(999);
-            stage.cut(B, A, true);
-            stage.cut(C, A, true);
-            stage.pass(20);
-            // The others have heard A, and give its shards back. It reads their claims and the end of them at once.
-            stage.pause(A, 220);
-            stage.cut(B, A, false);
-            stage.cut(C, A, false);
+            stage.pause(A, 1200);
+            stage.cut(A, B, true);
+            stage.cut(A, C, true);
+            stage.pass(800);
+            // The others hear A again, and give its shards back. It reads their claims and the end of them at once.
+            stage.cut(A, B, false);
+            stage.cut(A, C, false);
             stage.pass(2000);
             assertThat(keys).isNotEmpty().allMatch(key -> stage.ask(B, "SET " + key + " 1").equals("OK"));
         }

@@ -97,8 +97,9 @@ final class Stage implements AutoCloseable {
         cluster.suffer(new Fault(world.nowNanos(), Fault.Kind.CRASH, node, node, millis * MILLI, 0));
     }
 
+    /** Its first loop does nothing, and its links stay as they are. */
     void pause(int node, long millis) {
-        cluster.machine(node).pause(millis * MILLI);
+        node(node).entrance(0).loop().pause(millis * MILLI);
     }
 
     void setClockAhead(int node, long millis) {
