@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -98,11 +99,22 @@ class ClusterPipelinesTest {
         }
     }
 
+    private boolean isReplica(int node, String key) {
+        Ring ring = cluster.node(0).ring();
+        Key named = new Key().set(0, key.getBytes(StandardCharsets.UTF_8));
+        return ring.replicas(ring.topology().keyspaces().getFirst(), named.token())
+                .contains(ring.topology().indexOf(cluster.node(node).selfId()));
+    }
+
     @Test
     void whatWaitsForANodeDoesNotHoldUpWhatIsBehindItInAPipeline() throws IOException {
         int still = 1;
         String waits = keyAt(still, "waits");
-        String goesOn = keyAt(2, "goes on");
+        // Leaders move while a node stands still. That node must not be able to lead the other key.
+        String goesOn = IntStream.range(0, 10_000).mapToObj(i -> "goes on" + i)
+                .filter(key -> !isReplica(still, key))
+                .findFirst().orElseThrow();
+        cluster.awaitLeaders();
         CountDownLatch end = new CountDownLatch(1);
         try (WireClient client = new WireClient(cluster.port(0));
                 WireClient other = new WireClient(cluster.port(3))) {
@@ -110,7 +122,7 @@ class ClusterPipelinesTest {
             client.add("INCR", waits).add("INCR", goesOn).add("INCR", waits).add("GET", goesOn).add("DBSIZE").add("GET", waits);
             client.flush();
             String seen = "";
-            while (!seen.equals("1")) {
+            while (!seen.equals("1") && !Thread.currentThread().isInterrupted()) {
                 seen = other.text("GET", goesOn);
                 assertThat(seen).isIn("(nil)", "1");
             }
