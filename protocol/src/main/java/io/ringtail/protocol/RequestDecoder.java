@@ -55,9 +55,6 @@ public final class RequestDecoder {
     /** Digits whose number surely fits an int. */
     private static final int FAST_DIGITS = 9;
 
-    /** No limit on the size of an argument is so low. */
-    private static final int PEEKED_DIGITS = 4;
-
     /** No length yet: the line is not whole. No line says so much: the number is refused as too small. */
     private static final long INCOMPLETE = Long.MIN_VALUE;
 
@@ -163,6 +160,34 @@ public final class RequestDecoder {
             throw new IllegalArgumentException("the request begun is another one");
         }
         filling = null;
+        return (missingArguments == 0 && nextUsual(request)) || nextOfAnyForm(request);
+    }
+
+    /** Decodes a whole request of up to nine short arguments in one go. False, and nothing consumed, for any other. */
+    private boolean nextUsual(Request request) {
+        byte[] bytes = array;
+        int at = position;
+        int count = limit - at > 4 && bytes[at] == '*' && ShortBulk.isCrLf(bytes, at + 2) ? bytes[at + 1] - '0' : 0;
+        if (count < 1 || count > Math.min(9, limits.maxArguments())
+                || Math.min(limits.keptBulkBytes(), limits.maxBulkBytes()) < ShortBulk.SIZE_MAX) {
+            return false;
+        }
+        begin(request);
+        for (at += 4; count > 0; count--) {
+            int line = ShortBulk.line(bytes, at, limit);
+            if (line == ShortBulk.NONE) {
+                return false;
+            }
+            request.add(at + ShortBulk.lineBytes(line), ShortBulk.size(line));
+            at += ShortBulk.lineBytes(line) + ShortBulk.size(line) + 2;
+        }
+        decodedBytes = at - start;
+        start = at;
+        position = at;
+        return true;
+    }
+
+    private boolean nextOfAnyForm(Request request) throws ProtocolException {
         while (position < limit) {
             if (missingArguments > 0) {
                 return bulks(request);
@@ -203,40 +228,42 @@ public final class RequestDecoder {
      * @return its bytes; 0 if there is no such request
      */
     public int peekLike(Request last, int skipped, Request into) {
+        return peek(last, 1, skipped, into);
+    }
+
+    /** The same for the next request, whose first argument may be another. */
+    public int peekNamesake(Request last, Request into) {
+        return peek(last, 0, 0, into);
+    }
+
+    private int peek(Request last, int lastCommon, int skipped, Request into) {
         int from = position - decodedBytes;
         int begin = position + skipped;
-        int common = last.offset(1) + last.size(1) + 2 - from;
+        int common = last.offset(lastCommon) + last.size(lastCommon) + 2 - from;
         if (last.array() != array || from < 0 || common <= 0 || common > limit - begin || array[from] != '*'
                 || !Arrays.equals(array, from, from + common, array, begin, begin + common)) {
             return 0;
         }
         into.reset(array);
         into.add(last.offset(0), last.size(0));
-        into.add(last.offset(1), last.size(1));
+        if (lastCommon > 0) {
+            into.add(last.offset(1), last.size(1));
+        }
         int at = begin + common;
         while (into.count() < last.count()) {
-            int first = at + 1;
-            int size = 0;
-            for (at = first; at < Math.min(limit, first + PEEKED_DIGITS) && array[at] >= '0'
-                    && array[at] <= '9'; at++) {
-                size = size * 10 + array[at] - '0';
-            }
-            if (size == 0 || array[first - 1] != '$' || array[first] == '0' || !endsLine(at)
-                    || !endsLine(at + 2 + size)) {
+            int line = ShortBulk.line(array, at, limit);
+            if (line == ShortBulk.NONE) {
                 return 0;
             }
-            into.add(at + 2, size);
-            at += size + 4;
+            into.add(at + ShortBulk.lineBytes(line), ShortBulk.size(line));
+            at += ShortBulk.lineBytes(line) + ShortBulk.size(line) + 2;
         }
         return at - begin;
     }
 
-    private boolean endsLine(int at) {
-        return at + 1 < limit && array[at] == '\r' && array[at + 1] == '\n';
-    }
-
     /** Consumes requests that {@link #peekLike} has decoded. */
     public void consume(int bytes) {
+        decodedBytes += bytes;
         position += bytes;
         start = position;
     }
@@ -264,19 +291,21 @@ public final class RequestDecoder {
             int keySize = 0;
             preview.secondSizes[found] = -1;
             for (int argument = 0; argument < count; argument++) {
-                if (at >= end || array[at] != '$') {
-                    preview.count = found;
-                    return;
-                }
-                int size = 0;
-                int digit = ++at;
-                while (at < end && at - digit < FAST_DIGITS && array[at] >= '0' && array[at] <= '9') {
-                    size = size * 10 + array[at++] - '0';
-                }
-                at += 2;
-                if (size > end - at - 2) {
-                    preview.count = found;
-                    return;
+                int line = ShortBulk.line(array, at, end);
+                int size = ShortBulk.size(line);
+                if (line != ShortBulk.NONE) {
+                    at += ShortBulk.lineBytes(line);
+                } else {
+                    size = 0;
+                    int mark = at++;
+                    while (at < end && at - mark <= FAST_DIGITS && array[at] >= '0' && array[at] <= '9') {
+                        size = size * 10 + array[at++] - '0';
+                    }
+                    at += 2;
+                    if (size > end - at - 2 || array[mark] != '$') {
+                        preview.count = found;
+                        return;
+                    }
                 }
                 if (argument == 0) {
                     preview.nameOffsets[found] = at;
