@@ -77,8 +77,8 @@ final class Flusher {
                 return false;
             }
         }
-        rotateWhenLogIsLong();
         try {
+            maybeShortenLog();
             boolean finished = finishStart();
             boolean flushed = flushOldest();
             if (flushed) {
@@ -145,7 +145,7 @@ final class Flusher {
         while (awaitWork()) {
             try {
                 store.prepareSpare();
-                rotateWhenLogIsLong();
+                maybeShortenLog();
                 finishStart();
                 while (!isStopping() && flushOldest()) {
                     noteFlushed();
@@ -159,17 +159,29 @@ final class Flusher {
     }
 
     /**
-     * Has the active memtable written out when the log behind it has grown long, though the memtable is not full. Not
+     * Rewrites a log that has grown long although the memtable is not full, or else has the memtable written out. Not
      * while other memtables wait for their flush: those keep the log, and more of them would have writes refused.
      */
-    private void rotateWhenLogIsLong() {
-        View view = store.view();
-        long logBytes = store.statistics().logBytesWritten();
-        if (view.active != seen) {
-            seen = view.active;
-            logBytesBefore = logBytes;
-        } else if (logBytes - logBytesBefore >= options.logBytesMax(view.active.memtable.usedBytes()) && view.full.isEmpty()) {
-            store.rotateIfActive(view.active);
+    private void maybeShortenLog() throws IOException {
+        View view = store.retainView();
+        boolean needsFlush = false;
+        try {
+            long logBytes = store.statistics().logBytesWritten();
+            if (view.active != seen) {
+                seen = view.active;
+                logBytesBefore = logBytes;
+            }
+            needsFlush = logBytes - logBytesBefore >= options.logBytesMax(view.active.memtable.usedBytes())
+                    && view.full.isEmpty();
+            if (needsFlush && store.rewriteOf(view.active).run()) {
+                needsFlush = false;
+                logBytesBefore = logBytes;
+            }
+        } finally {
+            store.releaseView(view);
+            if (needsFlush) {
+                store.rotateIfActive(view.active);
+            }
         }
     }
 

@@ -12,6 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class MemtableHandle {
     final Memtable memtable;
     final LogPosition logStart;
+    /** Whether the log has a change of a part of one of its values. Guarded by the write lock. */
+    boolean isPatched;
+
     private final AtomicInteger references = new AtomicInteger();
 
     MemtableHandle(Memtable memtable, LogPosition logStart) {

@@ -1,5 +1,7 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.record.Key;
+
 /**
  * Hears where in the ring a store's contents change: of every merge that changed anything, and of every clearing. What
  * replay of the log restores is not told.
@@ -21,4 +23,9 @@ public interface MergeListener {
 
     /** The floor of a database was raised. */
     void cleared(int database);
+
+    /** Brings closer what {@link #merged} will touch. Called without the lock; the result means nothing. */
+    default long prefetch(Key[] keys, int count) {
+        return 0;
+    }
 }

@@ -1,8 +1,11 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Numbered byte strings that the store's owner keeps in the commit log. A note shares its frame with the records that
@@ -17,6 +20,9 @@ public final class Notes {
 
     private final Map<Long, byte[]> live;
     private final CommitLog log;
+    private @Nullable Record quoted;
+    private long quotedId;
+    private int quotedOffset;
 
     Notes(Map<Long, byte[]> replayed, CommitLog log) {
         this.live = replayed;
@@ -38,6 +44,31 @@ public final class Notes {
     /** A copy, in the order of the ids. */
     public Map<Long, byte[]> all() {
         return new TreeMap<>(live);
+    }
+
+    /**
+     * Says that a record stands in a live note, so that the log need not copy it when the store accepts it. Holds for
+     * that very object, until {@link #unquote}.
+     *
+     * @param offset of the key's size, which key, size and record follow as in the log
+     */
+    public void quote(long id, int offset, Record record) {
+        assert live.containsKey(id);
+        quoted = record;
+        quotedId = id;
+        quotedOffset = offset;
+    }
+
+    public void unquote() {
+        quoted = null;
+    }
+
+    void logOrQuote(Key key, Record record) {
+        if (record == quoted) {
+            log.addQuote(quotedId, quotedOffset);
+        } else {
+            log.add(key, record);
+        }
     }
 
     void logAgain() {

@@ -110,7 +110,7 @@ public final class Store implements Closeable {
 
     private int replayUnflushed;
     private @Nullable Memtable spare;
-    private MergeListener mergeListener = MergeListener.NONE;
+    private volatile MergeListener mergeListener = MergeListener.NONE;
     private volatile KeyListener[] keyListeners = {};
     private final Record patchHeader = new Record();
     private boolean closed;
@@ -392,7 +392,7 @@ public final class Store implements Closeable {
         Memtable.Outcome outcome = view.active.memtable.accept(key, record);
         switch (outcome) {
             case MERGED, REFUSED_MERGED -> {
-                log.add(key, record);
+                notes.logOrQuote(key, record);
                 noteChange(key, record);
             }
             case NO_ROOM -> rotate(Memtable.capacityFor(key.size(), record.size()));
@@ -418,6 +418,7 @@ public final class Store implements Closeable {
             return false;
         }
         log.addPatch(key, patch);
+        view.active.isPatched = true;
         patch.headerInto(patchHeader);
         noteChange(key, patchHeader);
         return true;
@@ -481,6 +482,11 @@ public final class Store implements Closeable {
         for (KeyListener told : keyListeners) {
             told.changed(key, written);
         }
+    }
+
+    /** Brings closer what a change of these keys will touch beside the memtable. The result means nothing. */
+    long prefetchMarks(Key[] keys, int count) {
+        return changes.prefetch(keys, count) + mergeListener.prefetch(keys, count);
     }
 
     /** Has a listener told of every changed key from now on. */
@@ -799,6 +805,11 @@ public final class Store implements Closeable {
         View current = view;
         int count = current.full.size();
         LogPosition start = (count > 1 ? current.full.get(count - 2) : current.active).logStart;
+        installLogStart(start, added, flushed);
+    }
+
+    /** Has the next replay begin at a position, and lets the log before it go. */
+    void installLogStart(LogPosition start, List<Sstable> added, @Nullable MemtableHandle flushed) throws IOException {
         // No backup may begin in between: it would need segments that were not archived.
         synchronized (backups) {
             backups.archiveBefore(start);
@@ -813,6 +824,10 @@ public final class Store implements Closeable {
             log.releaseBefore(replayStart());
         }
         compactor.wake();
+    }
+
+    LogRewrite rewriteOf(MemtableHandle active) {
+        return new LogRewrite(this, log, active);
     }
 
     /** Something that makes new tables part of the store. */

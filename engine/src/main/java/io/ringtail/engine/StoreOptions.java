@@ -57,11 +57,11 @@ public record StoreOptions(
     }
 
     /**
-     * Bytes of the log after which a memtable of {@code usedBytes} is written out though it is not full. Where the same
+     * Bytes of the log at which it is rewritten, for a memtable of {@code usedBytes}. Where the same
      * keys are written over and over a memtable never fills, and the log behind it could not go.
      *
-     * <p>A flush costs by what the memtable holds, so a log many times as long makes that cheap. The upper bound keeps
-     * replaying the log short.
+     * <p>A rewrite costs by what the memtable holds, so a log many times as long makes that cheap. The upper bound
+     * keeps replaying the log short.
      */
     long logBytesMax(long usedBytes) {
         return Math.clamp(16 * usedBytes, 4 * logSegmentBytes, Math.max(8 * memtableBytes, 4 * logSegmentBytes));

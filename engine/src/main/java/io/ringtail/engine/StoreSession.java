@@ -89,7 +89,7 @@ public final class StoreSession implements AutoCloseable {
     public void prefetch(Key[] keys, int count, boolean values) {
         if (hasWritten) {
             hasWritten = false;
-            touched = store.changes().prefetch(keys, count);
+            touched = store.prefetchMarks(keys, count);
         }
         view().active.memtable.prefetch(keys, count, values, prefetch);
     }
@@ -360,6 +360,7 @@ public final class StoreSession implements AutoCloseable {
             return Acceptance.ACCEPTED;
         }
         long hlc = record.writtenHlc();
+        hasWritten = true;
         while (true) {
             // Stays the newest, and held by the store, for as long as the caller has the write lock and the memtable
             // has room.

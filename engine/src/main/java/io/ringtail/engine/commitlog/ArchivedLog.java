@@ -53,17 +53,19 @@ public final class ArchivedLog {
         Key key = new Key();
         Record record = new Record();
         Latest latest = new Latest();
+        CommitLogReplay looking = new Quotes(latest);
+        CommitLogReplay taking = new Quotes(into);
         long end = from;
         for (Map.Entry<Long, Path> segment : segments.entrySet()) {
             try (SegmentReader reader = SegmentReader.open(files, segment.getValue(), segment.getKey())) {
                 while (end < to && reader.next()) {
                     long position = LogPosition.toLong(segment.getKey(), reader.frameOffset());
                     if (position == end || reader.link() == end) {
-                        int ignored = reader.replay(latest, key, record);
+                        int ignored = reader.replay(looking, key, record);
                         if (Long.compareUnsigned(latest.hlc, throughHlc) > 0) {
                             return;
                         }
-                        ignored = reader.replay(into, key, record);
+                        ignored = reader.replay(taking, key, record);
                         end = position + reader.frameSize();
                     }
                 }

@@ -221,6 +221,17 @@ public final class CommitLog implements Closeable {
         pending.addNote(id, note);
     }
 
+    /** Adds a record that stands in a live note to the next frame. The caller holds the write lock. */
+    public void addQuote(long noteId, int offset) {
+        pending.addQuote(noteId, offset);
+    }
+
+    /** Adds records that were encoded ahead to the next frame, and empties the batch. The caller holds the lock. */
+    public void addAll(RecordBatch batch) {
+        pending.addAll(batch.frame);
+        batch.frame.reset();
+    }
+
     /** Whether there is anything for {@link #append}. The caller holds the write lock. */
     public boolean hasPending() {
         return !pending.isEmpty();

@@ -138,6 +138,14 @@ public final class CommitLogDump {
             }
         }
 
+        @Override
+        public boolean quote(long noteId, int offset) throws IOException {
+            if (to != null) {
+                to.append("    record at " + offset + " of note " + Long.toHexString(noteId) + "\n");
+            }
+            return true;
+        }
+
         private static String printable(Key key) {
             StringBuilder text = new StringBuilder("\"");
             int end = Math.min(key.userKeySize(), SHOWN_KEY_BYTES);

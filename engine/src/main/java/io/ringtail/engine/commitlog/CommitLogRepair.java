@@ -328,6 +328,12 @@ public final class CommitLogRepair {
         public void note(long id, byte[] note) {
             frame.addNote(id, note);
         }
+
+        @Override
+        public boolean quote(long noteId, int offset) {
+            frame.addQuote(noteId, offset);
+            return true;
+        }
     }
 
     /** Entries are read to see that they can be. */

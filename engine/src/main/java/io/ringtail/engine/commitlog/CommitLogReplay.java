@@ -26,4 +26,13 @@ public interface CommitLogReplay {
 
     /** A note takes the place of the one with its id; an empty one removes it. Readers of data pass over notes. */
     default void note(long id, byte[] note) throws IOException {}
+
+    /**
+     * A record that stands in a note. Only tools that read single segments meet this: replays go through {@link Quotes}.
+     *
+     * @return false if the note has no record at that offset
+     */
+    default boolean quote(long noteId, int offset) throws IOException {
+        return true;
+    }
 }

@@ -35,9 +35,13 @@ final class FrameBuffer implements AutoCloseable {
     /** Above this the memory is given back once the frame is written. */
     private static final int KEPT_CAPACITY = 4 << 20;
     private static final int ENTRIES_OFFSET = FRAME_HEADER_SIZE + LINK_SIZE;
-    private static final int SMALL_KEY_SIZE = 256;
+    private static final int STAGE_BYTES = 8 << 10;
 
-    private final byte[] scratch = new byte[SMALL_KEY_SIZE + 64];
+    private final byte[] scratch = new byte[128];
+    /** Small entries behind those of the buffer, which has room for them. Each copy off the heap has a fixed cost. */
+    private final byte[] stage = new byte[STAGE_BYTES];
+
+    private int staged;
     private final CRC32C crc = new CRC32C();
     private Arena arena;
     private ByteBuffer buffer;
@@ -69,31 +73,51 @@ final class FrameBuffer implements AutoCloseable {
 
     /** Bytes of the entries. */
     int size() {
-        return buffer.position() - ENTRIES_OFFSET;
+        return end() - ENTRIES_OFFSET;
+    }
+
+    private int end() {
+        return buffer.position() + staged;
+    }
+
+    private ByteBuffer unstage() {
+        buffer.put(stage, 0, staged);
+        staged = 0;
+        return buffer;
+    }
+
+    /** Returns whether the entry goes to the stage. */
+    private boolean makeRoom(long size) {
+        if (staged + size > Math.min(STAGE_BYTES, buffer.remaining())) {
+            ensureRoom(size);
+        }
+        return size <= STAGE_BYTES;
     }
 
     void add(Key key, Record record) {
         int keySize = key.size();
         int recordSize = record.size();
-        ensureRoom(11L + keySize + recordSize);
-        byte[] small = scratch;
-        small[0] = ENTRY_RECORD;
-        int at = putVarint(small, 1, keySize);
-        if (keySize <= SMALL_KEY_SIZE) {
-            System.arraycopy(key.bytes(), 0, small, at, keySize);
-            at += keySize;
+        if (makeRoom(11L + keySize + recordSize)) {
+            stage[staged] = ENTRY_RECORD;
+            int at = putVarint(stage, staged + 1, keySize);
+            System.arraycopy(key.bytes(), 0, stage, at, keySize);
+            at = putVarint(stage, at + keySize, recordSize);
+            staged = at + record.encode(stage, at);
         } else {
-            buffer.put(small, 0, at).put(key.bytes(), 0, keySize);
-            at = 0;
-        }
-        at = putVarint(small, at, recordSize);
-        if (record.isCausal()) {
-            buffer.put(small, 0, at).put(record.encoded(), 0, recordSize);
-        } else {
-            at += record.encodeHeader(small, at);
-            buffer.put(small, 0, at).put(record.valueArray(), record.valueOffset(), record.valueSize());
+            addLarge(key, record);
         }
         entryCount++;
+    }
+
+    private void addLarge(Key key, Record record) {
+        buffer.put(ENTRY_RECORD).put(scratch, 0, putVarint(scratch, 0, key.size())).put(key.bytes(), 0, key.size());
+        buffer.put(scratch, 0, putVarint(scratch, 0, record.size()));
+        if (record.isCausal()) {
+            buffer.put(record.encoded(), 0, record.size());
+        } else {
+            buffer.put(scratch, 0, record.encodeHeader(scratch, 0));
+            buffer.put(record.valueArray(), record.valueOffset(), record.valueSize());
+        }
     }
 
     /**
@@ -101,18 +125,19 @@ final class FrameBuffer implements AutoCloseable {
      * place: a collection that many commands of a turn change is logged once.
      */
     void addWhole(Key key, Record record) {
-        ensureRoom(11L + key.size() + record.size());
-        if (wholeEnd == buffer.position()
+        boolean ignored = makeRoom(11L + key.size() + record.size());
+        if (wholeEnd == end()
                 && key.token() == wholeKey.token()
                 && Arrays.equals(key.bytes(), 0, key.size(), wholeKey.bytes(), 0, wholeKey.size())) {
-            buffer.position(wholeStart);
+            staged = Math.max(0, wholeStart - buffer.position());
+            buffer.position(wholeStart - staged);
             entryCount--;
         } else {
             wholeKey.setEncoded(key.bytes(), 0, key.size());
-            wholeStart = buffer.position();
+            wholeStart = end();
         }
         add(key, record);
-        wholeEnd = buffer.position();
+        wholeEnd = end();
     }
 
     /**
@@ -142,7 +167,7 @@ final class FrameBuffer implements AutoCloseable {
     /** Adds the entries of another. */
     void addAll(FrameBuffer other) {
         ensureRoom(other.size());
-        buffer.put(other.buffer.duplicate().flip().position(ENTRIES_OFFSET));
+        buffer.put(other.unstage().duplicate().flip().position(ENTRIES_OFFSET));
         entryCount += other.entryCount;
     }
 
@@ -168,6 +193,15 @@ final class FrameBuffer implements AutoCloseable {
         entryCount++;
     }
 
+    void addQuote(long noteId, int offset) {
+        boolean ignored = makeRoom(LogFormat.QUOTE_SIZE);
+        stage[staged] = LogFormat.ENTRY_QUOTE;
+        LogFormat.LONG.set(stage, staged + 1, noteId);
+        LogFormat.INT.set(stage, staged + 1 + Long.BYTES, offset);
+        staged += LogFormat.QUOTE_SIZE;
+        entryCount++;
+    }
+
     private static int putVarint(byte[] target, int offset, int value) {
         while ((value & ~0x7F) != 0) {
             target[offset++] = (byte) (value | 0x80);
@@ -178,7 +212,7 @@ final class FrameBuffer implements AutoCloseable {
     }
 
     private void ensureRoom(long size) {
-        if (buffer.remaining() < size) {
+        if (unstage().remaining() < size) {
             grow(size);
         }
     }
@@ -207,7 +241,7 @@ final class FrameBuffer implements AutoCloseable {
 
     /** Bytes of the frame, with a link to the segment before or without one. */
     int frameSize(boolean withLink) {
-        return withLink ? buffer.position() : buffer.position() - LINK_SIZE;
+        return withLink ? end() : end() - LINK_SIZE;
     }
 
     /**
@@ -218,7 +252,7 @@ final class FrameBuffer implements AutoCloseable {
      */
     ByteBuffer frame(long mark, long synced, long link) {
         int start = link >= 0 ? 0 : LINK_SIZE;
-        int end = buffer.position();
+        int end = unstage().position();
         if (link >= 0) {
             buffer.put(FRAME_HEADER_SIZE, ENTRY_LINK).putLong(FRAME_HEADER_SIZE + 1, link);
         }
@@ -237,6 +271,7 @@ final class FrameBuffer implements AutoCloseable {
     void reset() {
         entryCount = 0;
         wholeEnd = 0;
+        staged = 0;
         buffer.position(ENTRIES_OFFSET);
         if (buffer.capacity() > KEPT_CAPACITY) {
             arena.close();

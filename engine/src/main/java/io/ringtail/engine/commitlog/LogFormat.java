@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  *           | 3 · position (8)                               where the frame before this segment's first one ended
  *           | 4 · varint key size · internal key · {@link PatchEntry}       change a part of a value
  *           | 5 · id (8) · size (4) · bytes                  a note
+ *           | 6 · id (8) · offset (4)                        key and record as in entry 1, which stand in that note
  * </pre>
  */
 final class LogFormat {
     static final String FILE_TYPE = "RLOG";
-    /** Version 2 has {@link #ENTRY_PATCH}, version 3 {@link #ENTRY_NOTE}. */
-    static final int VERSION = 3;
+    /** Version 2 has {@link #ENTRY_PATCH}, version 3 {@link #ENTRY_NOTE}, version 4 {@link #ENTRY_QUOTE}. */
+    static final int VERSION = 4;
 
     static final int SALT_OFFSET = FileHeader.SIZE;
     static final int SALT_CRC_OFFSET = SALT_OFFSET + 8;
@@ -44,7 +45,9 @@ final class LogFormat {
     static final byte ENTRY_LINK = 3;
     static final byte ENTRY_PATCH = 4;
     static final byte ENTRY_NOTE = 5;
+    static final byte ENTRY_QUOTE = 6;
     static final int NOTE_HEADER_SIZE = 13;
+    static final int QUOTE_SIZE = 13;
     static final int CLEAR_SIZE = 10;
     static final int LINK_SIZE = 9;
 
@@ -140,5 +143,19 @@ final class LogFormat {
             }
         }
         return false;
+    }
+
+    /** The varint at {@code at}, or -1 when it is none, or not in its shortest form. */
+    static int varint(byte[] bytes, int at, int end) {
+        int value = 0;
+        for (int shift = 0; shift <= 28 && at < end; shift += 7) {
+            byte b = bytes[at++];
+            value |= (b & 0x7F) << shift;
+            if (b >= 0) {
+                boolean shortest = shift == 0 || b != 0;
+                return shortest && (shift < 28 || b < 8) ? value : -1;
+            }
+        }
+        return -1;
     }
 }

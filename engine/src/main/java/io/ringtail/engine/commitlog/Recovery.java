@@ -82,7 +82,7 @@ final class Recovery {
         this.replayFrom = replayFrom.toLong();
         this.end = this.replayFrom;
         this.lastId = replayFrom.segmentId();
-        this.target = target;
+        this.target = new Quotes(target);
         this.listener = listener;
     }
 

@@ -300,7 +300,7 @@ final class SegmentReader implements Closeable {
             switch (type) {
                 case LogFormat.ENTRY_RECORD -> {
                     at = readKey(at, end, key, entry - start);
-                    int recordSize = varint(at, end);
+                    int recordSize = LogFormat.varint(window, at, end);
                     at += recordSize < 0 ? 0 : LogFormat.varintSize(recordSize);
                     if (recordSize < 0 || recordSize > end - at) {
                         throw malformed(entry - start, "record of " + recordSize + " bytes");
@@ -336,6 +336,14 @@ final class SegmentReader implements Closeable {
                     at = from + size;
                     count++;
                 }
+                case LogFormat.ENTRY_QUOTE -> {
+                    if (end - entry < LogFormat.QUOTE_SIZE
+                            || !target.quote((long) LONG.get(window, at), (int) INT.get(window, at + Long.BYTES))) {
+                        throw malformed(entry - start, "quote of no record");
+                    }
+                    at = entry + LogFormat.QUOTE_SIZE;
+                    count++;
+                }
                 case LogFormat.ENTRY_LINK -> {
                     if (entry != start + FRAME_HEADER_SIZE || end - entry < LINK_SIZE) {
                         throw malformed(entry - start, "link entry out of place");
@@ -350,7 +358,7 @@ final class SegmentReader implements Closeable {
 
     /** Reads the key at {@code at}, its size before it; returns the offset behind it. */
     private int readKey(int at, int end, Key key, int entryOffset) throws CorruptionException {
-        int size = varint(at, end);
+        int size = LogFormat.varint(window, at, end);
         int from = size < 0 ? at : at + LogFormat.varintSize(size);
         if (size < 0 || size > end - from || !LogFormat.isKey(window, from, size)) {
             throw malformed(entryOffset, "no internal key");
@@ -365,20 +373,6 @@ final class SegmentReader implements Closeable {
         } catch (IllegalArgumentException e) {
             throw malformed(entryOffset, String.valueOf(e.getMessage()));
         }
-    }
-
-    /** The varint at {@code at}, or -1 when it is none, or not in its shortest form. */
-    private int varint(int at, int end) {
-        int value = 0;
-        for (int shift = 0; shift <= 28 && at < end; shift += 7) {
-            byte b = window[at++];
-            value |= (b & 0x7F) << shift;
-            if (b >= 0) {
-                boolean shortest = shift == 0 || b != 0;
-                return shortest && (shift < 28 || b < 8) ? value : -1;
-            }
-        }
-        return -1;
     }
 
     /** A frame with a right checksum and wrong entries: a bug of the writer, or somebody's work. */

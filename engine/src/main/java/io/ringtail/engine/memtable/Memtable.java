@@ -7,7 +7,9 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
+import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +54,12 @@ public final class Memtable implements AutoCloseable {
     static final int ENTRY_OVERHEAD = NodeIndex.NAME_OVERHEAD + 64 + 16;
 
     /** Keys that can be prefetched at a time: about as many misses as a core can have under way. */
-    public static final int PREFETCH_MAX = 16;
+    public static final int PREFETCH_MAX = 32;
 
     /** Of one record. The processor fetches the rest of a longer record ahead by itself. */
     private static final int PREFETCHED_BYTES_MAX = 512;
 
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int CELL_CAPACITY = 4;
     private static final int CELL_SIZE = 8;
     private static final int CELL_BYTES = 12;
@@ -673,7 +676,12 @@ public final class Memtable implements AutoCloseable {
             return;
         }
         int headerSize = record.encodeHeader(scratch, 0);
-        region.write(offset, scratch, 0, headerSize);
+        // Field by field: a wide copy of bytes that were just written would wait until all earlier writes have ended.
+        region.putByte(offset, scratch[0]);
+        region.putByte(offset + 1, scratch[1]);
+        for (int at = 2; at < headerSize; at += Long.BYTES) {
+            region.putLong(offset + at, (long) LONG.get(scratch, at));
+        }
         if (record.valueSize() > 0) {
             region.write(offset + headerSize, record.valueArray(), record.valueOffset(), record.valueSize());
         }
@@ -703,6 +711,11 @@ public final class Memtable implements AutoCloseable {
      * @param values whether values will be looked at, and not only the versions before them
      */
     public void prefetch(Key[] keys, int count, boolean values, Prefetch scratch) {
+        long touched = 0;
+        // A loop of a few instructions, so that the processor has all of its misses under way at once.
+        for (int i = 0; i < count; i++) {
+            touched += region.getInt(index.tableSlot(keys[i].token()));
+        }
         for (int i = 0; i < count; i++) {
             scratch.nodes[i] = firstNear(keys[i]);
             scratch.wanted[i] = keys[i].hasSubkey() ? keys[i].subkeyPlace() : keys[i].token();
@@ -712,7 +725,6 @@ public final class Memtable implements AutoCloseable {
         // To wait for each record's size would take one more round. So the records before these tell how far to read.
         int reach = values ? scratch.reachBytes : 0;
         long last = region.size() - Integer.BYTES;
-        long touched = 0;
         for (int at = 0; at < reach + NodeIndex.CACHE_LINE_BYTES; at += NodeIndex.CACHE_LINE_BYTES) {
             int offset = Math.min(at, reach);
             for (int i = 0; i < found; i++) {
@@ -737,8 +749,12 @@ public final class Memtable implements AutoCloseable {
             // No branch here waits for memory. Where there is no node, the table is read.
             for (int i = 0; i < open; i++) {
                 places[i] = index.place(nodes[i]);
-                scratch.touched += readsBehind ? index.touchBehind(nodes[i]) : 0;
             }
+            long touched = 0;
+            for (int i = 0; i < open; i++) {
+                touched += readsBehind ? index.touchBehind(nodes[i]) : index.touchName(nodes[i]);
+            }
+            scratch.touched += touched;
             int left = 0;
             for (int i = 0; i < open; i++) {
                 long node = nodes[i];

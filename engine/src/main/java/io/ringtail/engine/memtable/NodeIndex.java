@@ -359,6 +359,11 @@ final class NodeIndex {
         return bytes(region.getIntAcquire(node + NEXT));
     }
 
+    /** Reads where a short name ends. The result means nothing. */
+    int touchName(long node) {
+        return region.getInt(Math.min(region.size() - Integer.BYTES, node + 2 * LINKS));
+    }
+
     /** Reads the cache lines behind a node, where its record most often is. The result means nothing. */
     int touchBehind(long node) {
         long last = region.size() - Integer.BYTES;

@@ -1,5 +1,9 @@
 package io.ringtail.engine.record;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /**
  * The Redis Cluster hash slot of a key: CRC16 of its hash tag, or of the whole key, modulo 16384.
  *
@@ -12,6 +16,9 @@ public final class HashSlot {
 
     /** Bits of a token behind its slot. */
     private static final int TOKEN_BITS = 50;
+
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long EACH_BYTE = 0x0101010101010101L;
 
     /**
      * What a byte adds to the remainder, when it is the last, and when one, two or three bytes follow it: so four bytes
@@ -59,7 +66,7 @@ public final class HashSlot {
         int end = offset + size;
         int from = offset;
         int to = end;
-        for (int open = offset; open < end; open++) {
+        for (int open = passPlain(key, offset, end); open < end; open++) {
             if (key[open] == '{') {
                 int close = open + 1;
                 while (close < end && key[close] != '}') {
@@ -84,5 +91,17 @@ public final class HashSlot {
             crc = ((crc << 8) & 0xFFFF) ^ CRC16[((crc >>> 8) ^ key[i]) & 0xFF];
         }
         return crc & (COUNT - 1);
+    }
+
+    /** Passes over eight bytes at a time, while none of them opens a tag. */
+    private static int passPlain(byte[] key, int offset, int end) {
+        int at = offset;
+        for (; end - at >= Long.BYTES; at += Long.BYTES) {
+            long zeroAtBrace = (long) LONG.get(key, at) ^ (EACH_BYTE * '{');
+            if (((zeroAtBrace - EACH_BYTE) & ~zeroAtBrace & (EACH_BYTE << 7)) != 0) {
+                break;
+            }
+        }
+        return at;
     }
 }

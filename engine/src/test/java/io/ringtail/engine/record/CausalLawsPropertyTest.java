@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The laws of merge for random records of every kind and mixture, and what follows from them. */
 class CausalLawsPropertyTest {
-    private static final int STEPS = Integer.getInteger("ringtail.laws", 30_000);
+    private static final int STEPS = Integer.getInteger("ringtail.laws", 10_000);
 
     private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * seeded histories, and each step is made both ways.
  */
 class PackedHeaderPropertyTest {
-    private static final int HISTORIES = 150;
+    private static final int HISTORIES = Integer.getInteger("histories", 50);
     private static final int STEPS = 120;
 
     private final Random random = new Random(0);

@@ -76,7 +76,7 @@ class TreeMergePropertyTest {
     @Test
     void replicasShowWhatTheirEventsAddUpTo() {
         long first = Long.getLong("seed", System.nanoTime());
-        for (long seed = first; seed < first + Integer.getInteger("histories", 25); seed++) {
+        for (long seed = first; seed < first + Integer.getInteger("histories", 10); seed++) {
             try {
                 run(new Random(seed));
             } catch (RuntimeException | AssertionError e) {

@@ -1,0 +1,77 @@
+package io.ringtail.engine;
+
+import io.ringtail.engine.commitlog.CommitLog;
+import io.ringtail.engine.commitlog.LogPosition;
+import io.ringtail.engine.commitlog.RecordBatch;
+import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.ValuePart;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+/**
+ * Shortens a log that clients have filled by overwriting the same keys: logs all records of the active memtable again,
+ * and lets the older log go. A flush would do that too, but it costs several times as much, and the keys in use would
+ * then be read from tables.
+ *
+ * <p>Clients go on writing. A copy may follow a later record of its key, because merges commute. Patches do not: they
+ * have to follow their value. So a memtable with patches is not rewritten. Confined to the flusher's thread.
+ */
+final class LogRewrite {
+    /** Bytes that are copied under the write lock at a time, and the largest value that is. */
+    private static final int BATCH_BYTES = 128 << 10;
+
+    private final Store store;
+    private final CommitLog log;
+    private final MemtableHandle active;
+
+    /** The caller holds a view with that memtable, and no full one. */
+    LogRewrite(Store store, CommitLog log, MemtableHandle active) {
+        this.store = store;
+        this.log = log;
+        this.active = active;
+    }
+
+    /** Returns false if the memtable has to be flushed instead. */
+    boolean run() throws IOException {
+        LogPosition start = log.position();
+        if (!add(store.notes()::logAgain) || !copyRecords()) {
+            return false;
+        }
+        log.sync();
+        store.installLogStart(start, List.of(), null);
+        return true;
+    }
+
+    private boolean copyRecords() throws IOException {
+        try (RecordCursor cursor = active.memtable.cursor(0, -1, new ValuePart().bytes(0, BATCH_BYTES - 1));
+                RecordBatch batch = new RecordBatch()) {
+            while (cursor.next()) {
+                if (cursor.record().isPart() || cursor.record().size() > BATCH_BYTES) {
+                    return false;
+                }
+                batch.add(cursor.key(), cursor.record());
+                if (batch.size() >= BATCH_BYTES && !add(() -> log.addAll(batch))) {
+                    return false;
+                }
+            }
+            return add(() -> log.addAll(batch));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private boolean add(Runnable entries) throws IOException {
+        store.writeLock().lock();
+        try {
+            if (active.isPatched || store.view().active != active || !log.writable()) {
+                return false;
+            }
+            entries.run();
+        } finally {
+            store.writeLock().unlock();
+        }
+        long ignored = log.append();
+        return true;
+    }
+}
