@@ -1,5 +1,6 @@
 package io.ringtail.simulation;
 
+import io.netty.util.ResourceLeakDetector;
 import io.ringtail.cluster.flaw.Flaw;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -54,6 +55,9 @@ public final class SimulationCommand implements Callable<Integer> {
     @Option(names = "--strict", description = "check that counters, locks, queues and transfers are linearizable")
     private boolean strict;
 
+    @Option(names = "--fault-seconds", paramLabel = "SECONDS", description = "of each run (default: ${DEFAULT-VALUE})")
+    private int faultSeconds = SimulationOptions.DEFAULT.faultSeconds();
+
     @Option(names = "--reference", hidden = true, description = "had a model of a node simulated; without effect")
     private boolean reference;
 
@@ -83,7 +87,11 @@ public final class SimulationCommand implements Callable<Integer> {
         }
         long startNanos = System.nanoTime();
         long limitNanos = timed ? (long) (minutes * TimeUnit.MINUTES.toNanos(1)) : Long.MAX_VALUE;
-        SimulationOptions options = SimulationOptions.DEFAULT.withNodes(nodes).withFlaws(flaw == null ? Set.of() : Set.of(flaw));
+        SimulationOptions options = SimulationOptions.DEFAULT.withNodes(nodes).withFaultSeconds(faultSeconds)
+                .withFlaws(flaw == null ? Set.of() : Set.of(flaw));
+        boolean hasUsualLength = faultSeconds == SimulationOptions.DEFAULT.faultSeconds();
+        // A node that crashes gives no buffer back.
+        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
         long run = 0;
         long operations = 0;
         long faults = 0;
@@ -98,6 +106,7 @@ public final class SimulationCommand implements Callable<Integer> {
                 out.println("to repeat it: ./ringtail simulate --seed " + result.seed() + " --seeds 1"
                         + (strict ? " --strict" : "")
                         + (nodes == 0 ? "" : " --nodes " + nodes)
+                        + (hasUsualLength ? "" : " --fault-seconds " + faultSeconds)
                         + (flaw == null ? "" : " --flaw " + flaw));
                 out.flush();
                 return 1;

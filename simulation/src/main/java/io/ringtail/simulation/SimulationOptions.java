@@ -23,12 +23,19 @@ public record SimulationOptions(
         if (nodes < 0 || nodes > MAX_NODES) {
             throw new IllegalArgumentException(nodes + " nodes, must be at most " + MAX_NODES);
         }
+        if (faultSeconds < 1) {
+            throw new IllegalArgumentException(faultSeconds + " seconds of faults, must be at least 1");
+        }
         faults = Set.copyOf(faults);
         flaws = Set.copyOf(flaws);
     }
 
     public SimulationOptions withNodes(int other) {
         return new SimulationOptions(other, clients, faultSeconds, settleSeconds, faults, flaws);
+    }
+
+    public SimulationOptions withFaultSeconds(int other) {
+        return new SimulationOptions(nodes, clients, other, settleSeconds, faults, flaws);
     }
 
     public SimulationOptions withFaults(Set<Fault.Kind> other) {

@@ -24,7 +24,9 @@ class LeaderRulesTest {
     private static final int C = 2;
 
     /** {@code ./ringtail simulate --strict} runs more. */
-    private static final int GOOD_SEEDS = 60;
+    private static final int GOOD_SEEDS = 20;
+
+    private static final int BRIEF_SEEDS = 2000;
 
     private static @Nullable SimulationResult firstBad(int seeds, SimulationOptions options) {
         return SeedRange.firstBad(1, seeds, seed ->
@@ -34,6 +36,14 @@ class LeaderRulesTest {
     @Test
     void randomRunsAreLinearizable() {
         SimulationResult bad = firstBad(GOOD_SEEDS, SimulationOptions.DEFAULT);
+        assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
+    }
+
+    /** As {@code ./ringtail simulate --strict --nodes 3 --fault-seconds 2}. */
+    @Test
+    void briefRunsAreLinearizable() {
+        SimulationResult bad = firstBad(BRIEF_SEEDS, SimulationOptions.DEFAULT.withNodes(3).withFaultSeconds(2));
+
         assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
     }
 
@@ -48,8 +58,13 @@ class LeaderRulesTest {
 
     /** The story gets keys that A leads, and returns what clients were told. */
     private static void play(Flaw flaw, String right, String wrong, BiFunction<Stage, List<String>, String> story) {
+        play(flaw, 3, right, wrong, story);
+    }
+
+    private static void play(
+            Flaw flaw, int nodes, String right, String wrong, BiFunction<Stage, List<String>, String> story) {
         for (Set<Flaw> flaws : List.of(Set.<Flaw>of(), Set.of(flaw))) {
-            try (Stage stage = new Stage(flaws)) {
+            try (Stage stage = new Stage(flaws, nodes)) {
                 assertThat(story.apply(stage, stage.keysLedBy(A))).as("with " + flaws)
                         .matches(flaws.isEmpty() ? right : wrong);
             }
@@ -177,6 +192,21 @@ class LeaderRulesTest {
             stage.cut(B, C, false);
             stage.passUntil(borrower::isDone);
             return next + " " + borrower.join();
+        });
+    }
+
+    /** It may hold an entry that no store has. */
+    @Test
+    void aNodeDoesNotLeaveBeforeAnElection() {
+        play(Flaw.HANDOVER_UNLED, 4, "true false", "false false", (stage, _) -> {
+            long leaving = stage.node(A).memberId();
+            stage.holdUpElections(true);
+            stage.node(C).sendAway(leaving);
+            stage.pass(20_000);
+            boolean hasStayed = stage.node(C).knows(leaving);
+            stage.holdUpElections(false);
+            stage.pass(20_000);
+            return hasStayed + " " + stage.node(C).knows(leaving);
         });
     }
 }

@@ -46,6 +46,7 @@ public final class SeedRange {
                 SimulationResult result = run.apply(seed);
                 each.accept(result);
                 if (!result.isGood()) {
+                    System.out.println("seed " + seed + " breaks " + result.violations().getFirst().checker());
                     bad.compareAndSet(null, result);
                 }
             }

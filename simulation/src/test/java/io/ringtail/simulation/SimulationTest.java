@@ -2,10 +2,10 @@ package io.ringtail.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.simulation.Fault.Kind;
 import io.ringtail.simulation.check.Operation;
 import io.ringtail.simulation.node.RunningNodeFactory;
-import io.ringtail.cluster.flaw.Flaw;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.EnumSet;
@@ -30,6 +30,7 @@ class SimulationTest {
         int faultless = 0;
         for (long seed = 1; seed <= GOOD_SEEDS; seed++) {
             SimulationResult result = run(seed, OPTIONS);
+            assertThat(result.isGood()).as(result::report).isTrue();
             result.faults().forEach(fault -> suffered.add(fault.kind()));
             faultless += result.faults().isEmpty() ? 1 : 0;
             for (Operation operation : result.history().operations()) {

@@ -3,6 +3,7 @@ package io.ringtail.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import io.ringtail.simulation.world.SimulatedWorld;
@@ -16,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Three simulated nodes, to which a test does one thing after the other. They keep hints, and never compare their data.
+ * Simulated nodes, to which a test does one thing after the other. They keep hints, and never compare their data.
  */
 final class Stage implements AutoCloseable {
 
@@ -27,9 +28,13 @@ final class Stage implements AutoCloseable {
     private int clients;
 
     Stage(Set<Flaw> flaws) {
+        this(flaws, 3);
+    }
+
+    Stage(Set<Flaw> flaws, int nodes) {
         cluster = new SimulatedCluster(world, new RunningNodeFactory(), SimulationOptions.DEFAULT.withFlaws(flaws),
                 List.of(Keyspace.DEFAULT), List.of(), 1, Mending.HINTS);
-        cluster.start(3, 0);
+        cluster.start(nodes, 0);
         pass(3000);
     }
 
@@ -100,6 +105,10 @@ final class Stage implements AutoCloseable {
     /** Its first loop does nothing, and its links stay as they are. */
     void pause(int node, long millis) {
         node(node).entrance(0).loop().pause(millis * MILLI);
+    }
+
+    void holdUpElections(boolean isSo) {
+        world.network().lose(type -> isSo && type == MessageType.ELECT.code());
     }
 
     void setClockAhead(int node, long millis) {

@@ -2,7 +2,10 @@ package io.ringtail.cluster.antientropy;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.engine.MergeListener;
+import io.ringtail.engine.record.Key;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -44,6 +47,15 @@ final class DirtyLeaves implements MergeListener {
     public void cleared(int database) {
         assert lock.isHeldByCurrentThread();
         Arrays.fill(words, -1L);
+    }
+
+    @Override
+    public long prefetch(Key[] keys, int count) {
+        long touched = 0;
+        for (int i = 0; i < count; i++) {
+            touched += words[(int) (keys[i].token() >>> tokenShift) >>> WORD_BITS];
+        }
+        return touched;
     }
 
     private void mark(int leaf) {
@@ -105,6 +117,21 @@ final class DirtyLeaves implements MergeListener {
             leaf++;
         }
         return new Run(first, leaf - 1);
+    }
+
+    /** {@link #take} again and again, until there are so many leaves or no more. */
+    List<Run> takeAll(int firstLeaf, int lastLeaf, int most) {
+        List<Run> runs = new ArrayList<>();
+        for (int at = firstLeaf, left = most; at <= lastLeaf && left > 0; ) {
+            Run run = take(at, lastLeaf, left);
+            if (run.lastLeaf < run.firstLeaf) {
+                break;
+            }
+            runs.add(run);
+            left -= run.lastLeaf - run.firstLeaf + 1;
+            at = run.lastLeaf + 1;
+        }
+        return runs;
     }
 
     private int next(int firstLeaf, int lastLeaf) {

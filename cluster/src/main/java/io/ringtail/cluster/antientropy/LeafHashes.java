@@ -238,55 +238,66 @@ final class LeafHashes {
         int keysLeft = keysMost;
         for (int at = leafOf(node.firstToken()); at <= last && keysLeft > 0; ) {
             Sums of;
-            DirtyLeaves.Run run;
+            List<DirtyLeaves.Run> runs;
             store.writeLock().lock();
             try {
                 of = sums;
-                run = dirty.take(at, last, RUN_LEAVES_MAX);
-                beingHashed = run;
+                runs = dirty.takeAll(at, last, RUN_LEAVES_MAX);
+                if (runs.isEmpty()) {
+                    return keysLeft;
+                }
+                beingHashed = new DirtyLeaves.Run(runs.getFirst().firstLeaf(), runs.getLast().lastLeaf());
             } finally {
                 store.writeLock().unlock();
             }
-            if (run.lastLeaf() < run.firstLeaf()) {
-                return keysLeft;
-            }
-            Scan scan = hash(of, run, keysLeft);
-            keysLeft = scan.firstWithout() > run.lastLeaf() ? Math.max(1, keysLeft - scan.keys) : 0;
-            at = run.lastLeaf() + 1;
+            keysLeft = hash(runs.stream().map(run -> new Scan(of, run)).toList(), keysLeft);
+            at = runs.getLast().lastLeaf() + 1;
         }
         return keysLeft;
     }
 
-    /** Hashes leaves whose marks have been taken; those that are not come to are marked again. */
-    private Scan hash(Sums of, DirtyLeaves.Run run, int keysMost) {
-        Scan scan = new Scan(of, run, keysMost);
+    /**
+     * Hashes leaves whose marks have been taken; those that are not come to are marked again. Random writes leave many
+     * short runs, and handing one to another thread costs more than hashing it. Returns as {@link #hashBelow} does.
+     */
+    private int hash(List<Scan> scans, int keysMost) {
+        int keysLeft = keysMost;
+        boolean isDone = true;
         try {
             // It takes long and holds no lock, as marking does.
-            aside.accept(scan);
-            return scan;
+            aside.accept(() -> {
+                int left = keysMost;
+                for (int i = 0; i < scans.size() && left > 0; i++) {
+                    scans.get(i).run(left);
+                    left -= scans.get(i).keys;
+                }
+            });
         } finally {
-            keysHashed.add(scan.keys);
-            if (scan.firstWithout() <= run.lastLeaf()) {
-                dirty.mark(scan.firstWithout(), run.lastLeaf());
+            for (Scan scan : scans) {
+                keysHashed.add(scan.keys);
+                keysLeft -= scan.keys;
+                if (scan.firstWithout() <= scan.run.lastLeaf()) {
+                    dirty.mark(scan.firstWithout(), scan.run.lastLeaf());
+                    isDone = false;
+                }
             }
         }
+        return isDone ? Math.max(1, keysLeft) : 0;
     }
 
     /** Reads some leaves and puts their sums in place, as far as one piece of work goes. */
-    private final class Scan implements Runnable {
+    private final class Scan {
         private final Sums of;
         private final DirtyLeaves.Run run;
-        private final int keysMost;
         private final SettledTimes.ByPartition settled = times.byPartition();
         /** The first leaf without its sum. */
         private int next;
 
         private int keys;
 
-        Scan(Sums of, DirtyLeaves.Run run, int keysMost) {
+        Scan(Sums of, DirtyLeaves.Run run) {
             this.of = of;
             this.run = run;
-            this.keysMost = keysMost;
             this.next = run.firstLeaf();
         }
 
@@ -298,8 +309,7 @@ final class LeafHashes {
             return times.byPartition() == settled ? next : run.firstLeaf();
         }
 
-        @Override
-        public void run() {
+        void run(int keysMost) {
             long[] ofLeaf = new long[of.classes.count()];
             long forgets = SettledTimes.NEVER;
             Forgotten forgotten = new Forgotten(store, times);

@@ -124,7 +124,11 @@ final class CollectionWriter {
         boolean counts = begins
                 || seenOfHeader.members().indexOf(actor) >= 0 && header.isCausal() && header.causal().counts(actor);
         boolean keepsHeld = heldBefore > 0 && !moveOut(key, place);
-        held.copyOf(header);
+        if (heldBefore > 0) {
+            held.copyOf(header);
+        } else {
+            held.clear();
+        }
         for (int i = 0; i < changes.count(); i++) {
             end = earlier(end, changes.endMillis(i));
         }
@@ -143,7 +147,10 @@ final class CollectionWriter {
         for (int i = 0; i < changes.count(); i++) {
             changes.key(i, elementKey, key);
             if (hasOutside) {
-                place.read(elementKey, seenOfElement, element);
+                // A sole element has just been read.
+                if (changes.count() > 1 || heldBefore > 0) {
+                    place.read(elementKey, seenOfElement, element);
+                }
                 Record ignored = header.withoutVoidCounts(element);
                 header.withoutVoidCounts(seenOfElement);
             } else {

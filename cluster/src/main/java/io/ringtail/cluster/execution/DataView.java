@@ -111,11 +111,25 @@ public final class DataView {
 
     /** Stores a value that ends at {@code expireAtMillis} (0: never), in place of what was there. */
     public void write(Key key, byte[] value, int offset, int size, long expireAtMillis) {
+        writeValue(key, value, offset, size, expireAtMillis, false);
+    }
+
+    /** The same for a handler that neither fails nor uses the data afterwards. */
+    public void writeLast(Key key, byte[] value, int offset, int size, long expireAtMillis) {
+        writeValue(key, value, offset, size, expireAtMillis, true);
+    }
+
+    private void writeValue(Key key, byte[] value, int offset, int size, long expireAtMillis, boolean isLast) {
         if (keepsSiblings(key)) {
             write(key, value, offset, size, expireAtMillis, null);
             return;
         }
-        overlay.write(key, outgoing.setValue(version(key), actor, expireAtMillis, value, offset, size), false);
+        Record made = outgoing.setValue(version(key), actor, expireAtMillis, value, offset, size);
+        if (isLast) {
+            overlay.writeLast(key, made);
+        } else {
+            overlay.write(key, made, false);
+        }
         // The value is a slice of the request, which may be large.
         outgoing.clear();
     }

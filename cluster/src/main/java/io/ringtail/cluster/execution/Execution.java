@@ -2,6 +2,7 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.leader.Shards;
 import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.StoreSession;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Execution implements AutoCloseable {
     /** The most keys that {@link #prefetch} takes. */
-    public static final int PREFETCH_MAX = 16;
+    public static final int PREFETCH_MAX = ReplicaData.PREFETCH_MAX;
 
     final LocalCoordinator node;
     final Section section;
@@ -203,6 +204,7 @@ public final class Execution implements AutoCloseable {
             overlay.guard = node.claims;
         }
         overlay.commitsAtOnce(readsFirst);
+        overlay.submitter = readsFirst && isDistributed ? led : null;
     }
 
     /** One command of a transaction has ended well: {@link #rollBack} goes back no further. */
@@ -220,6 +222,12 @@ public final class Execution implements AutoCloseable {
         if (!isDistributed || led == null || !led.commit(overlay)) {
             overlay.commit();
         }
+    }
+
+    /** Whether a value can be written to a key without reading or waiting: to the store, or to the key's leader. */
+    public boolean writesBlindly(Key key) {
+        return !node.keepsSiblings(key) && (!isDistributed || (isLed(key) && !client.attempt.isPlaced
+                && !client.unsettled.hasReads() && !client.unsettled.hasBarrier()));
     }
 
     /** Whether anything was committed since {@link #enter}. */
@@ -360,7 +368,8 @@ public final class Execution implements AutoCloseable {
 
     /** Brings what the next commands will read closer to the processor. */
     public void prefetch(Key[] keys, int count) {
-        if (!client.hasFetched()) {
+        // Writes that go to a leader reach the store in a later turn.
+        if (!client.hasFetched() && (client.submission == null || !client.submission.isOpen())) {
             store.prefetch(keys, count, true);
         }
     }

@@ -109,18 +109,39 @@ final class LedCommit implements ChangeSink {
             client.attempt.readsNothing = true;
             throw Restart.Reason.FETCH.restart();
         }
-        if (client.unsettled.hasWritesOfEarlierTurns() && client.unsettled.hasWrite(sole)) {
-            // It waits behind them, for they may have to be submitted again.
+        if (followsEarlier(client, sole)) {
             throw Restart.Reason.FETCH.restart();
         }
         draft = null;
         overlay.hasCommitted = true;
         changes.commit(this);
+        return true;
+    }
+
+    /** {@link #commit} of a command's only change. False, and nothing done, unless it can simply be submitted. */
+    boolean trySubmit(Key key, Record register) {
+        ClientState client = execution.client;
+        boolean isSimple = !client.attempt.isPlaced && !client.attempt.writesHere && execution.isLed(key)
+                && register.valueSize() <= Changes.COPIED_BYTES_MAX && !followsEarlier(client, key)
+                && !leadership.has(Flaw.BLIND_WRITE_UNLED);
+        if (isSimple) {
+            submit(client, key, register);
+        }
+        return isSimple;
+    }
+
+    /** Whether a write has to wait behind others, which may have to be submitted again. */
+    private static boolean followsEarlier(ClientState client, Key key) {
+        return client.unsettled.hasWritesOfEarlierTurns() && client.unsettled.hasWrite(key);
+    }
+
+    private void submit(ClientState client, Key key, Record register) {
+        submission(client).add(key, register, client.attempt.replyIndex);
+        client.unsettled.wrote(key, false, false);
         client.synced.changedElsewhere();
         if (client.hasFetched()) {
             client.fetched.clear();
         }
-        return true;
     }
 
     private void propose(ClientState client, Overlay overlay) {
@@ -202,12 +223,12 @@ final class LedCommit implements ChangeSink {
         ClientState client = execution.client;
         Fetched of = client.fetched;
         if (draft == null) {
-            submission(client).add(key, record, client.attempt.replyIndex);
-        } else {
-            draft.write(key, record);
-            if (of.lockedSlot == key.slot() && record.hasValue() && !PageRecords.isPage(key)) {
-                leadership.currentKeys().add(key, of.term, record);
-            }
+            submit(client, key, record);
+            return;
+        }
+        draft.write(key, record);
+        if (of.lockedSlot == key.slot() && record.hasValue() && !PageRecords.isPage(key)) {
+            leadership.currentKeys().add(key, of.term, record);
         }
         client.unsettled.wrote(key, false, false);
     }
@@ -293,7 +314,7 @@ final class LedCommit implements ChangeSink {
         @Override
         public void ended(Fate fate, String error) {
             if (shard != null) {
-                leadership.release(shard, term, slot, hasWritten && fate.isDone() ? Fate.STORED : fate);
+                leadership.release(shard.id, term, slot, hasWritten && fate.isDone() ? Fate.STORED : fate);
             }
             if (borrowed != null) {
                 borrowed.end(fate.isDone());

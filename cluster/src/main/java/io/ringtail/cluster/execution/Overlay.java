@@ -23,6 +23,9 @@ final class Overlay {
 
     @Nullable KeyGuard guard;
     @Nullable Suspension suspension;
+    /** Set while a command of a cluster runs that is no part of a transaction or a script. */
+    @Nullable LedCommit submitter;
+
     Source source;
     Commit commit;
     boolean isAlone = true;
@@ -117,6 +120,15 @@ final class Overlay {
         }
     }
 
+    /** {@link #write} as a command's last use of the data. Its only change need not be staged. */
+    void writeLast(Key key, Record register) {
+        if (submitter != null && changes.count() == 0 && submitter.trySubmit(key, register)) {
+            hasCommitted = true;
+        } else {
+            write(key, register, false);
+        }
+    }
+
     /** Writes a page of a tree, which is all there is of its key. */
     void writePage(Key key, Record record) {
         changes.hasPages = !isAlone;
@@ -195,6 +207,7 @@ final class Overlay {
         detach();
         hasCommitted = false;
         commitsAtOnce = false;
+        submitter = null;
         changes.clear();
         return committed;
     }

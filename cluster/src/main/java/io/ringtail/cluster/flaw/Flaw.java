@@ -105,6 +105,9 @@ public enum Flaw {
     /** Each node judges by its own clock whether a key has expired. */
     END_NOT_WRITTEN,
 
+    /** A hand-over ends without an election among the old and the new replicas. */
+    HANDOVER_UNLED,
+
     /** A read of several records does not check that they were current at one moment. */
     MOMENT_UNCHECKED,
 

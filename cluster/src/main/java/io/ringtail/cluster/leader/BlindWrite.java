@@ -22,6 +22,7 @@ final class BlindWrite {
     /** Key and record, as in a message. The leader gives the record its version. */
     final byte[] bytes;
 
+    int slot;
     int replyIndex;
 
     /** It takes effect in this term or not at all. */

@@ -31,7 +31,8 @@ import java.util.function.BooleanSupplier;
  */
 final class Campaign {
 
-    private static final long TICK_MILLIS = 50;
+    static final long TICK_MILLIS = 50;
+
     private static final long DRAIN_LOOK_MILLIS = 2;
     private static final long RETRY_MILLIS = 20;
 
@@ -232,7 +233,7 @@ final class Campaign {
             if (seat != null && mayServe(shards, seat, office) && !isOutranked(seat, office, choice)) {
                 return true;
             }
-            shard.serving.set(0);
+            shard.serve(0);
             office.claim = office.claim.ending();
             office.dueNanos = at.nanosIn(node.options.writeTimeoutMillis() / 2);
         }
@@ -299,7 +300,7 @@ final class Campaign {
         for (Shard shard : election.won) {
             Claim claim = new Claim(node.selfId, shard.id, election.term, epoch, node.clock.nowMillis(), true);
             offices.put(shard, new Office(Objects.requireNonNull(election.shards.seat(shard.id)).council(), claim));
-            shard.serving.set(election.term);
+            shard.serve(election.term);
             standingFor.remove(shard);
         }
         List<Shard> lost = wanted.stream().filter(shard -> !election.won.contains(shard)).toList();

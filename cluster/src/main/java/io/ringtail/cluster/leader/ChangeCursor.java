@@ -16,10 +16,16 @@ final class ChangeCursor {
     static final int PATCH = 1;
     static final int CLEAR = 2;
 
+    private static final byte[] NOTHING = {};
+
     final Key key = new Key();
     final Record record = new Record();
     final ValuePatch patch = new ValuePatch();
     int kind;
+    long token;
+    /** In the body. */
+    int keyOffset;
+
     int database;
     long clearedHlc;
 
@@ -40,7 +46,8 @@ final class ChangeCursor {
             clearedHlc = in.readLong();
             return true;
         }
-        in.readKey(key);
+        keyOffset = in.skip(0);
+        token = in.readKey(key).token();
         if (kind == RECORD) {
             in.readRecord(record);
         } else {
@@ -49,16 +56,24 @@ final class ChangeCursor {
         return true;
     }
 
+    /** {@link #next} for kind and token alone, in an entry of this node, which needs no check. */
+    boolean nextToken() {
+        if (in.remaining() == 0 || in.array()[in.skip(0)] != RECORD) {
+            return next();
+        }
+        kind = in.readByte();
+        token = Key.token(in.array(), in.skip(in.readVarint(Integer.MAX_VALUE)));
+        int ignored = in.skip(in.readVarint(Integer.MAX_VALUE));
+        return true;
+    }
+
     int remainingBytes() {
         return in.remaining();
     }
 
-    /** In place of a walk; false when the first change is no record. */
-    boolean readFirstKey(Key into) {
-        boolean isRecord = in.remaining() > 0 && in.readByte() == RECORD;
-        if (isRecord) {
-            in.readKey(into);
-        }
-        return isRecord;
+    /** Lets go of the body, which may be large. */
+    void release() {
+        in.wrap(NOTHING, 0, 0);
+        record.clear();
     }
 }

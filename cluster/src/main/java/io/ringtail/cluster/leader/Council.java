@@ -8,8 +8,9 @@ import java.util.function.LongPredicate;
  *
  * @param members their ids, ascending
  * @param majority while the shard is handed over, enough for a majority of the old and of the new replicas
+ * @param isTrio whether they are three, this node among them, of which any two are a majority
  */
-record Council(List<Long> members, int majority) {
+record Council(List<Long> members, int majority, boolean isTrio) {
 
     boolean hasMajority(LongPredicate counts) {
         int count = 0;

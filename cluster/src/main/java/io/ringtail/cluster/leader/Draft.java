@@ -5,6 +5,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link LogEntry} in the making: first its fences, then its changes. One for each loop, reused; confined to it. */
@@ -40,11 +41,15 @@ public final class Draft {
     }
 
     public void fence(Shard shard, long term) {
-        Shards.Seat seat = shards.seat(shard.id);
-        council = seat != null && (fenceCount == 0 || seat.council().equals(council)) ? seat.council() : null;
-        isQuick &= seat != null && seat.isTrio() && council != null;
+        fence(shard.id, term);
+    }
+
+    void fence(long shardId, long term) {
+        Council its = shards.council(shardId);
+        council = fenceCount == 0 || Objects.equals(its, council) ? its : null;
+        isQuick &= council != null && council.isTrio();
         fenceCount++;
-        bytes.writeLong(shard.id).writeLong(term);
+        bytes.writeLong(shardId).writeLong(term);
     }
 
     public void write(Key key, Record record) {

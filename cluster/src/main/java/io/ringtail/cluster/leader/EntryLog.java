@@ -38,7 +38,9 @@ final class EntryLog {
         /** 0 when it will not say how the proposal has ended. */
         long proposerId;
 
-        long sinceNanos;
+        /** How often {@link Leftovers} has met it. Time in which this node stands still does not count. */
+        int looks;
+
         boolean wasTold;
         private UnappliedKeys.@Nullable Mark mark;
 
@@ -56,27 +58,29 @@ final class EntryLog {
     volatile boolean isEmpty = true;
 
     private final ChangeCursor change = new ChangeCursor();
-    private final Key[] ahead = new Key[ReplicaData.PREFETCH_MAX];
+    private final ChangeCursor[] ahead = new ChangeCursor[ReplicaData.PREFETCH_MAX];
+    private final Key[] keysAhead = new Key[ahead.length];
 
     EntryLog(Leadership node, Notes notes) {
         this.node = node;
         this.notes = notes;
-        Arrays.setAll(ahead, _ -> new Key());
+        Arrays.setAll(ahead, _ -> new ChangeCursor());
+        Arrays.setAll(keysAhead, i -> ahead[i].key);
     }
 
     void replay() {
         notes.all().forEach((id, note) -> {
             if (id != TERMS) {
                 node.clock.restore(LogEntry.longAt(note, LogEntry.NEWEST_OFFSET));
-                hold(id, note, LogEntry.allOf(note));
+                hold(id, note, LogEntry.allOf(note), false);
                 return;
             }
             MessageReader in = new MessageReader().wrap(note, 0, note.length);
             while (in.remaining() > 0) {
                 Shard shard = node.shard(in.readLong());
-                shard.promised = in.readLong();
+                shard.promise(in.readLong());
                 shard.established = in.readLong();
-                node.sawTerm(shard.promised);
+                node.sawTerm(shard.promised());
             }
         });
     }
@@ -89,7 +93,7 @@ final class EntryLog {
             return false;
         }
         shard.established = term;
-        shard.promised = Math.max(shard.promised, term);
+        shard.promise(term);
         node.sawTerm(term);
         return true;
     }
@@ -97,7 +101,7 @@ final class EntryLog {
     void termsChanged() {
         MessageWriter terms = new MessageWriter();
         for (Shards.Seat seat : node.shards().seats) {
-            terms.writeLong(seat.shard().id).writeLong(seat.shard().promised).writeLong(seat.shard().established);
+            terms.writeLong(seat.shard().id).writeLong(seat.shard().promised()).writeLong(seat.shard().established);
         }
         if (!node.has(Flaw.PROMISE_NOT_LOGGED)) {
             notes.put(TERMS, terms.toByteArray());
@@ -123,8 +127,7 @@ final class EntryLog {
         Shards shards = node.shards();
         for (LogEntry entry : entries) {
             for (int i = 0; i < entry.fenceCount; i++) {
-                Shard shard = shards.of(entry.shardId(i));
-                if (shard != null && shard.isOver(entry.term(i))) {
+                if (shards.isOver(entry.shardId(i), entry.term(i))) {
                     return !node.has(Flaw.OLD_TERM_ACCEPTED);
                 }
             }
@@ -142,21 +145,20 @@ final class EntryLog {
         return held.values();
     }
 
-    Held accept(long id, byte[] body, List<LogEntry> entries, long proposerId, long nowNanos) {
+    Held accept(long id, byte[] body, List<LogEntry> entries, long proposerId) {
         if (id == TERMS) {
             throw new MalformedMessageException("a proposal with the id " + id);
         }
-        Held accepted = hold(id, body, entries);
+        Held accepted = hold(id, body, entries, proposerId == node.selfId);
         accepted.proposerId = proposerId;
-        accepted.sinceNanos = nowNanos;
         notes.put(id, body);
         return accepted;
     }
 
-    private Held hold(long id, byte[] body, List<LogEntry> entries) {
+    private Held hold(long id, byte[] body, List<LogEntry> entries, boolean isOwn) {
         Held made = new Held(id, body);
         if (body[0] != LogEntry.APPLY) {
-            made.mark = node.unapplied.add(tokens(entries));
+            made.mark = node.unapplied.add(tokens(entries, isOwn));
             node.changes.addAndGet(2);
         }
         held.put(id, made);
@@ -165,48 +167,54 @@ final class EntryLog {
         return made;
     }
 
-    private long @Nullable [] tokens(List<LogEntry> entries) {
+    private long @Nullable [] tokens(List<LogEntry> entries, boolean isOwn) {
         long[] tokens = new long[entries.size()];
         int count = 0;
         boolean clears = false;
         for (LogEntry entry : entries) {
-            for (change.of(entry); change.next(); ) {
+            for (change.of(entry); isOwn ? change.nextToken() : change.next(); ) {
                 clears |= change.kind == ChangeCursor.CLEAR;
-                if (count == 0 || tokens[count - 1] != change.key.token()) {
+                if (count == 0 || tokens[count - 1] != change.token) {
                     tokens = count < tokens.length ? tokens : Arrays.copyOf(tokens, 2 * count);
-                    tokens[count++] = change.key.token();
+                    tokens[count++] = change.token;
                 }
             }
         }
         return clears ? null : Arrays.copyOf(tokens, count);
     }
 
-    /** Puts committed entries into the store. They have whole records only. */
-    void apply(List<LogEntry> entries, ReplicaData data) {
+    /** Puts the entries of a committed proposal into the store. They have whole records only. */
+    void apply(long id, List<LogEntry> entries, ReplicaData data) {
+        boolean isNoted = held.containsKey(id);
         node.changes.incrementAndGet();
         try {
-            for (int i = 0; i < entries.size(); i++) {
-                if (i % ahead.length == 0 && entries.size() - i > 1) {
-                    prefetch(entries.subList(i, Math.min(entries.size(), i + ahead.length)), data);
+            for (int next = 0; next < entries.size(); ) {
+                int count = 0;
+                while (count < ahead.length && next < entries.size()) {
+                    count += ahead[count].of(entries.get(next++)).next() ? 1 : 0;
                 }
-                for (change.of(entries.get(i)); change.next(); ) {
-                    if (change.kind != ChangeCursor.RECORD) {
-                        throw new MalformedMessageException("a change of kind " + change.kind + " to apply at once");
-                    }
-                    data.apply(change.key, change.record);
+                data.prefetch(keysAhead, count, true);
+                for (int i = 0; i < count; i++) {
+                    applyRest(ahead[i], id, isNoted, data);
                 }
             }
         } finally {
+            notes.unquote();
             node.changes.incrementAndGet();
         }
     }
 
-    private void prefetch(List<LogEntry> entries, ReplicaData data) {
-        int count = 0;
-        for (LogEntry entry : entries) {
-            count += change.of(entry).readFirstKey(ahead[count]) ? 1 : 0;
-        }
-        data.prefetch(ahead, count, true);
+    private void applyRest(ChangeCursor each, long id, boolean isNoted, ReplicaData data) {
+        do {
+            if (each.kind != ChangeCursor.RECORD) {
+                throw new MalformedMessageException("a change of kind " + each.kind + " to apply at once");
+            }
+            if (isNoted) {
+                notes.quote(id, each.keyOffset, each.record);
+            }
+            data.apply(each.key, each.record);
+        } while (each.next());
+        each.release();
     }
 
     void forget(long id) {

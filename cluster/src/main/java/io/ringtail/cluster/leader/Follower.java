@@ -82,11 +82,19 @@ final class Follower {
             return Verdict.DEPOSED;
         }
         node.clock.observe(hlc);
-        if (body[0] == LogEntry.APPLY) {
-            node.log.apply(entries, at.around.data());
+        if (body[0] != LogEntry.CHECK) {
+            node.log.accept(id, body, entries, proposerId);
         }
-        if (body[0] == LogEntry.APPLY ? !node.has(Flaw.APPLIED_ENTRY_NOT_KEPT) : body[0] != LogEntry.CHECK) {
-            node.log.accept(id, body, entries, proposerId, at.loop.nanoTime());
+        if (body[0] == LogEntry.APPLY) {
+            boolean isKept = false;
+            try {
+                node.log.apply(id, entries, at.around.data());
+                isKept = !node.has(Flaw.APPLIED_ENTRY_NOT_KEPT);
+            } finally {
+                if (!isKept) {
+                    node.log.forget(id);
+                }
+            }
         }
         return Verdict.ACCEPTED;
     }
@@ -163,14 +171,14 @@ final class Follower {
     }
 
     private boolean grant(long candidateId, Poll.Step step, long term, Shard shard) {
-        long promised = shard.promised;
+        long promised = shard.promised();
         return switch (step) {
             case PROBE -> {
                 Claim claim = node.routes.of(shard);
                 yield claim == null || claim.memberId() == candidateId;
             }
             case PROMISE -> {
-                shard.promised = Math.max(promised, term);
+                shard.promise(term);
                 yield term > promised;
             }
             case ESTABLISH -> {

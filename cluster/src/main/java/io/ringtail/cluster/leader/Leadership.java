@@ -57,6 +57,7 @@ public final class Leadership {
 
     private final AtomicLong greatestTerm = new AtomicLong();
     private final Map<Long, Shard> byId = new HashMap<>();
+    private final Map<Long, Terms> terms = new HashMap<>();
     private volatile @Nullable Shards shards;
     private volatile @Nullable CurrentKeys currentKeys;
 
@@ -165,7 +166,8 @@ public final class Leadership {
     }
 
     synchronized Shard shard(long id) {
-        return byId.computeIfAbsent(id, _ -> new Shard(id, byId.size()));
+        Terms ofKeyspace = terms.computeIfAbsent(id >>> Shard.PARTITION_BITS, _ -> new Terms());
+        return byId.computeIfAbsent(id, _ -> new Shard(id, byId.size(), ofKeyspace));
     }
 
     synchronized int shardCount() {
@@ -201,18 +203,18 @@ public final class Leadership {
     }
 
     /** Lets go of a lock of this node whose entry has ended. */
-    public void release(Shard shard, long term, int slot, EntryListener.Fate fate) {
+    public void release(long shardId, long term, int slot, EntryListener.Fate fate) {
         if (fate != EntryListener.Fate.APPLIED) {
             currentKeys().forget(slot);
         }
         if (!fate.isDone()) {
-            doubt(shard, term);
+            doubt(shard(shardId), term);
         }
         locks.release(slot);
     }
 
     void endTerm(Shard shard, long term) {
-        if (term != 0 && shard.serving.compareAndSet(term, 0)) {
+        if (shard.resign(term)) {
             reconsider();
         }
     }
@@ -266,7 +268,7 @@ public final class Leadership {
      */
     public boolean hasLedHandover(LongPredicate isUp) {
         Shards now = shards();
-        return !isActive || now.seats.stream().allMatch(seat -> {
+        return !isActive || has(Flaw.HANDOVER_UNLED) || now.seats.stream().allMatch(seat -> {
             Claim claim = routes.of(seat.shard());
             return seat.replicas().receivers().length == 0
                     || !seat.council().hasMajority(isUp)

@@ -34,9 +34,10 @@ final class Leftovers {
     }
 
     private void lookAtProposals() {
-        long oldNanos = at.nanosIn(-node.options.writeTimeoutMillis() / 2);
+        long looksMax = node.options.writeTimeoutMillis() / 2 / Campaign.TICK_MILLIS + 1;
+        node.log.all().forEach(held -> held.looks++);
         List<EntryLog.Held> left = node.log.all().stream()
-                .filter(held -> held.proposerId == 0 || !at.reaches(held.proposerId) || held.sinceNanos - oldNanos < 0)
+                .filter(held -> held.proposerId == 0 || !at.reaches(held.proposerId) || held.looks > looksMax)
                 .toList();
         node.log.dropSettled(left);
         Shards shards = node.shards();

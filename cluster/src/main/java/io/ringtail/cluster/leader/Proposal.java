@@ -121,7 +121,7 @@ final class Proposal {
             Verdict verdict = at.follower.accept(node.selfId, shards.ring.epoch(), id, body, entries);
             held = held == null ? node.log.find(id) : held;
             if (isQuick && node.has(Flaw.STORED_BEFORE_COMMITTED)) {
-                node.log.apply(entries, at.around.data());
+                node.log.apply(id, entries, at.around.data());
             }
             at.awaitedLog.add(failure -> {
                 count(node.selfId, failure == null || !hasChanges() ? verdict : Verdict.UNLOGGED);
@@ -243,7 +243,7 @@ final class Proposal {
         private void applyHere() {
             isQuick = at.follower.admit(node.selfId, shards.ring.epoch(), true) == Verdict.ACCEPTED;
             if (isQuick) {
-                node.log.apply(entries, at.around.data());
+                node.log.apply(id, entries, at.around.data());
                 node.log.forget(id);
             }
         }

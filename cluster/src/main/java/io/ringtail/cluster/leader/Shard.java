@@ -1,7 +1,5 @@
 package io.ringtail.cluster.leader;
 
-import java.util.concurrent.atomic.AtomicLong;
-
 /**
  * What has one leader: a partition, for all keyspaces that replicate it in the same way. It holds the terms that this
  * node knows, and outlives changes of the ring. Safe for concurrent use, as the fields say.
@@ -16,31 +14,50 @@ public final class Shard {
     /** Counts this node's shards from 0. */
     final int number;
 
-    /** Entries of lower terms are refused. Written under the store's write lock. */
-    volatile long promised;
+    final Terms terms;
 
-    /** Each entry of a lower term is in the stores of a majority, or will never be committed. Written likewise. */
+    /** Each entry of a lower term is in the stores of a majority, or will never be committed. Written under the lock. */
     volatile long established;
 
-    /** The term in which this node grants locks; 0 when it grants none. */
-    final AtomicLong serving = new AtomicLong();
-
-    Shard(long id, int number) {
+    Shard(long id, int number, Terms terms) {
+        this.terms = terms;
         this.id = id;
         this.number = number;
     }
 
     public int partition() {
+        return partitionOf(id);
+    }
+
+    static int partitionOf(long id) {
         return (int) id & ((1 << PARTITION_BITS) - 1);
+    }
+
+    long promised() {
+        return terms.promised.get(partition());
+    }
+
+    /** The caller holds the store's write lock. */
+    void promise(long term) {
+        terms.promised.set(partition(), Math.max(term, promised()));
+    }
+
+    void serve(long term) {
+        terms.serving.set(partition(), term);
+    }
+
+    /** Returns whether this node has served in that term until now. */
+    boolean resign(long term) {
+        return term != 0 && terms.serving.compareAndSet(partition(), term, 0);
     }
 
     /** The term that a slot lock of this node is worth, asked after it was taken; 0 when it is worth nothing. */
     public long term() {
-        return serving.get();
+        return terms.serving.get(partition());
     }
 
     /** Whether this node knows that a term has a successor. */
     public boolean isOver(long term) {
-        return promised > term;
+        return promised() > term;
     }
 }

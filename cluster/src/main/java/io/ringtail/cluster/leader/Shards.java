@@ -28,22 +28,37 @@ public final class Shards {
      *
      * @param council one object for all shards with the same replicas
      * @param candidates ids of the replicas, the preferred leader first
-     * @param isTrio whether it has three replicas, this node among them, of which any two are a majority
      */
-    record Seat(Shard shard, ReplicaSet replicas, Council council, List<Long> candidates, boolean isTrio) {}
+    record Seat(Shard shard, ReplicaSet replicas, Council council, List<Long> candidates) {}
+
+    /** The shards of keyspaces that replicate alike, by partition. A plain write touches no object of its shard. */
+    static final class Table {
+        final long firstId;
+        final Terms terms;
+        final Seat[] seats;
+        final Council[] councils;
+
+        private Table(Seat[] seats) {
+            this.seats = seats;
+            firstId = seats[0].shard.id;
+            terms = seats[0].shard.terms;
+            councils = Arrays.stream(seats).map(Seat::council).toArray(Council[]::new);
+        }
+    }
 
     final Ring ring;
     final List<Seat> seats = new ArrayList<>();
 
-    /** By partition. Keyspaces that replicate alike share an array. */
-    private final IdentityHashMap<Keyspace, Seat[]> byKeyspace = new IdentityHashMap<>();
+    private final IdentityHashMap<Keyspace, Table> byKeyspace = new IdentityHashMap<>();
 
-    private final List<Seat[]> tables = new ArrayList<>();
+    private final List<Table> tables = new ArrayList<>();
+    /** Of all shards. */
+    private final boolean isQuorumPlain;
 
     Shards(Ring ring, long selfId, LongFunction<Shard> shardOfId) {
         this.ring = ring;
         Map<Council, Council> councils = new HashMap<>();
-        Map<List<Object>, Seat[]> alike = new HashMap<>();
+        Map<List<Object>, Table> alike = new HashMap<>();
         List<SlotStretches.Range> stretches = stretches(ring);
         for (Keyspace keyspace : ring.topology().keyspaces()) {
             List<ReplicaSet> sets = IntStream.range(0, ring.topology().partitions())
@@ -54,11 +69,12 @@ public final class Shards {
                 Seat[] table = new Seat[sets.size()];
                 Arrays.setAll(table, partition -> seat(shardOfId.apply(name << Shard.PARTITION_BITS | partition),
                         sets.get(partition), selfId, stretches, councils));
-                tables.add(table);
+                tables.add(new Table(table));
                 seats.addAll(Arrays.asList(table));
-                return table;
+                return tables.getLast();
             }));
         }
+        isQuorumPlain = seats.stream().allMatch(seat -> isPlain(seat.replicas, ConsistencyLevel.QUORUM));
     }
 
     /** With several data centers each has stretches of its own, and none decides who leads. */
@@ -83,13 +99,14 @@ public final class Shards {
             int member = set.preference()[i];
             ids.add(member == master && set.isBefore(member) ? 0 : i, ring.topology().members().get(member).id());
         }
-        Council council = new Council(ids.stream().sorted().toList(), set.required(ConsistencyLevel.QUORUM));
-        boolean isTrio = ids.size() == 3 && council.majority() == 2 && ids.contains(selfId);
-        return new Seat(shard, set, known.computeIfAbsent(council, same -> same), ids, isTrio);
+        int majority = set.required(ConsistencyLevel.QUORUM);
+        boolean isTrio = ids.size() == 3 && majority == 2 && ids.contains(selfId);
+        Council council = new Council(ids.stream().sorted().toList(), majority, isTrio);
+        return new Seat(shard, set, known.computeIfAbsent(council, same -> same), ids);
     }
 
     public int slotsEach() {
-        return HashSlot.COUNT / ring.topology().partitions();
+        return HashSlot.COUNT >> Integer.numberOfTrailingZeros(ring.topology().partitions());
     }
 
     public int firstSlot(Shard shard) {
@@ -100,21 +117,47 @@ public final class Shards {
         return ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
     }
 
-    Seat seat(Key key) {
-        Seat[] table = tables.size() == 1 ? tables.getFirst() : byKeyspace.get(keyspace(key));
-        return Objects.requireNonNull(table)[ring.topology().partitionOf(key.token())];
+    Table table(Key key) {
+        return tables.size() == 1 ? tables.getFirst() : Objects.requireNonNull(byKeyspace.get(keyspace(key)));
     }
 
     /** Null when no keyspace of this ring has the shard. */
-    @Nullable Seat seat(long shardId) {
+    private @Nullable Table table(long shardId) {
         for (int i = 0; i < tables.size(); i++) {
-            Seat[] table = tables.get(i);
-            Seat seat = table[(int) shardId & (table.length - 1)];
-            if (seat.shard.id == shardId) {
-                return seat;
+            Table table = tables.get(i);
+            if (Long.compareUnsigned(shardId - table.firstId, table.councils.length) < 0) {
+                return table;
             }
         }
         return null;
+    }
+
+    Table table(BlindWrite write, Key scratch) {
+        return tables.size() == 1 ? tables.getFirst() : table(write.key(scratch));
+    }
+
+    int partition(Key key) {
+        return ring.topology().partitionOf(key.token());
+    }
+
+    Seat seat(Key key) {
+        return table(key).seats[partition(key)];
+    }
+
+    @Nullable Seat seat(long shardId) {
+        Table table = table(shardId);
+        return table == null ? null : table.seats[Shard.partitionOf(shardId)];
+    }
+
+    @Nullable Council council(long shardId) {
+        Table table = table(shardId);
+        return table == null ? null : table.councils[Shard.partitionOf(shardId)];
+    }
+
+    /** See {@link Shard#isOver}. */
+    boolean isOver(long shardId, long term) {
+        Table table = table(shardId);
+        return table != null && table.terms.promised.get(Shard.partitionOf(shardId)) > term;
     }
 
     public Shard of(Key key) {
@@ -128,26 +171,40 @@ public final class Shards {
 
     /** The level of a connection, or else that of the key's keyspace. */
     public ConsistencyLevel level(Key key, @Nullable ConsistencyLevel asked, boolean writes) {
-        return asked != null ? asked : writes ? keyspace(key).writeLevel() : keyspace(key).readLevel();
+        return level(keyspace(key), asked, writes);
+    }
+
+    private static ConsistencyLevel level(Keyspace keyspace, @Nullable ConsistencyLevel asked, boolean writes) {
+        return asked != null ? asked : writes ? keyspace.writeLevel() : keyspace.readLevel();
     }
 
     /** Whether a read or a write of a key is to be linearizable. */
     public boolean isStrict(Key key, @Nullable ConsistencyLevel asked, boolean writes) {
-        return !keyspace(key).sloppy() && seat(key).replicas.isMajority(level(key, asked, writes));
+        Keyspace keyspace = keyspace(key);
+        ConsistencyLevel level = level(keyspace, asked, writes);
+        return !keyspace.sloppy() && (isUsual(level) || ring.replicas(keyspace, key.token()).isMajority(level));
     }
 
     /** Whether it is, and promises nothing about writes that went past the leader. */
     public boolean isPlain(Key key, @Nullable ConsistencyLevel asked, boolean writes) {
-        ReplicaSet replicas = seat(key).replicas;
-        ConsistencyLevel level = level(key, asked, writes);
-        return !keyspace(key).sloppy() && replicas.isMajority(level) && !replicas.meetsMinorities(level);
+        Keyspace keyspace = keyspace(key);
+        ConsistencyLevel level = level(keyspace, asked, writes);
+        return !keyspace.sloppy() && (isUsual(level) || isPlain(ring.replicas(keyspace, key.token()), level));
+    }
+
+    private static boolean isPlain(ReplicaSet replicas, ConsistencyLevel level) {
+        return replicas.isMajority(level) && !replicas.meetsMinorities(level);
+    }
+
+    private boolean isUsual(ConsistencyLevel level) {
+        return isQuorumPlain && level.equals(ConsistencyLevel.QUORUM);
     }
 
     /** The shards of all keyspaces whose own write level is strict. */
     public List<Shard> allStrict() {
         return ring.topology().keyspaces().stream()
                 .filter(keyspace -> !keyspace.sloppy())
-                .flatMap(keyspace -> Arrays.stream(Objects.requireNonNull(byKeyspace.get(keyspace)))
+                .flatMap(keyspace -> Arrays.stream(Objects.requireNonNull(byKeyspace.get(keyspace)).seats)
                         .filter(seat -> seat.replicas.isMajority(keyspace.writeLevel())))
                 .map(Seat::shard)
                 .distinct()

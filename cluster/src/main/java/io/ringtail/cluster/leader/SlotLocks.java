@@ -4,15 +4,16 @@ import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.HashSlot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
  * One lock per hash slot. Commands that read and then write hold it alone; writes that read nothing share it. A command
  * that has to wait is called back on its loop, first come, first served.
  *
- * <p>One instance per node, shared by its loops. Safe for concurrent use; no callback runs under the monitors inside.
+ * <p>One instance per node, shared by its loops. Safe for concurrent use; no callback runs under the monitor.
  */
 public final class SlotLocks {
 
@@ -22,22 +23,15 @@ public final class SlotLocks {
     /** The error reply for {@link Grant#REFUSED}. */
     public static final String TOO_MANY = "ERR too many commands wait for the slot of this key";
 
-    private static final int STRIPES = 64;
-    private static final int ALONE = -1;
+    private static final int ALONE = 1 << 29;
+    private static final int AWAITED = 1 << 30;
 
     private record Waiter(Loop loop, boolean shares, Runnable granted) {}
 
-    private final Object[] stripes = new Object[STRIPES];
-
-    /** How many share each lock, or {@link #ALONE}. */
-    private final int[] holders = new int[HashSlot.COUNT];
-
-    @SuppressWarnings("unchecked")
-    private final @Nullable ArrayDeque<Waiter>[] waiting = new ArrayDeque[HashSlot.COUNT];
-
-    public SlotLocks() {
-        Arrays.setAll(stripes, _ -> new Object());
-    }
+    /** By slot: how many share the lock, or {@link #ALONE}; and {@link #AWAITED} while it has a queue. */
+    private final AtomicIntegerArray states = new AtomicIntegerArray(HashSlot.COUNT);
+    /** By slot. Guarded by this. */
+    private final Map<Integer, ArrayDeque<Waiter>> waiting = new HashMap<>();
 
     /** What came of asking for a lock. */
     public enum Grant {
@@ -54,53 +48,68 @@ public final class SlotLocks {
     }
 
     Grant acquire(int slot, boolean shares, Loop loop, Runnable granted) {
-        synchronized (stripes[slot & (STRIPES - 1)]) {
-            ArrayDeque<Waiter> queue = holders[slot] == 0 ? null : waiting[slot];
-            if (queue == null && take(slot, shares)) {
-                return Grant.NOW;
-            }
-            if (queue == null) {
-                queue = new ArrayDeque<>();
-                waiting[slot] = queue;
-            } else if (queue.size() >= MAX_WAITING) {
-                return Grant.REFUSED;
-            }
-            queue.add(new Waiter(loop, shares, granted));
-            return Grant.LATER;
-        }
+        return take(slot, shares, 0) ? Grant.NOW : queue(slot, new Waiter(loop, shares, granted));
     }
 
-    private boolean take(int slot, boolean shares) {
-        boolean isFree = holders[slot] == 0 || (shares && holders[slot] != ALONE);
-        if (isFree) {
-            holders[slot] = shares ? holders[slot] + 1 : ALONE;
+    private synchronized Grant queue(int slot, Waiter waiter) {
+        ArrayDeque<Waiter> queue = waiting.get(slot);
+        if (queue == null) {
+            // From here on every release comes to the monitor. One may have come just before.
+            states.addAndGet(slot, AWAITED);
+            if (take(slot, waiter.shares, AWAITED)) {
+                states.addAndGet(slot, -AWAITED);
+                return Grant.NOW;
+            }
+            queue = new ArrayDeque<>();
+            waiting.put(slot, queue);
+        } else if (queue.size() >= MAX_WAITING) {
+            return Grant.REFUSED;
         }
-        return isFree;
+        queue.add(waiter);
+        return Grant.LATER;
+    }
+
+    /** @param passed {@link #AWAITED} for the first in the queue, and 0 for anybody else */
+    private boolean take(int slot, boolean shares, int passed) {
+        int obstacles = (shares ? ALONE | AWAITED : -1) & ~passed;
+        for (int state = states.get(slot); (state & obstacles) == 0; state = states.get(slot)) {
+            if (states.compareAndSet(slot, state, state + (shares ? 1 : ALONE))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Takes the lock if nobody has it. */
     public boolean tryAcquire(int slot) {
-        synchronized (stripes[slot & (STRIPES - 1)]) {
-            return take(slot, false);
-        }
+        return take(slot, false, 0);
+    }
+
+    /** Brings a lock closer to the processor. */
+    void prefetch(int slot) {
+        int ignored = states.getOpaque(slot);
     }
 
     /** Hands the lock on to those who have waited longest. */
     public void release(int slot) {
-        List<Waiter> next;
-        synchronized (stripes[slot & (STRIPES - 1)]) {
-            holders[slot] = Math.max(0, holders[slot] - 1);
-            ArrayDeque<Waiter> queue = waiting[slot];
-            if (queue == null) {
-                return;
-            }
-            next = new ArrayList<>(1);
-            while (!queue.isEmpty() && take(slot, queue.element().shares)) {
-                next.add(queue.remove());
-            }
-            waiting[slot] = queue.isEmpty() ? null : queue;
+        int state = states.get(slot);
+        assert (state & ~AWAITED) != 0 : "nobody holds the lock of slot " + slot;
+        if (states.addAndGet(slot, (state & ALONE) != 0 ? -ALONE : -1) == AWAITED) {
+            handOn(slot).forEach(waiter -> waiter.loop.execute(waiter.granted));
         }
-        next.forEach(waiter -> waiter.loop.execute(waiter.granted));
+    }
+
+    private synchronized List<Waiter> handOn(int slot) {
+        List<Waiter> next = new ArrayList<>(1);
+        ArrayDeque<Waiter> queue = waiting.get(slot);
+        while (queue != null && !queue.isEmpty() && take(slot, queue.element().shares, AWAITED)) {
+            next.add(queue.remove());
+        }
+        if (queue != null && queue.isEmpty()) {
+            waiting.remove(slot);
+            states.addAndGet(slot, -AWAITED);
+        }
+        return next;
     }
 
     /** How many are held: none when nothing is under way. */
@@ -111,9 +120,7 @@ public final class SlotLocks {
     int heldCount(int firstSlot, int slots) {
         int count = 0;
         for (int slot = firstSlot; slot < firstSlot + slots; slot++) {
-            synchronized (stripes[slot & (STRIPES - 1)]) {
-                count += holders[slot] == 0 ? 0 : 1;
-            }
+            count += states.get(slot) == 0 ? 0 : 1;
         }
         return count;
     }

@@ -77,6 +77,7 @@ public final class Submission {
 
     public void add(Key key, Record record, int replyIndex) {
         BlindWrite write = new BlindWrite(at.message.beginBare().writeKey(key).writeRecord(record).toByteArray());
+        write.slot = key.slot();
         write.replyIndex = replyIndex;
         isPlain &= node.shards().isPlain(key, level, true);
         gathered.add(write);
@@ -108,13 +109,23 @@ public final class Submission {
         Routes routes = node.routes;
         Shards shards = node.shards();
         List<Part> parts = new ArrayList<>(3);
-        for (BlindWrite write : writes) {
-            Shards.Seat seat = shards.seat(write.key(at.key));
-            Claim claim = routes.of(seat.shard());
-            write.term = claim == null ? 0 : claim.term();
-            Part part = partFor(parts, claim == null || !claim.isServing() ? 0 : claim.memberId());
+        for (int i = 0; i < writes.size(); i++) {
+            node.locks.prefetch(writes.get(i).slot);
+        }
+        for (int i = 0; i < writes.size(); i++) {
+            BlindWrite write = writes.get(i);
+            Shards.Table table = shards.table(write, at.key);
+            int partition = write.slot / shards.slotsEach();
+            write.term = table.terms.serving.get(partition);
+            long leaderId = node.selfId;
+            if (write.term == 0) {
+                Claim claim = routes.of(table.seats[partition].shard());
+                write.term = claim == null ? 0 : claim.term();
+                leaderId = claim == null || !claim.isServing() ? 0 : claim.memberId();
+            }
+            Part part = partFor(parts, leaderId);
             part.writes.add(write);
-            part.copies = Math.min(part.copies, seat.council().majority());
+            part.copies = Math.min(part.copies, table.councils[partition].majority());
         }
         parts.forEach(Part::send);
     }
@@ -212,7 +223,7 @@ public final class Submission {
             BitSet passed = new BitSet();
             List<BlindWrite> kept = new ArrayList<>();
             for (BlindWrite write : writes.reversed()) {
-                int slot = write.key(at.key).slot();
+                int slot = write.slot;
                 if (!passed.get(slot) && keeps.test(write)) {
                     kept.add(write);
                 } else {

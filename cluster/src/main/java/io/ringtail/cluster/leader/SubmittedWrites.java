@@ -56,6 +56,7 @@ final class SubmittedWrites {
             BlindWrite write = new BlindWrite(in.readBytes(in.remaining()));
             write.term = in.readLong();
             write.read(at.key, at.record);
+            write.slot = at.key.slot();
             writes.add(write);
         }
         NodeClock clock = at.node.clock;
@@ -111,21 +112,23 @@ final class SubmittedWrites {
         for (boolean hasLock = hasFirstLock; next < writes.size(); next++, hasLock = false) {
             BlindWrite write = writes.get(next);
             write.read(at.key, at.record);
-            int slot = at.key.slot();
+            int slot = write.slot;
             SlotLocks.Grant grant = hasLock ? SlotLocks.Grant.NOW : node.locks.acquire(slot, true, at.loop, granted);
             if (grant != SlotLocks.Grant.NOW) {
                 failure = grant == SlotLocks.Grant.REFUSED ? SlotLocks.TOO_MANY : failure;
                 return grant == SlotLocks.Grant.LATER;
             }
-            Shard shard = shards.of(at.key);
-            if (!isAble || write.term == 0 || shard.term() != write.term || shards.keyspace(at.key).keepsSiblings()) {
+            Shards.Table table = shards.table(at.key);
+            int partition = shards.partition(at.key);
+            if (!isAble || write.term == 0 || table.terms.serving.get(partition) != write.term
+                    || shards.keyspace(at.key).keepsSiblings()) {
                 node.locks.release(slot);
                 return false;
             }
             Draft draft = at.proposer.draft(shards, level);
-            draft.fence(shard, write.term);
+            draft.fence(table.firstId + partition, write.term);
             draft.write(at.key, versioned(at.record, node.clock.tick(wallMillis)));
-            at.proposer.propose(draft, new Proposed(write, shard, slot));
+            at.proposer.propose(draft, new Proposed(write, table.firstId + partition));
             open++;
         }
         return false;
@@ -147,13 +150,11 @@ final class SubmittedWrites {
 
     private final class Proposed implements EntryListener {
         private final BlindWrite write;
-        private final Shard shard;
-        private final int slot;
+        private final long shardId;
 
-        Proposed(BlindWrite write, Shard shard, int slot) {
+        Proposed(BlindWrite write, long shardId) {
             this.write = write;
-            this.shard = shard;
-            this.slot = slot;
+            this.shardId = shardId;
         }
 
         @Override
@@ -169,7 +170,7 @@ final class SubmittedWrites {
                 case UNKNOWN -> BlindWrite.State.UNKNOWN;
             };
             failure = fate == Fate.UNKNOWN ? error : failure;
-            node.release(shard, write.term, slot, fate);
+            node.release(shardId, write.term, write.slot, fate);
             endOne();
         }
     }

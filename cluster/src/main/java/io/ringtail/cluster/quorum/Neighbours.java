@@ -16,6 +16,7 @@ final class Neighbours {
     private final Outboxes outboxes;
     private @Nullable Ring ring;
     private boolean current;
+    private boolean reachesAll;
     private int looks;
     private int selfIndex = -1;
     private int datacenter;
@@ -54,9 +55,11 @@ final class Neighbours {
                 }
             }
         }
+        reachesAll = true;
         for (int i = 0; i < count; i++) {
             long id = members.get(i).id();
             reachable[i] = i == selfIndex || reachability.isReachable(id);
+            reachesAll &= reachable[i];
             costs[i] = nearness.cost(of, id);
         }
         datacenter = of.datacenterOf(selfId);
@@ -72,6 +75,10 @@ final class Neighbours {
     /** The turn has ended: others may be reachable in the next. */
     void endTurn() {
         current = false;
+    }
+
+    boolean reachesAll() {
+        return reachesAll;
     }
 
     boolean isSelf(int index) {

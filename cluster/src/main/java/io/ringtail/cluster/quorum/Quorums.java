@@ -59,14 +59,15 @@ public final class Quorums {
         this.maxPendingBytes = options.maxPendingBytes();
         this.memory = options.memory();
         this.nearness = new Nearness(selfId, loop, latency);
+        this.neighbours = new Neighbours(selfId, reachability, nearness, outboxes);
         this.writes = new Writes(
-                selfId, calls, loop, ringView, reachability, data, clock, hints, options, outboxes, hintLog);
+                selfId, calls, loop, ringView, reachability, data, clock, hints, options, outboxes, neighbours,
+                hintLog);
         this.clearing = new Clearing(
                 selfId, calls, ringView, reachability, data, clock, hints, options, outboxes, hintLog);
         Hedges hedges = new Hedges(loop, latency, outboxes);
         this.reads = new Reads(
                 selfId, calls, loop, ringView, reachability, data, clock, options, outboxes, writes, nearness, hedges);
-        this.neighbours = new Neighbours(selfId, reachability, nearness, outboxes);
         this.confirmations = new Confirmations(
                 calls, loop, ringView, data, clock, options, outboxes, writes, hedges, neighbours);
         this.walks = new Walks(selfId, calls, loop, ringView, reachability, data, clock, options, nearness);

@@ -84,6 +84,7 @@ final class Writes {
     private final HintSink hints;
     private final QuorumOptions options;
     private final Outboxes outboxes;
+    private final Neighbours neighbours;
 
     private final ArrayDeque<WriteOperation> pool = new ArrayDeque<>();
     private final ArrayDeque<WriteOperation.Chunk> chunks = new ArrayDeque<>();
@@ -183,6 +184,7 @@ final class Writes {
             HintSink hints,
             QuorumOptions options,
             Outboxes outboxes,
+            Neighbours neighbours,
             AwaitedLog hintLog) {
         this.selfId = selfId;
         this.calls = calls;
@@ -194,6 +196,7 @@ final class Writes {
         this.hints = hints;
         this.options = options;
         this.outboxes = outboxes;
+        this.neighbours = neighbours;
         this.hintLog = hintLog;
         this.relays = new RelayChoice(selfId, calls);
         this.heldRecords = new HeldRecords(data, loop, outboxes);
@@ -227,6 +230,11 @@ final class Writes {
     void check(Key written, @Nullable ConsistencyLevel level) {
         Ring ring = ringView.ring();
         Keyspace keyspace = ring.keyspace(written.bytes(), written.userKeyOffset(), written.userKeySize());
+        neighbours.of(ring);
+        if (neighbours.reachesAll() && !keyspace.replication().isPerDatacenter()
+                && ConsistencyLevel.QUORUM.equals(level == null ? keyspace.writeLevel() : level)) {
+            return;
+        }
         ReplicaSet replicaSet = ring.replicas(keyspace, written.token());
         Requirement requirement = requirement(ring, keyspace, level, replicaSet);
         if (keyspace.sloppy()) {
@@ -242,9 +250,7 @@ final class Writes {
         int needed = requirement.needed();
         int reachable = 0;
         for (int i = 0; i < replicas; i++) {
-            if (isReachable(WriteOperation.memberAt(ring, preference, i))) {
-                reachable++;
-            }
+            reachable += neighbours.isReachable(preference[i]) ? 1 : 0;
         }
         if (reachable < needed) {
             throw QuorumException.noReplicas("write", needed, replicas, reachable);

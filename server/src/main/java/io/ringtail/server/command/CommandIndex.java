@@ -1,6 +1,10 @@
 package io.ringtail.server.command;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +15,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable.
  */
 public final class CommandIndex {
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long LOWER_CASE = 0x2020202020202020L;
+
     private final byte[][] names;
+    /** Of names that are up to eight letters, so that one comparison tells; 0 for others. */
+    private final long[] heads;
+
     private final @Nullable Command[] commands;
     private final int mask;
 
@@ -19,38 +29,46 @@ public final class CommandIndex {
         int capacity = Integer.highestOneBit(Math.max(all.size(), 1)) * 8;
         mask = capacity - 1;
         names = new byte[capacity][];
+        heads = new long[capacity];
         commands = new @Nullable Command[capacity];
         for (Command command : all) {
             byte[] name = command.name().getBytes(StandardCharsets.US_ASCII);
-            int at = hash(name, 0, name.length) & mask;
+            long head = head(name, 0, name.length);
+            int at = place(head);
             while (commands[at] != null) {
                 at = (at + 1) & mask;
             }
             names[at] = name;
+            heads[at] = name.length <= Long.BYTES && command.name().chars().allMatch(Character::isLetter) ? head : 0;
             commands[at] = command;
         }
     }
 
     public @Nullable Command find(byte[] array, int offset, int size) {
-        int at = hash(array, offset, size) & mask;
+        if (size == 0) {
+            return null;
+        }
+        long head = head(array, offset, size);
+        int at = place(head);
         while (true) {
             Command command = commands[at];
-            if (command == null || equal(names[at], array, offset, size)) {
+            if (command == null || (heads[at] == head && size <= Long.BYTES) || equal(names[at], array, offset, size)) {
                 return command;
             }
             at = (at + 1) & mask;
         }
     }
 
-    /** Letters hash alike in both cases; so do a few other characters, which {@link #equal} tells apart. */
-    private static int hash(byte[] array, int offset, int size) {
-        int hash = size;
-        // No name is as long as 32 bytes: what is longer need not be read.
-        int end = offset + Math.min(size, 32);
-        for (int i = offset; i < end; i++) {
-            hash = hash * 31 + (array[i] | 0x20);
-        }
-        return hash ^ (hash >>> 15);
+    /** The first eight bytes, with letters in lower case. Other characters may change too, but never to letters. */
+    private static long head(byte[] array, int offset, int size) {
+        long bytes = array.length - offset >= Long.BYTES
+                ? (long) LONG.get(array, offset)
+                : (long) LONG.get(Arrays.copyOfRange(array, offset, offset + Long.BYTES), 0);
+        return (bytes | LOWER_CASE) & (-1L >>> (Long.SIZE - Byte.SIZE * Math.min(size, Long.BYTES)));
+    }
+
+    private int place(long head) {
+        return (int) ((head * 0x9E3779B97F4A7C15L) >>> 48) & mask;
     }
 
     private static boolean equal(byte[] name, byte[] array, int offset, int size) {

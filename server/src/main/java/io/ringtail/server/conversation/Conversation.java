@@ -1,6 +1,7 @@
 package io.ringtail.server.conversation;
 
 import io.netty.buffer.ByteBuf;
+import io.ringtail.cluster.execution.Unsettled;
 import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.protocol.BufferMemory;
@@ -61,6 +62,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     /** Requests that need more than this wait when there is no memory. */
     private static final int WAITING_BYTES = 256 << 10;
 
+    private static final int QUEUED_BYTES_MAX = 1024;
     private static final long MEMORY_WAIT_NANOS = 2_000_000_000L;
     private static final int MEMORY_LOOK_MILLIS = 10;
 
@@ -296,7 +298,6 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         context.dispatcher.startClock();
         try {
             // The first request is run at once; if more have come with it, their keys are fetched together.
-            int previewed = 1;
             while (state == State.SERVING && !hasPushedAnswer && decoder.next(request)) {
                 session.announced(false);
                 session.state().nextCommand();
@@ -306,8 +307,8 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
                 } else {
                     refuse(refusal);
                 }
-                if (--previewed <= 0 && state == State.SERVING && decoder.bufferedBytes() > 0) {
-                    previewed = context.dispatcher.lookAhead(decoder, session);
+                if (state == State.SERVING) {
+                    context.dispatcher.lookAhead(decoder, session);
                 }
                 if (reply.size() >= TURN_REPLY_BYTES || overOutputLimit() || context.dispatcher.hasRunScriptsLong()) {
                     moreToServe = true;
@@ -704,6 +705,11 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         if (!wire.isOpen()) {
             return;
         }
+        if (turn == null && awaitsExec()) {
+            // Its QUEUEDs go with its reply, which saves a system call on both sides.
+            answeredInTurn = answered;
+            return;
+        }
         ByteBuf out = reply.drain(wire.allocator());
         if (out != null) {
             int bytes = out.readableBytes();
@@ -748,6 +754,13 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         }
     }
 
+    /** Whether a transaction waits for other nodes, and the few replies before it wait for nothing. */
+    private boolean awaitsExec() {
+        Unsettled unsettled = session.state().unsettled;
+        return state == State.AWAITING && session.transaction() != null && !behind && pushed.bytes() == 0
+                && reply.size() <= QUEUED_BYTES_MAX && unsettled.writesInTurn() == null && unsettled.shownInTurn() == 0;
+    }
+
     private ByteBuf takePushed() {
         ByteBuf out = pushed.take(wire.allocator(), context.pushScratch);
         session.sent(out.readableBytes());
@@ -771,8 +784,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     }
 
     private void send(ByteBuf out) {
-        wire.write(out);
-        wire.flush();
+        wire.send(out);
         outputBytes = wire.pendingBytes() + held.bytes();
     }
 
@@ -813,23 +825,27 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         if (state == State.CLOSED) {
             return;
         }
-        boolean sent = false;
+        ByteBuf last = null;
         HeldReply ready;
         while ((ready = held.takeReady()) != null) {
             ShownReads told = ready.shown();
             if (told != null) {
                 turnReads.told(told);
             }
-            wire.write(ready.take(wire.allocator()));
-            sent = true;
+            if (last != null) {
+                wire.write(last);
+            }
+            last = ready.take(wire.allocator());
+        }
+        if (last != null) {
+            wire.send(last);
         }
         HeldReply first = held.first();
         ShownReads doubtful = first == null ? null : first.toRepeat();
         if (first != null && doubtful != null) {
             RepeatedReads.begin(context, session, first, doubtful);
         }
-        if (sent) {
-            wire.flush();
+        if (last != null) {
             countMemory();
             if (!wire.mayRead()) {
                 wire.watchReading();

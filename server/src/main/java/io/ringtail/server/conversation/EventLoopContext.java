@@ -12,6 +12,7 @@ import io.ringtail.server.command.path.Dispatcher;
 import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.loop.BusyPoll;
 import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.loop.SharedReceiveBuffer;
 import io.ringtail.server.messaging.PostOffice;
@@ -91,6 +92,7 @@ public final class EventLoopContext {
     private final ArrayDeque<Conversation> pushedTo = new ArrayDeque<>();
     private int forwardedCount;
     private final AtomicLong busyNanos;
+    private @Nullable BusyPoll poll;
     private boolean inTurn;
     private boolean inSecondIteration;
     private long turnMillis;
@@ -113,6 +115,11 @@ public final class EventLoopContext {
         this.usher = new Usher(services.waiting(), loop, data, loopData.links());
         this.busyNanos = services.metrics().newLoop();
         this.dispatcher = new Dispatcher(services, data);
+    }
+
+    /** To be called before the loop serves. */
+    public void polls(BusyPoll ofLoop) {
+        poll = ofLoop;
     }
 
     /** Called before anything is done for a connection: the first time in an iteration it begins a turn. */
@@ -230,12 +237,17 @@ public final class EventLoopContext {
                 stalled.add(member);
             }
         }
+        int clients = ended.size();
         ended.clear();
         sendReady();
         loopData.endTurn(position, refusal == null ? null : CommandErrors.writeRefused(refusal));
         long took = System.nanoTime() - turnNanos;
         services.latencyEvents().record("eventloop", took);
         busyNanos.setRelease(busyNanos.getPlain() + took);
+        if (poll != null) {
+            // A turn that waits for other nodes or for the disk leaves the core to them.
+            poll.served(hold || data.isDistributed() ? 0 : clients, turnNanos, took);
+        }
         // The log may have become durable between the question above and the answer's being queued.
         if (turn != null && turn.position <= durablePosition) {
             releaseHeld();

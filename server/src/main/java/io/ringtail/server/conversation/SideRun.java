@@ -1,7 +1,7 @@
 package io.ringtail.server.conversation;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.protocol.ReplyWriter;
@@ -180,7 +180,7 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
         if (!answered) {
             return;
         }
-        ByteBuf out = reply.drain(UnpooledByteBufAllocator.DEFAULT);
+        ByteBuf out = reply.drain(PooledByteBufAllocator.DEFAULT);
         if (out == null) {
             throw new IllegalStateException("a command has no reply");
         }
@@ -211,7 +211,7 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
         if (ready == null || !ready.isReady() || holds > 0) {
             return;
         }
-        ByteBuf out = ready.take(UnpooledByteBufAllocator.DEFAULT);
+        ByteBuf out = ready.take(PooledByteBufAllocator.DEFAULT);
         byte[] bytes;
         try {
             bytes = new byte[out.readableBytes()];

@@ -23,6 +23,12 @@ public interface Wire {
 
     void flush();
 
+    /** {@link #write} and {@link #flush}. */
+    default void send(ByteBuf replies) {
+        write(replies);
+        flush();
+    }
+
     /** Bytes that are written and not sent. */
     long pendingBytes();
 

@@ -1,6 +1,7 @@
 package io.ringtail.server.loop;
 
 import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.SelectStrategy;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -10,6 +11,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.nio.channels.spi.SelectorProvider;
 
 /** The kinds of socket there are, by what an event loop must be made of to serve them. */
 public enum Sockets {
@@ -31,6 +33,13 @@ public enum Sockets {
 
     public IoHandlerFactory ioHandlers() {
         return this == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    }
+
+    /** For one loop. */
+    public IoHandlerFactory ioHandlers(SelectStrategy waiting) {
+        return this == EPOLL
+                ? EpollIoHandler.newFactory(0, () -> waiting)
+                : NioIoHandler.newFactory(SelectorProvider.provider(), () -> waiting);
     }
 
     public Class<? extends ServerChannel> listening() {

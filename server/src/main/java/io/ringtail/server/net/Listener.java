@@ -25,6 +25,7 @@ import io.ringtail.server.conversation.Limits;
 import io.ringtail.server.conversation.OwnCommands;
 import io.ringtail.server.conversation.WorkerPool;
 import io.ringtail.server.loop.Addresses;
+import io.ringtail.server.loop.BusyPoll;
 import io.ringtail.server.loop.Sockets;
 import io.ringtail.server.security.Accounts;
 import io.ringtail.server.session.Session;
@@ -36,6 +37,8 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -69,11 +72,15 @@ public final class Listener {
         AtomicInteger number = new AtomicInteger();
         ThreadFactory threads = task -> new io.netty.util.concurrent.FastThreadLocalThread(
                 task, "event-loop-" + number.incrementAndGet());
-        IoHandlerFactory io = sockets.ioHandlers();
+        Map<Executor, BusyPoll> polls = new IdentityHashMap<>();
+        IoHandlerFactory io = loop ->
+                sockets.ioHandlers(polls.computeIfAbsent(loop, _ -> new BusyPoll(System::nanoTime))).newHandler(loop);
         this.loops = new MultiThreadIoEventLoopGroup(configuration.integer(Settings.IO_THREADS), threads, io);
         ClientMemory clientMemory = new ClientMemory(services.data().memory(), services.sessions());
         for (EventExecutor loop : loops) {
-            contexts.put(loop, new EventLoopContext((EventLoop) loop, services, workers, limits, clientMemory));
+            EventLoopContext context = new EventLoopContext((EventLoop) loop, services, workers, limits, clientMemory);
+            context.polls(Objects.requireNonNull(polls.get(loop)));
+            contexts.put(loop, context);
         }
         services.data().whenDurable(this::durable);
     }

@@ -12,13 +12,17 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
 import io.ringtail.server.conversation.Conversation;
 import io.ringtail.server.conversation.EventLoopContext;
 import io.ringtail.server.conversation.Wire;
 import io.ringtail.server.loop.Addresses;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Sessions;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Joins a client's channel to its {@link Conversation}. Made for each channel; confined to its event loop. */
 final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
@@ -29,10 +33,15 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
     private final Sessions sessions;
     private final Conversation conversation;
     private final ReadingWatch reading;
+    /** Null where bytes have to pass the channel: with TLS, and without epoll. */
+    private final @Nullable Socket socket;
+
     private boolean wasActive;
 
     SocketWire(EventLoopContext context, Channel channel, boolean authenticated) {
         this.channel = channel;
+        boolean isPlain = channel.pipeline().get(TlsGate.class) == null;
+        socket = isPlain && channel instanceof UnixChannel unix && unix.fd() instanceof Socket own ? own : null;
         sessions = context.services.sessions();
         conversation = new Conversation(context, this, authenticated);
         reading = new ReadingWatch(channel, conversation::answerOn);
@@ -116,6 +125,26 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
             parts.release();
         } else {
             channel.write(replies, channel.voidPromise());
+        }
+    }
+
+    /** Nearly all replies fit into the socket at once, and need not pass the channel's queue. */
+    @Override
+    public void send(ByteBuf replies) {
+        if (socket != null && replies.hasMemoryAddress() && pendingBytes() == 0 && channel.isActive()) {
+            try {
+                int sent = socket.sendAddress(replies.memoryAddress(), replies.readerIndex(), replies.writerIndex());
+                reading.wrote(sent);
+                replies.skipBytes(sent);
+            } catch (IOException e) {
+                replies.clear();
+                conversation.failed(e);
+            }
+        }
+        if (replies.isReadable() || pendingBytes() > 0) {
+            Wire.super.send(replies);
+        } else {
+            replies.release();
         }
     }
 

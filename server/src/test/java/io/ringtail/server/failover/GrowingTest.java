@@ -207,7 +207,11 @@ final class GrowingTest {
     private void checkFilled() throws IOException {
         try (WireClient wire = cluster.connect(2)) {
             for (int key = 0; key < KEYS; key++) {
-                assertThat(wire.text("GET", "filled:" + key)).isEqualTo("value-" + key);
+                wire.add("GET", "filled:" + key);
+            }
+            wire.flush();
+            for (int key = 0; key < KEYS; key++) {
+                assertThat(WireClient.text(wire.receive())).isEqualTo("value-" + key);
             }
         }
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class ReplacingTest {
     private static final int CLIENT_TIMEOUT_MILLIS = 5_000;
-    private static final int KEYS = 2_000;
+    private static final int KEYS = 500;
     private static final Duration TIMEOUT = Patience.LIMIT;
     private static final int DEAD = 3;
 

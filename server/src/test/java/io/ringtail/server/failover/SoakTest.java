@@ -61,11 +61,13 @@ final class SoakTest {
         LOG.info("soak: -Dringtail.seed={}", SEED);
         try (Namespaces network = LOOPBACK ? null : Namespaces.createIfPossible(NODES);
                 ClusterProcesses cluster = new ClusterProcesses(
-                                directory, NODES, "--keyspace", Settling.SLOPPY + "; " + Settling.ONE)
+                                directory, NODES, "--keyspace", Settling.SLOPPY + "; " + Settling.ONE,
+                                "--partitions", MINUTES == 0 ? "128" : "1024")
                         .network(network)) {
             FakeClocks clocks = FakeClocks.areAvailable() ? FakeClocks.of(cluster, Files.createDirectory(directory.resolve("clocks"))) : null;
             cluster.start();
             LOG.info("soak: {}, {}", network == null ? "on loopback" : "on network namespaces", clocks == null ? "without clocks" : "with clocks");
+            LOG.info("soak: other clients may use {}", cluster.addressesBut());
             try (LockHolders locks = new LockHolders(directory.resolve("locks"), cluster.addressesBut())) {
                 run(cluster, clocks);
                 LOG.info("soak: locks were taken {} times", locks.takenCount());

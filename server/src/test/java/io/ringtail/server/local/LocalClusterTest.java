@@ -23,6 +23,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class LocalClusterTest {
     private static final int PORT = 19_370;
+    private static final List<String> FEW_PARTITIONS = List.of("--memory-limit", "64mb", "--partitions", "64");
     private static final int KEYS = 300;
     private static final long PATIENCE_SECONDS = Patience.SECONDS;
 
@@ -58,7 +59,7 @@ final class LocalClusterTest {
 
     @Test
     void aClusterIsStartedBrokenMendedAndStopped() throws Exception {
-        List<String> options = List.of("--memory-limit", "64mb");
+        List<String> options = FEW_PARTITIONS;
         assertThat(run(cluster -> cluster.up(3, PORT, 2, null, null, options))).contains("3 nodes on ports 19370 to 19372 in 2 racks");
         assertThat(text(1, "SET", "key", "before")).isEqualTo("OK");
         assertThat(line(2)).matches("2 running 127.0.0.1:19371 \\d+ [0-9a-f]{12} \\d+ 3 - 0");
@@ -97,7 +98,7 @@ final class LocalClusterTest {
 
     @Test
     void nodesAreAddedAndRemovedAliveAndDead() throws Exception {
-        run(cluster -> cluster.up(3, PORT + 20, null, null, null, List.of("--memory-limit", "64mb")));
+        run(cluster -> cluster.up(3, PORT + 20, null, null, null, FEW_PARTITIONS));
         for (int key = 0; key < KEYS; key++) {
             assertThat(text(21, "SET", "key:" + key, "value")).isEqualTo("OK");
         }

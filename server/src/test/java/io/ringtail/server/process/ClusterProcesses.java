@@ -59,7 +59,10 @@ public final class ClusterProcesses implements AutoCloseable {
     /** The plan of a cluster; {@link #start} starts it. */
     public ClusterProcesses(Path directory, int nodes, String... options) throws IOException {
         this.directory = directory;
-        this.options = options;
+        // Few, because elections and hand-overs take time for each partition.
+        this.options = Arrays.asList(options).contains("--partitions")
+                ? options
+                : Stream.concat(Stream.of("--partitions", "128"), Stream.of(options)).toArray(String[]::new);
         int[] all = freePorts(2 * nodes);
         ports = Arrays.copyOf(all, nodes);
         nodePorts = Arrays.copyOfRange(all, nodes, 2 * nodes);

@@ -117,7 +117,7 @@ final class ClientConnection implements Entrance {
     /** At the end of each turn: what the server has sent. */
     void takeReplies() {
         EmbeddedChannel from = channel;
-        if (from == null) {
+        if (from == null || awaited.isEmpty()) {
             return;
         }
         from.runPendingTasks();

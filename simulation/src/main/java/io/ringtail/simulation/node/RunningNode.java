@@ -414,6 +414,7 @@ final class RunningNode implements SimulatedNode {
         if (!setup.flaws().contains(Flaw.VOID_ENTRY_ADOPTED)) {
             leftovers.put("proposals held", node.leadership().heldThrough(Long.MAX_VALUE));
         }
+        leftovers.put("shards without a leader", node.leadership().leaderlessCount());
         leftovers.put("slots locked", (long) node.lockedSlots());
         loops.forEach(loop -> loop.addLeftovers(leftovers));
         return leftovers;

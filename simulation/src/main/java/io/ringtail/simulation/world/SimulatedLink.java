@@ -224,7 +224,9 @@ final class SimulatedLink {
                 to.loop().arrive(network.random().nextLong(DUPLICATE_SPREAD_NANOS), () -> to.listener()
                         .request(nowhere, copy, 0, copy.length));
             }
-            to.listener().request(replyPath, bytes, offset, size);
+            if (!network.loses(bytes[offset] & 0xFF)) {
+                to.listener().request(replyPath, bytes, offset, size);
+            }
         }
     }
 

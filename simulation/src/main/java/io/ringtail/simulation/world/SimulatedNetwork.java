@@ -46,6 +46,7 @@ public final class SimulatedNetwork {
 
     private double duplicateProbability;
     private IntPredicate mayBeDuplicated = type -> false;
+    private IntPredicate isLost = type -> false;
     private long messages;
     private long batches;
     private long bytes;
@@ -186,6 +187,15 @@ public final class SimulatedNetwork {
     public void duplicate(double probability, IntPredicate mayBeDuplicated) {
         this.duplicateProbability = probability;
         this.mayBeDuplicated = mayBeDuplicated;
+    }
+
+    /** Has all requests of some types be lost from now on, by their first byte. */
+    public void lose(IntPredicate ofType) {
+        isLost = ofType;
+    }
+
+    boolean loses(int type) {
+        return isLost.test(type);
     }
 
     private boolean canTalk(SimulatedMachine one, SimulatedMachine other) {

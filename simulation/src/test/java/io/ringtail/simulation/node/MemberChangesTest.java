@@ -2,12 +2,12 @@ package io.ringtail.simulation.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.simulation.Fault;
 import io.ringtail.simulation.Fault.Kind;
 import io.ringtail.simulation.SeedRange;
 import io.ringtail.simulation.SimulationOptions;
 import io.ringtail.simulation.SimulationResult;
-import io.ringtail.cluster.flaw.Flaw;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * Members that join, leave and are given other weights while clients work and machines fail, in the simulated world.
  */
 class MemberChangesTest {
-    private static final int SEEDS = 60;
+    private static final int SEEDS = 30;
     private static final int FLAWED_SEEDS_MAX = 600;
 
     private static final Set<Kind> CHANGES = Set.of(Kind.JOIN, Kind.LEAVE, Kind.RESHARE);

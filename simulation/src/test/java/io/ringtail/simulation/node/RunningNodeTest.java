@@ -34,6 +34,8 @@ class RunningNodeTest {
 
     /** {@code ./ringtail simulate} runs more. */
     private static final int GOOD_SEEDS = 120;
+    /** {@code SimulationTest} runs the seeds before. */
+    private static final int FIRST_GOOD_SEED = 61;
     private static final int FLAWED_SEEDS_MAX = 600;
 
     private static SimulationResult run(long seed, SimulationOptions options) {
@@ -133,7 +135,8 @@ class RunningNodeTest {
 
     @Test
     void withFaultsItKeepsEveryPromise() {
-        SimulationResult bad = SeedRange.firstBad(1, GOOD_SEEDS, SimulationOptions.DEFAULT, RunningNodeFactory::new, each -> {});
+        SimulationResult bad = SeedRange.firstBad(
+                FIRST_GOOD_SEED, GOOD_SEEDS, SimulationOptions.DEFAULT, RunningNodeFactory::new, each -> {});
         assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
     }
 

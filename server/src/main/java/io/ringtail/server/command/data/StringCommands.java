@@ -307,7 +307,9 @@ final class StringCommands {
 
     private static void storePairs(Call call) {
         for (int i = 1; i < call.count(); i += 2) {
-            store(call, call.key(i), i + 1, 0);
+            Request request = call.request();
+            call.data().write(call.key(i), request.array(), request.offset(i + 1), request.size(i + 1), 0);
+            call.changed(KeyEvent.SET, i);
         }
     }
 
@@ -372,10 +374,10 @@ final class StringCommands {
         call.reply().integer(Math.max(before, end));
     }
 
-    /** Writes argument {@code index} as the value of {@code key}. */
+    /** Writes argument {@code index} as the value of {@code key}, as the command's last change. */
     private static void store(Call call, Key key, int index, long expireAtMillis) {
         Request request = call.request();
-        call.data().write(key, request.array(), request.offset(index), request.size(index), expireAtMillis);
+        call.data().writeLast(key, request.array(), request.offset(index), request.size(index), expireAtMillis);
         call.changed(KeyEvent.SET, key);
     }
 

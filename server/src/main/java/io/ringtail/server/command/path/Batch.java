@@ -9,7 +9,6 @@ import io.ringtail.protocol.RequestDecoder;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.service.Services;
-import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
 import java.util.Objects;
 
@@ -87,11 +86,7 @@ final class Batch {
     }
 
     private boolean isWatched(Session session, Request first) {
-        return session.replyMode() != ReplyMode.ON
-                || session.tracker() != null
-                || call.messages().wantsEvents()
-                || services.slowLog().wants(0)
-                || !services.sessions().monitors().isEmpty()
+        return runner.isWatched(session)
                 || services.waiting().hasLines(HashSlot.of(first.array(), first.offset(1), first.size(1)));
     }
 

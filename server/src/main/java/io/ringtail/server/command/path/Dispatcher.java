@@ -52,7 +52,9 @@ public final class Dispatcher {
     private final Placement placement;
     private final Batch batch;
     private final RequestPreview fetchPreview = new RequestPreview(FETCHED_AHEAD_MAX);
-    private final RequestPreview preview = new RequestPreview(Execution.PREFETCH_MAX);
+    private final LookAhead ahead;
+    private final SetSeries series;
+    private final @Nullable Command set;
     private final RequestPreview nextPreview = new RequestPreview(1);
 
     /** The command of the last request, if its like may follow in a batch. */
@@ -70,6 +72,9 @@ public final class Dispatcher {
         runner = new Runner(services, call);
         placement = new Placement(table, call, runner, new Delegation(table, call));
         batch = new Batch(services, runner, call);
+        ahead = new LookAhead(table, call);
+        series = new SetSeries(runner, ahead);
+        set = table.resolve(Request.of("SET".getBytes(StandardCharsets.US_ASCII)));
         call.keeps(services.data().memory().valueBytesMax());
         services.configuration().whenChanged(Settings.PROTO_MAX_BULK_LEN, settings ->
                 call.limits(settings.integer(Settings.DATABASES), settings.integer(Settings.PROTO_MAX_BULK_LEN)));
@@ -197,7 +202,8 @@ public final class Dispatcher {
             Outcome inCluster = session.state().unsettled.isEmpty() ? Outcome.MAY_WAIT : Outcome.BEHIND;
             return isDistributed ? inCluster : runOrWait(command, session, request, reply);
         }
-        if (command.batched() != null && !isDistributed && session.connection().mayWait()) {
+        boolean hasLike = command == set ? request.count() == 3 : command.batched() != null && !isDistributed;
+        if (hasLike && session.connection().mayWait()) {
             batched = command;
         }
         return isDistributed && !execution.mayBlock()
@@ -205,10 +211,15 @@ public final class Dispatcher {
                 : placement.runHere(command, session, request, reply);
     }
 
-    /** Runs the like of the request that was just answered, as a {@link Batch}. Returns how many it has answered. */
+    /** Runs the like of the request that was just answered: see {@link Batch}, {@link SetSeries}. Returns how many. */
     public int runLike(Session session, Request answered, RequestDecoder decoder, ReplyWriter reply) {
         Command command = batched;
-        return command == null ? 0 : batch.run(command, session, answered, decoder, reply);
+        if (command == null) {
+            return 0;
+        }
+        return command == set
+                ? series.run(command, session, answered, decoder, reply)
+                : batch.run(command, session, answered, decoder, reply);
     }
 
     private static boolean mayWait(Command command, Session session, Request request) {
@@ -312,20 +323,12 @@ public final class Dispatcher {
     public void startClock() {
         call.startClock();
         startNanos = call.clockNanos();
-        call.expectNothing();
+        ahead.forget();
     }
 
-    /**
-     * Has the keys of the next requests in {@code decoder} brought closer, all at a time.
-     *
-     * @return after how many requests to look ahead again
-     */
-    public int lookAhead(RequestDecoder decoder, Session session) {
-        decoder.preview(preview);
-        if (preview.count() > 1) {
-            call.expect(preview, session.database(), table);
-        }
-        return Math.max(1, preview.count());
+    /** After each request: has the keys of the next ones brought closer. */
+    public void lookAhead(RequestDecoder decoder, Session session) {
+        ahead.advance(decoder, session);
     }
 
     /** The requests that had come are all run: what was fetched ahead and not asked for is let go. */

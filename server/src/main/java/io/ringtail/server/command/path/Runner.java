@@ -16,6 +16,7 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.UsedKeys;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.ThreadMetrics;
+import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
 import io.ringtail.server.session.Transaction;
@@ -32,6 +33,9 @@ final class Runner {
     /** A value that was read is let go of after the command when it has more bytes. */
     private static final int KEPT_VALUE_BYTES = 1 << 20;
     private static final long UNREADABLE_LOG_INTERVAL_NANOS = 1_000_000_000L;
+    /** A slow log with a lower threshold gets each command timed by itself. */
+    private static final long QUICK_NANOS = 100_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
 
     final ThreadMetrics threadMetrics;
@@ -41,7 +45,7 @@ final class Runner {
     final Call call;
     final ScriptRuns scripts;
     private final Execution execution;
-    private final UsedKeys usedKeys;
+    final UsedKeys usedKeys;
     private long lastUnreadableNanos = System.nanoTime() - UNREADABLE_LOG_INTERVAL_NANOS - 1;
 
     Runner(Services services, Call call) {
@@ -257,6 +261,25 @@ final class Runner {
             services.slowLog().add(nanos, SlowLogArguments.of(request), call.session().peer(), call.session().name());
         }
         services.latencyEvents().record(command.has(CommandFlag.FAST) ? "fast-command" : "command", nanos);
+    }
+
+    /** Counts like commands that were answered since the clock was read. */
+    void countTogether(Command command, int count) {
+        long startNanos = call.clockNanos();
+        call.startClock();
+        long eachNanos = (call.clockNanos() - startNanos) / Math.max(1, count);
+        for (int i = 0; i < count && call.session().isCounted(); i++) {
+            threadMetrics.called(command.index(), eachNanos);
+        }
+    }
+
+    /** Whether somebody could tell that commands of a client were run together. */
+    boolean isWatched(Session session) {
+        return session.replyMode() != ReplyMode.ON
+                || session.tracker() != null
+                || call.messages().wantsEvents()
+                || services.slowLog().wants(QUICK_NANOS)
+                || !services.sessions().monitors().isEmpty();
     }
 
     /** Answers a command that cannot be run. If it is {@code EXEC}, the transaction is over. */

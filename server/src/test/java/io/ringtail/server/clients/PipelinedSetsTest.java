@@ -1,0 +1,48 @@
+package io.ringtail.server.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.server.process.WireClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code SET}s that run as a series are answered, counted and checked as if each had come alone. */
+final class PipelinedSetsTest {
+    private static List<String> pipeline(WireClient client, String lines) throws IOException {
+        List<String> requests = List.of(lines.split(";", -1));
+        requests.forEach(line -> client.add(line.split(" ", -1)));
+        client.flush();
+        List<String> replies = new ArrayList<>();
+        while (replies.size() < requests.size()) {
+            replies.add(WireClient.text(client.receive()).split(" ", -1)[0]);
+        }
+        return replies;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void eachIsACommandOfItsOwn(int nodes, @TempDir Path directory) throws IOException {
+        try (LocalCluster cluster = LocalCluster.start(directory, nodes, "partitions", "16",
+                        "keyspace", "sib conflict siblings; all write-consistency ALL");
+                WireClient client = new WireClient(cluster.port(0))) {
+            assertThat(pipeline(client, "SET a 1;".repeat(199) + "SET a 2")).hasSize(200).containsOnly("OK");
+            assertThat(client.text("INFO", "commandstats")).contains("cmdstat_set:calls=200,");
+            assertThat(pipeline(client, "GET a;SET b 1;SET a 3;SET sib 4;SET b 5;SET b 6 NX;GET a;GET sib;GET b"))
+                    .containsExactly("2", "OK", "OK", "OK", "OK", "(nil)", "3", "4", "5");
+            if (nodes > 1) {
+                long stopped = cluster.node(2).selfId();
+                cluster.stop(2);
+                cluster.await("the link is down", () -> cluster.node(0).liveness().isDown(stopped));
+                assertThat(pipeline(client, "SET a 1;SET b 1;SET all 1;SET b 2;GET b"))
+                        .containsExactly("OK", "OK", "-NOREPLICAS", "OK", "2");
+            }
+            assertThat(pipeline(client, "ACL SETUSER u on >p ~a +@all;AUTH u p;SET a 1;SET b 1"))
+                    .containsExactly("OK", "OK", "OK", "-NOPERM");
+        }
+    }
+}
