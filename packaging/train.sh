@@ -44,7 +44,7 @@ learn_classes() {
   options=$reply
   heap_flags server
   read -r -a flags <<< "$options $reply"
-  flags+=("${gc_flags[@]}")
+  flags+=("${shared_flags[@]}")
   data=$(mktemp -d)
   recorded=$data/recorded
   # Ctrl-C does not reach what runs in the background.
@@ -83,9 +83,9 @@ train() {
   recorded=$data/recorded
   log=$target/train.log
   class_path
-  local cluster=("$java" "${flags[@]}" "${gc_flags[@]}" -cp "$reply" io.ringtail.server.cli.Main cluster)
+  local cluster=("$java" "${flags[@]}" "${shared_flags[@]}" -cp "$reply" io.ringtail.server.cli.Main cluster)
   bench_class_path
-  local load=("$java" "${flags[@]}" "${gc_flags[@]}" -cp "$reply" io.ringtail.bench.BenchMain bench load --value-size 1000)
+  local load=("$java" "${flags[@]}" "${shared_flags[@]}" -cp "$reply" io.ringtail.bench.BenchMain bench load --value-size 1000)
   end_training() {
     "${cluster[@]}" down --dir "$data" --wipe >> "$log" 2>&1 || true
     rm -rf "$data"
@@ -113,7 +113,7 @@ train() {
         sleep 0.1
       done
       cat "$data/node-1/log"
-      make_cache "${flags[@]}" "${gc_flags[@]}"
+      make_cache "${flags[@]}" "${shared_flags[@]}"
     } >> "$log" 2>&1 || true
   fi
   end_training

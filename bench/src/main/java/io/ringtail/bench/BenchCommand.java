@@ -24,10 +24,12 @@ import io.ringtail.server.cli.Main;
 import io.ringtail.server.config.Settings;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -72,8 +74,8 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--warmup-seconds",
             paramLabel = "SECONDS",
-            defaultValue = "4",
-            description = "of the same load before each measurement (default: ${DEFAULT-VALUE})")
+            defaultValue = "1",
+            description = "of the same load before each measurement; again while a JVM compiles (default: ${DEFAULT-VALUE})")
     private double warmupSeconds;
 
     @Option(
@@ -164,6 +166,9 @@ public final class BenchCommand implements Callable<Integer> {
             description = "a further option for redis-server; may be repeated")
     private List<String> redisOptions = new ArrayList<>();
 
+    @Option(names = "--other", paramLabel = "DIR", description = "a built checkout of another version, to compare with")
+    private @Nullable Path other;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
@@ -181,6 +186,11 @@ public final class BenchCommand implements Callable<Integer> {
             starters.add(() -> SystemUnderTest.of("Redis", ServerUnderTest.redis(serverCore, redisOptions)));
         } else if (peer == Peer.redis) {
             out.println("There is no redis-server on the path: Ringtail alone.");
+        }
+        Path checkout = other;
+        if (checkout != null) {
+            starters.add(() -> SystemUnderTest.of(
+                    "other", ServerUnderTest.ofCheckout(checkout, serverCore, memoryLimitMegabytes, ringtailOptions)));
         }
         out.printf(
                 Locale.ROOT, "%,d random keys%s, values of %d bytes, %d clients, appendfsync everysec but in set-always; driver %s.%n",

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -45,8 +47,8 @@ final class ClusterBenchCommand implements Callable<Integer> {
     @Option(
             names = "--warmup-seconds",
             paramLabel = "SECONDS",
-            defaultValue = "4",
-            description = "of the same load before each measurement (default: ${DEFAULT-VALUE})")
+            defaultValue = "1",
+            description = "of the same load before each measurement; again while a JVM compiles (default: ${DEFAULT-VALUE})")
     private double warmupSeconds;
 
     @Option(names = "--keys", paramLabel = "COUNT", defaultValue = "200000", description = "default: ${DEFAULT-VALUE}")
@@ -78,7 +80,7 @@ final class ClusterBenchCommand implements Callable<Integer> {
             names = "--only",
             paramLabel = "ROW",
             split = ",",
-            description = "measure these only: set, get, set-p16, get-p16, ...")
+            description = "measure these only: set, get, set-p16, get-p16, ..., incr, multi")
     private List<String> only = new ArrayList<>();
 
     @Option(
@@ -124,6 +126,9 @@ final class ClusterBenchCommand implements Callable<Integer> {
             description = "a further option for 'ringtail server'; may be repeated")
     private List<String> ringtailOptions = new ArrayList<>();
 
+    @Option(names = "--other", paramLabel = "DIR", description = "a built checkout of another version, to compare with")
+    private @Nullable Path other;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
@@ -161,8 +166,8 @@ final class ClusterBenchCommand implements Callable<Integer> {
         List<Callable<SystemUnderTest>> starters = new ArrayList<>();
         for (Contestant system : systems) {
             switch (system) {
-                case cluster -> starters.add(() -> SystemUnderTest.ringtailCluster(
-                        Main.class.getName(), nodes, spread, serverCore, memoryLimitMegabytes, ringtailOptions));
+                case cluster -> starters.add(() -> SystemUnderTest.ringtailCluster("Ringtail", nodes, spread, own ->
+                        ServerUnderTest.ringtail(Main.class.getName(), serverCore, memoryLimitMegabytes, with(own))));
                 case redis -> {
                     if (CpuAffinity.onPath("redis-server")) {
                         starters.add(() -> SystemUnderTest.redisWithReplicas(nodes - 1, serverCore, List.of()));
@@ -176,7 +181,16 @@ final class ClusterBenchCommand implements Callable<Integer> {
                                 Main.class.getName(), serverCore, memoryLimitMegabytes, ringtailOptions)));
             }
         }
+        Path checkout = other;
+        if (checkout != null) {
+            starters.add(() -> SystemUnderTest.ringtailCluster("other", nodes, spread, own ->
+                    ServerUnderTest.ofCheckout(checkout, serverCore, memoryLimitMegabytes, with(own))));
+        }
         return starters;
+    }
+
+    private List<String> with(List<String> options) {
+        return Stream.concat(options.stream(), ringtailOptions.stream()).toList();
     }
 
     private LoadComparison.Plan plan() {
@@ -195,7 +209,7 @@ final class ClusterBenchCommand implements Callable<Integer> {
                     clients,
                     keys,
                     valueBytes,
-                    LoadComparison.Plan.rowsWithoutSync(pipelines, only));
+                    LoadComparison.Plan.rowsOfCluster(pipelines, only));
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }

@@ -41,6 +41,8 @@ public record Load(
         SET,
         GET,
         INCR,
+        /** A transaction of {@code INCR} and {@code EXPIRE}, as rate limiters send. */
+        MULTI,
         /** One field of a hash that has them all. */
         HSET,
         HGET,
@@ -49,13 +51,17 @@ public record Load(
         HSET_ALL;
 
         String word() {
-            return this == HSET_ALL ? "HSET" : name();
+            return this == HSET_ALL ? "HSET" : this == MULTI ? "INCR" : name();
+        }
+
+        boolean counts() {
+            return this == INCR || this == MULTI;
         }
 
         /** What makes the keys that this one needs. */
         Command filling() {
             return switch (this) {
-                case SET, GET, INCR -> SET;
+                case SET, GET, INCR, MULTI -> SET;
                 case HSET, HGET, HGETALL, HSET_ALL -> HSET_ALL;
             };
         }
@@ -108,8 +114,8 @@ public record Load(
 
     /** The same with writes that wait for replicas; reads wait for nobody. */
     Load awaiting(int replicas) {
-        return new Load(
-                command, order, clients, pipeline, prefix, keys, valueBytes, requestsMax, secondsMax, command == Command.SET ? replicas : 0);
+        int awaited = command == Command.SET || command.counts() ? replicas : 0;
+        return new Load(command, order, clients, pipeline, prefix, keys, valueBytes, requestsMax, secondsMax, awaited);
     }
 
     Load within(long requests, double seconds) {

@@ -51,6 +51,9 @@ public final class LoadCommand implements Callable<Integer> {
             description = "requests sent at once; a list (default: ${DEFAULT-VALUE})")
     private List<Integer> pipelines = new ArrayList<>();
 
+    @Option(names = "--commands", paramLabel = "NAME", split = ",", description = "of ${COMPLETION-CANDIDATES}; a list")
+    private List<Load.Command> commands = LoadRow.ON_STRINGS;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli's
     private CommandSpec spec;
@@ -60,7 +63,7 @@ public final class LoadCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         try {
             for (int pipeline : pipelines) {
-                for (Load.Command command : LoadRow.ON_STRINGS) {
+                for (Load.Command command : commands) {
                     LoadResult result = new LoadGenerator().run(new int[] {port}, load(command, pipeline));
                     out.printf(
                             Locale.ROOT,
@@ -78,7 +81,9 @@ public final class LoadCommand implements Callable<Integer> {
 
     private Load load(Load.Command command, int pipeline) {
         try {
-            return new Load(command, Load.KeyOrder.RANDOM, clients, pipeline, keys, valueBytes, Long.MAX_VALUE, seconds);
+            String prefix = command.filling() == Load.Command.SET ? Load.KEY_PREFIX : "map:";
+            return new Load(command, Load.KeyOrder.RANDOM, clients, pipeline, keys, valueBytes, Long.MAX_VALUE, seconds)
+                    .on(command.counts() ? "num:" : prefix);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }

@@ -11,19 +11,25 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Gives Ringtail and a peer the same loads, in turns, and prints what each did.
  *
  * <p>A round starts each server anew and fills it; then, row by row, each server in turn is warmed up with the row's
- * load and measured, while the other is stopped (SIGSTOP). Who is first changes from round to round. So what is
- * compared ran within seconds of each other, and each round has its own luck with compilers and memory. Confined to
- * one thread, which is the driver's.
+ * load until its compilers rest. Then they take turns of a quarter of a second, while the others are stopped (SIGSTOP),
+ * because the speed of a virtual machine changes from second to second. All turns count, also those with a flush. Each
+ * round has its own luck with compilers and memory. Confined to one thread, which is the driver's.
  */
 public final class LoadComparison {
     private static final int FILL_PIPELINE = 64;
     private static final int WARM_UP_PIPELINE = 16;
     private static final double FILL_LIMIT_SECONDS = 600;
+    private static final double TURN_SECONDS = 0.25;
+    /** A server is warm when it compiles for less than this part of the time. */
+    private static final double COMPILING_MAX = 0.08;
+
+    private static final int WARM_UPS_MAX = 12;
 
     /**
      * What is asked. Immutable.
@@ -63,14 +69,13 @@ public final class LoadComparison {
             return LoadRow.chosen(LoadRow.ofHashes(pipelines), only);
         }
 
-        /** The same without the row that syncs before each reply. */
-        public static List<LoadRow> rowsWithoutSync(List<Integer> pipelines, List<String> only) {
-            List<LoadRow> rows = LoadRow.all(pipelines);
-            return LoadRow.chosen(rows.subList(0, rows.size() - 1), only);
+        public static List<LoadRow> rowsOfCluster(List<Integer> pipelines, List<String> only) {
+            return LoadRow.chosen(LoadRow.ofCluster(pipelines), only);
         }
 
         private Load load(LoadRow row) {
-            return load(row, clients, keys, valueBytes, requests, seconds);
+            Load load = load(row, clients, keys, valueBytes, requests, seconds);
+            return row.command().counts() ? load.on("num:") : load;
         }
 
         private static Load load(LoadRow row, int clients, int keys, int valueBytes, long requests, double seconds) {
@@ -145,27 +150,53 @@ public final class LoadComparison {
     }
 
     private void round(int round, List<SystemUnderTest> servers) throws IOException {
-        List<SystemUnderTest> order = round % 2 == 1 ? servers : servers.reversed();
+        int turns = servers.size() == 1 ? 1 : (int) Math.min(Math.ceil(plan.seconds / TURN_SECONDS), plan.requests);
         for (LoadRow row : plan.rows) {
-            for (SystemUnderTest server : order) {
+            Load load = plan.load(row).within(plan.requests / turns, plan.seconds / turns);
+            for (SystemUnderTest server : servers) {
                 resumeIfMany(server, servers.size());
                 server.configure("appendfsync", row.fsync());
-                LoadFigures figures = measure(server, plan.load(row).awaiting(server.replicasAwaited()));
-                server.configure("appendfsync", "everysec");
+                warmUp(server, load.awaiting(server.replicasAwaited()));
                 pauseIfMany(server, servers.size());
+            }
+            Map<String, LoadFigures> sums = new LinkedHashMap<>();
+            for (int turn = 0; turn < turns; turn++) {
+                for (SystemUnderTest server : (round + turn) % 2 == 1 ? servers : servers.reversed()) {
+                    resumeIfMany(server, servers.size());
+                    LoadFigures figures = measure(server, load.awaiting(server.replicasAwaited()));
+                    sums.merge(server.name(), figures, LoadFigures::then);
+                    pauseIfMany(server, servers.size());
+                }
+            }
+            sums.forEach((name, figures) -> {
                 measured.computeIfAbsent(row, unused -> new LinkedHashMap<>())
-                        .computeIfAbsent(server.name(), unused -> new ArrayList<>())
+                        .computeIfAbsent(name, unused -> new ArrayList<>())
                         .add(figures);
-                out.printf(Locale.ROOT, "round %d, %s, %s: %s%n", round, row.name(), server.name(), oneLine(figures));
-                out.flush();
+                out.printf(Locale.ROOT, "round %d, %s, %s: %s%n", round, row.name(), name, oneLine(figures));
+            });
+            out.flush();
+        }
+    }
+
+    private void warmUp(SystemUnderTest server, Load load) throws IOException {
+        for (int i = 0; i < WARM_UPS_MAX && plan.warmupSeconds > 0; i++) {
+            double before = server.compilerSeconds();
+            drive(driver, server, load.within(Long.MAX_VALUE, plan.warmupSeconds));
+            awaitCompiled(server);
+            if (server.compilerSeconds() - before < COMPILING_MAX * plan.warmupSeconds) {
+                return;
             }
         }
     }
 
-    private LoadFigures measure(SystemUnderTest server, Load load) throws IOException {
-        if (plan.warmupSeconds > 0) {
-            drive(driver, server, load.within(Long.MAX_VALUE, plan.warmupSeconds));
+    /** Compilers may give way to requests, and get little of a busy core. */
+    private static void awaitCompiled(SystemUnderTest server) {
+        for (double before = 0; server.compilerSeconds() - before > 0.02; LockSupport.parkNanos(100_000_000)) {
+            before = server.compilerSeconds();
         }
+    }
+
+    private LoadFigures measure(SystemUnderTest server, Load load) throws IOException {
         double cpuBefore = server.cpuSeconds();
         LoadResult result = drive(driver, server, load);
         double cpuSeconds = server.cpuSeconds() - cpuBefore;

@@ -1,6 +1,7 @@
 package io.ringtail.bench.load;
 
 import java.util.List;
+import java.util.function.DoubleBinaryOperator;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -17,6 +18,22 @@ record LoadFigures(LoadResult result, double cpuMicrosPerRequest, double residen
             new Column("CPU us/op", LoadFigures::cpuMicrosPerRequest),
             new Column("RSS MB", LoadFigures::residentMegabytes),
             new Column("driver busy", figures -> figures.result().driverBusy()));
+
+    /** With those of another turn. Percentiles are averaged, by requests. */
+    LoadFigures then(LoadFigures later) {
+        LoadResult more = later.result;
+        long requests = result.requests() + more.requests();
+        DoubleBinaryOperator mean = (a, b) -> (a * result.requests() + b * more.requests()) / requests;
+        LoadResult sum = new LoadResult(
+                requests,
+                result.seconds() + more.seconds(),
+                mean.applyAsDouble(result.p50Micros(), more.p50Micros()),
+                mean.applyAsDouble(result.p99Micros(), more.p99Micros()),
+                result.missing() + more.missing(),
+                mean.applyAsDouble(result.driverBusy(), more.driverBusy()));
+        return new LoadFigures(
+                sum, mean.applyAsDouble(cpuMicrosPerRequest, later.cpuMicrosPerRequest), later.residentMegabytes);
+    }
 
     record Column(String name, ToDoubleFunction<LoadFigures> figure) {
         double[] of(List<LoadFigures> rounds) {

@@ -12,6 +12,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -23,6 +24,9 @@ import org.HdrHistogram.Histogram;
  * thread that calls {@link #run}, at whose end all connections are closed.
  */
 public final class LoadGenerator implements Driver {
+    /** Each run has seeds of its own, or short runs would all use the same few keys. */
+    private static final AtomicLong SEEDS = new AtomicLong();
+
     private static final long SELECT_MILLIS = 200;
     private static final long SILENCE_LIMIT_NANOS = 20_000_000_000L;
     private static final int MIN_READ_BYTES = 16 << 10;
@@ -145,7 +149,7 @@ public final class LoadGenerator implements Driver {
         Connection(Run run, InetSocketAddress address, int index) throws IOException {
             Load load = run.load;
             this.run = run;
-            this.batch = new RequestBatch(load, index + 1, index);
+            this.batch = new RequestBatch(load, SEEDS.incrementAndGet(), index);
             this.replies = new ReplyScanner(load);
             int replyBytes = load.valueBytes() + 32;
             this.in = ByteBuffer.allocateDirect(Math.max(

@@ -21,6 +21,13 @@ record LoadRow(String name, Load.Command command, int pipeline, String fsync) {
         return rows;
     }
 
+    /** SET and GET for each depth of pipeline, then commands that read and write. */
+    static List<LoadRow> ofCluster(List<Integer> pipelines) {
+        List<LoadRow> rows = rows(pipelines, ON_STRINGS);
+        rows.addAll(rows(List.of(1), List.of(Load.Command.INCR, Load.Command.MULTI)));
+        return rows;
+    }
+
     /** HSET, HGET and HGETALL for each depth of pipeline. */
     static List<LoadRow> ofHashes(List<Integer> pipelines) {
         return rows(pipelines, ON_HASHES);

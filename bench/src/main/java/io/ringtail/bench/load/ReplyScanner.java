@@ -18,6 +18,8 @@ final class ReplyScanner {
     private static final int WAIT_REPLY_BYTES = 4;
     private static final short CRLF = '\r' << 8 | '\n';
 
+    private static final String QUEUED = "+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n";
+
     private final Load.Command command;
     private final byte[] header;
     private final int replyBytes;
@@ -62,6 +64,7 @@ final class ReplyScanner {
                         case GET, HGET, HGETALL -> valueReply(in, at, limit);
                         case INCR, HSET_ALL -> number(in, at, limit, '1');
                         case HSET -> number(in, at, limit, '0');
+                        case MULTI -> transaction(in, at, limit);
                     };
             if (size == 0) {
                 break;
@@ -104,6 +107,17 @@ final class ReplyScanner {
             throw new IOException("a value that does not end where its length says");
         }
         return replyBytes;
+    }
+
+    private static int transaction(ByteBuffer in, int at, int limit) throws IOException {
+        for (int i = 0; i < Math.min(QUEUED.length(), limit - at); i++) {
+            if (in.get(at + i) != QUEUED.charAt(i)) {
+                throw new IOException("unexpected reply: " + line(in, at + i, limit));
+            }
+        }
+        int first = number(in, at + QUEUED.length(), limit, '1');
+        int second = first == 0 ? 0 : number(in, at + QUEUED.length() + first, limit, '1');
+        return second == 0 ? 0 : QUEUED.length() + first + second;
     }
 
     private static int noFields(ByteBuffer in, int at, int limit) throws IOException {

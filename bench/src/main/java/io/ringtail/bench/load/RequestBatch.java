@@ -17,6 +17,7 @@ final class RequestBatch {
     private final ByteBuffer buffer;
     private final int requestBytes;
     private final int keyOffset;
+    private final int lastKeyOffset;
     private final int pipeline;
     private final int keys;
     private final boolean random;
@@ -37,6 +38,7 @@ final class RequestBatch {
         String key = load.prefix() + "000000000000";
         String first = request(load, key, 0);
         keyOffset = first.indexOf(key);
+        lastKeyOffset = first.lastIndexOf(key);
         requestBytes = first.length();
         buffer = ByteBuffer.allocateDirect(requestBytes * pipeline + end.length);
         buffer.put(first.getBytes(StandardCharsets.US_ASCII));
@@ -59,8 +61,16 @@ final class RequestBatch {
                     words.addAll(List.of("f" + i, value(load)));
                 }
             }
+            case MULTI -> {
+                return encode(List.of("MULTI")) + encode(words) + encode(List.of("EXPIRE", key, "3600"))
+                        + encode(List.of("EXEC"));
+            }
             case GET, INCR, HGETALL -> {}
         }
+        return encode(words);
+    }
+
+    private static String encode(List<String> words) {
         StringBuilder request = new StringBuilder("*" + words.size() + "\r\n");
         for (String word : words) {
             request.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
@@ -95,6 +105,9 @@ final class RequestBatch {
             int at = i * requestBytes + keyOffset + VARYING_OFFSET;
             buffer.putInt(at, FOUR_DIGITS[number / 10_000]);
             buffer.putInt(at + 4, FOUR_DIGITS[number % 10_000]);
+            if (lastKeyOffset != keyOffset) {
+                buffer.putLong(at + lastKeyOffset - keyOffset, buffer.getLong(at));
+            }
         }
         return buffer.position(first * requestBytes);
     }

@@ -10,6 +10,7 @@ import io.ringtail.protocol.client.ReplyDecoder;
 import io.ringtail.protocol.client.ReplyLimits;
 import io.ringtail.protocol.client.RequestEncoder;
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -39,6 +41,8 @@ public final class ServerUnderTest implements Closeable {
             "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "-XX:+UseSerialGC",
+            "-XX:InlineSmallCode=1000",
+            "-XX:MaxInlineLevel=9",
             "-XX:+ExitOnOutOfMemoryError");
 
     private static final long START_LIMIT_NANOS = 60_000_000_000L;
@@ -75,8 +79,6 @@ public final class ServerUnderTest implements Closeable {
      */
     public static ServerUnderTest ringtail(String mainClass, int core, int memoryLimitMegabytes, List<String> options)
             throws IOException {
-        TemporaryDirectory directory = TemporaryDirectory.create("ringtail-bench-");
-        int port = freePort();
         List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_FLAGS);
@@ -97,8 +99,24 @@ public final class ServerUnderTest implements Closeable {
         if (more != null && !more.isBlank()) {
             command.addAll(List.of(more.strip().split("\\s+")));
         }
+        command.addAll(List.of("-cp", classPath(), mainClass));
+        return ringtail(command, memoryLimitMegabytes, options);
+    }
+
+    /** Starts another version, by the launcher of its checkout. */
+    public static ServerUnderTest ofCheckout(Path checkout, int core, int memoryLimitMegabytes, List<String> options)
+            throws IOException {
+        List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
+        command.add(checkout.toAbsolutePath().resolve("ringtail").toString());
+        return ringtail(command, memoryLimitMegabytes, options);
+    }
+
+    private static ServerUnderTest ringtail(List<String> command, int memoryLimitMegabytes, List<String> options)
+            throws IOException {
+        TemporaryDirectory directory = TemporaryDirectory.create("ringtail-bench-");
+        int port = freePort();
         command.addAll(List.of(
-                "-cp", classPath(), mainClass, "server",
+                "server",
                 "--port", Integer.toString(port),
                 "--data-dir", directory.path().resolve("data").toString(),
                 "--memory-limit", memoryLimitMegabytes + "mb",
@@ -249,6 +267,20 @@ public final class ServerUnderTest implements Closeable {
     public double cpuSeconds() throws IOException {
         Path file = Path.of("/proc/" + pid() + "/stat");
         return Files.isReadable(file) ? cpuSeconds(Files.readString(file)) : Double.NaN;
+    }
+
+    /** The part of {@link #cpuSeconds} that the compilers of a JVM have used; 0 where {@code /proc} does not tell. */
+    public double compilerSeconds() {
+        double seconds = 0;
+        for (File thread : Objects.requireNonNullElse(new File("/proc/" + pid() + "/task").listFiles(), new File[0])) {
+            try {
+                String stat = Files.readString(thread.toPath().resolve("stat"));
+                seconds += stat.contains(" CompilerThre") ? cpuSeconds(stat) : 0;
+            } catch (IOException threadHasEnded) {
+                continue;
+            }
+        }
+        return seconds;
     }
 
     /**

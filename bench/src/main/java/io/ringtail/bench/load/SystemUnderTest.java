@@ -18,11 +18,15 @@ public final class SystemUnderTest implements Closeable {
     private static final long READY_LIMIT_NANOS = 30_000_000_000L;
     private static final long READY_CHECK_NANOS = 20_000_000;
     private static final String REDIS = "Redis";
-    private static final String RINGTAIL = "Ringtail";
 
     /** Whether a server sees all the others that it needs. */
     private interface Readiness {
         boolean isReady(ServerUnderTest server) throws IOException;
+    }
+
+    /** Starts a node with some options beside its own. */
+    public interface Starter {
+        ServerUnderTest start(List<String> options) throws IOException;
     }
 
     private final String name;
@@ -50,10 +54,8 @@ public final class SystemUnderTest implements Closeable {
      *
      * @param nodes how many
      * @param isSpread whether clients connect to all nodes, or all to the first
-     * @param options for each of them
      */
-    public static SystemUnderTest ringtailCluster(
-            String mainClass, int nodes, boolean isSpread, int core, int memoryLimitMegabytes, List<String> options)
+    public static SystemUnderTest ringtailCluster(String name, int nodes, boolean isSpread, Starter starter)
             throws IOException {
         List<ServerUnderTest> servers = new ArrayList<>();
         try {
@@ -64,11 +66,10 @@ public final class SystemUnderTest implements Closeable {
                 if (i > 0) {
                     all.addAll(List.of("--join", "127.0.0.1:" + firstNodePort));
                 }
-                all.addAll(options);
-                servers.add(ServerUnderTest.ringtail(mainClass, core, memoryLimitMegabytes, all));
+                servers.add(starter.start(all));
             }
             SystemUnderTest cluster = new SystemUnderTest(
-                    RINGTAIL + " x" + nodes, servers, isSpread, 0, server -> seesCluster(server, nodes));
+                    name + " x" + nodes, servers, isSpread, 0, server -> seesCluster(server, nodes));
             cluster.awaitReady();
             return cluster;
         } catch (IOException e) {
@@ -181,6 +182,10 @@ public final class SystemUnderTest implements Closeable {
             sum += server.cpuSeconds();
         }
         return sum;
+    }
+
+    double compilerSeconds() {
+        return servers.stream().mapToDouble(ServerUnderTest::compilerSeconds).sum();
     }
 
     double residentMegabytes() throws IOException {

@@ -9,7 +9,6 @@ import io.ringtail.server.cli.Main;
 import io.ringtail.server.config.Settings;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -38,16 +37,16 @@ public final class TypesCommand implements Callable<Integer> {
     private List<Integer> pipelines = List.of(1, 16);
 
     @Option(names = "--requests", paramLabel = "COUNT", description = "of a row; ten times as many in pipelines")
-    private int requests = 50_000;
+    private int requests = 5_000;
 
     @Option(names = "--random", paramLabel = "COUNT", description = "different keys and members; 0 for one")
     private int random;
 
     @Option(names = "--rounds", paramLabel = "COUNT", description = "of which the median is told")
-    private int rounds = 3;
+    private int rounds = 11;
 
-    @Option(names = "--warmup-rounds", paramLabel = "COUNT", description = "for Ringtail, in pipelines")
-    private int warmupRounds = 3;
+    @Option(names = "--warmup-rounds", paramLabel = "COUNT", description = "for Ringtail, before the others")
+    private int warmupRounds = 8;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -73,7 +72,8 @@ public final class TypesCommand implements Callable<Integer> {
                 ServerUnderTest.ringtail(Main.class.getName(), core, memoryLimitMegabytes(), List.of());
                 ServerUnderTest redis = ServerUnderTest.redis(core, List.of())) {
             for (int i = 0; i < warmupRounds * tests.size(); i++) {
-                double ignored = rate(ours, tests.get(i % tests.size()), Collections.max(pipelines));
+                double ignored = rate(ours, tests.get(i % tests.size()),
+                        pipelines.get(i / tests.size() % pipelines.size()));
             }
             for (int pipeline : pipelines) {
                 spec.commandLine().getOut().println(compare(List.of(ours, redis), pipeline));
@@ -87,13 +87,15 @@ public final class TypesCommand implements Callable<Integer> {
         double[][] cpuSeconds = new double[tests.size()][2];
         for (int turn = 0; turn < 2 * tests.size() * rounds; turn++) {
             int test = turn / 2 % tests.size();
-            ServerUnderTest server = servers.get(turn % 2);
-            ServerUnderTest other = servers.get(1 - turn % 2);
+            // Each server is first in every other round.
+            int side = (turn + turn / 2 / tests.size()) % 2;
+            ServerUnderTest server = servers.get(side);
+            ServerUnderTest other = servers.get(1 - side);
             // What a server does in the background counts for that server.
             other.pause();
             double before = server.cpuSeconds();
-            rates[test][turn % 2][turn / 2 / tests.size()] = rate(server, tests.get(test), pipeline);
-            cpuSeconds[test][turn % 2] += server.cpuSeconds() - before;
+            rates[test][side][turn / 2 / tests.size()] = rate(server, tests.get(test), pipeline);
+            cpuSeconds[test][side] += server.cpuSeconds() - before;
             other.resume();
         }
         TextTable table =
@@ -115,7 +117,7 @@ public final class TypesCommand implements Callable<Integer> {
     private double rate(ServerUnderTest server, String test, int pipeline) throws IOException {
         // Long replies take long in redis-benchmark itself.
         long count =
-                test.startsWith("lrange") ? Math.max(1000, requests / 5) : pipeline > 1 ? 10L * requests : requests;
+                test.startsWith("lrange") ? Math.max(1000, requests / 2) : pipeline > 1 ? 10L * requests : requests;
         List<String> options = new ArrayList<>(List.of("-t", test, "-P", "" + pipeline, "-n", "" + count));
         if (random > 0) {
             options.addAll(List.of("-r", "" + random));
