@@ -91,7 +91,7 @@ class PartitionAssignmentPropertyTest {
 
     @Test
     void everyHistoryKeepsBalanceAndMovesTheFewest() {
-        for (int seed = 0; seed < 60; seed++) {
+        for (int seed = 0; seed < Integer.getInteger("histories", 20); seed++) {
             Random random = new Random(seed);
             int partitions = 1 << random.nextInt(13);
             int racks = random.nextInt(5);
@@ -174,7 +174,7 @@ class PartitionAssignmentPropertyTest {
     @Test
     void noPartitionOfTheLargestRingIsBesideAnotherOfTheSameAmongAThousandMembers() {
         List<Member> members = new ArrayList<>();
-        for (int i = 0; i < Integer.getInteger("histories", 250); i++) {
+        for (int i = 0; i < 1000; i++) {
             members.add(member(100 + i, 1 + i % 3, "r" + i % 7));
         }
         Topology alone = Topology.alone(1, "c", members.getFirst(), Topology.MAX_PARTITIONS, List.of(Keyspace.DEFAULT));

@@ -22,7 +22,7 @@ final class Quotes implements CommitLogReplay {
     public boolean quote(long noteId, int offset) throws IOException {
         byte[] note = notes.get(noteId);
         if (note == null) {
-            // The first frame of a replay may begin with entries that a table or a rewrite has already.
+            // A replay may begin with entries that a table or a rewrite has already.
             return true;
         }
         int keySize = offset < 0 ? -1 : LogFormat.varint(note, offset, note.length);

@@ -30,6 +30,8 @@ public final class ScriptThreads {
 
         /** Has it end soon with an error, and without any effect. */
         void abort(String error);
+
+        boolean isAborted();
     }
 
     private final Set<Running> running = new CopyOnWriteArraySet<>();
@@ -81,7 +83,9 @@ public final class ScriptThreads {
         if (busyMillis == 0 || running.isEmpty()) {
             return null;
         }
-        return oldest().filter(script -> script.elapsedMillis() >= busyMillis).map(ScriptThreads::busy).orElse(null);
+        // A killed script may take a moment to end.
+        return running.stream().filter(script -> !script.isAborted() && script.elapsedMillis() >= busyMillis)
+                .findFirst().map(ScriptThreads::busy).orElse(null);
     }
 
     public static String busy(Running script) {

@@ -247,6 +247,11 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
     }
 
     @Override
+    public boolean isAborted() {
+        return abortion != null;
+    }
+
+    @Override
     public Request request() {
         return request;
     }
