@@ -79,12 +79,13 @@ public final class Key {
 
     /** Makes this the internal key that stands encoded in {@code encoded[offset, offset + length)}. */
     public Key setEncoded(byte[] encoded, int offset, int length) {
+        // From the source: reading the copy would stall the processor until all earlier stores are in its cache.
+        token = (long) LONG.get(encoded, offset);
+        userKeyOffset = userKeyOffset(encoded, offset) - offset;
+        userKeySize = userKeySize(encoded, offset);
         ensureCapacity(length);
         System.arraycopy(encoded, offset, bytes, 0, length);
         size = length;
-        token = (long) LONG.get(bytes, 0);
-        userKeyOffset = userKeyOffset(bytes, 0);
-        userKeySize = userKeySize(bytes, 0);
         return this;
     }
 

@@ -10,6 +10,7 @@ import io.ringtail.protocol.ProtocolLimits;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestDecoder;
+import io.ringtail.protocol.RequestPreview;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.command.path.CommandErrors;
 import io.ringtail.server.command.path.Outcome;
@@ -217,6 +218,31 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
             in.release();
         }
         countMemory();
+        if (state == State.SERVING && decoder.bufferedBytes() <= Arrivals.BYTES_MAX) {
+            context.arrivals.add(this);
+        } else {
+            context.arrivals.serveAll();
+            serveReceived();
+        }
+    }
+
+    /** Looks at the request that runs next; false when there is none with a key. */
+    boolean preview(RequestPreview into) {
+        if (state != State.SERVING) {
+            return false;
+        }
+        decoder.preview(into);
+        return into.count() > 0;
+    }
+
+    /** A connection that was killed meanwhile runs nothing more. */
+    void serveArrived() {
+        if (wire.isOpen()) {
+            serveReceived();
+        }
+    }
+
+    private void serveReceived() {
         if (state == State.SERVING) {
             if (mayAnswer()) {
                 serve();
@@ -661,6 +687,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
 
     /** The client says no more but may still read: what it has asked for is answered, then the connection ends. */
     public void inputEnded() {
+        context.arrivals.serveAll();
         inputEnded = true;
         // It may be gone, and must take no element with it.
         unblock(false);
@@ -1122,6 +1149,12 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         if (limit > 0 && idleMillis > limit && !session.isMonitor() && !session.isSubscribed()) {
             wire.close();
         }
+    }
+
+    /** The socket cannot be read any more. What the client has sent before is run. */
+    public void inputFailed(Throwable cause) {
+        context.arrivals.serveAll();
+        failed(cause);
     }
 
     @Override

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * in one write. So with a thousand clients the log is appended to once and not a thousand times, and no client is told
  * of a write that the log has not taken.
  *
- * <p>A turn that has served several clients and has only little for other nodes takes a second iteration, which waits
- * for nothing: a message costs the nodes much more than a request in it, and while the first requests were run others
- * came.
+ * <p>A turn that has served several clients and has only little for other nodes takes further iterations while
+ * these bring more clients. They wait for nothing: a message costs the nodes much more than a request in it, and while
+ * the first requests were run others came.
  *
  * <p>When the log wants the turn synced first, its replies wait in a queue in turn order, and every later turn waits
  * behind it (so no reply overtakes another, and nobody reads what may yet be lost in a power cut); requests are read
@@ -48,6 +48,8 @@ import org.jspecify.annotations.Nullable;
 public final class EventLoopContext {
     /** Turns whose replies wait for the disk before connections are no longer read. */
     private static final int MAX_HELD_TURNS = 1024;
+    /** Iterations of one turn. */
+    private static final int ITERATIONS_MAX = 6;
     /** Commands of other nodes that are carried out here at one time; more are refused. */
     private static final int MAX_FORWARDED = 1 << 16;
 
@@ -68,6 +70,7 @@ public final class EventLoopContext {
     /** What this loop's connections hold. */
     final MemoryShare memory;
     final Dispatcher dispatcher;
+    final Arrivals arrivals;
     final Usher usher;
     final PostOffice post;
     final byte[] pushScratch = new byte[16 << 10];
@@ -94,7 +97,8 @@ public final class EventLoopContext {
     private final AtomicLong busyNanos;
     private @Nullable BusyPoll poll;
     private boolean inTurn;
-    private boolean inSecondIteration;
+    private int iterations;
+    private int clientsGathered;
     private long turnMillis;
     private long turnNanos;
     private long neededPosition;
@@ -115,6 +119,7 @@ public final class EventLoopContext {
         this.usher = new Usher(services.waiting(), loop, data, loopData.links());
         this.busyNanos = services.metrics().newLoop();
         this.dispatcher = new Dispatcher(services, data);
+        this.arrivals = new Arrivals(loop, data);
     }
 
     /** To be called before the loop serves. */
@@ -133,12 +138,14 @@ public final class EventLoopContext {
     }
 
     private void endIteration() {
-        if (!inSecondIteration && answered.size() > 1 && loopData.hasFewRequests() && !loop.isShuttingDown()) {
-            inSecondIteration = true;
+        boolean hasGrown = answered.size() > Math.max(1, clientsGathered);
+        if (++iterations < ITERATIONS_MAX && hasGrown && loopData.hasFewRequests() && !loop.isShuttingDown()) {
+            clientsGathered = answered.size();
             // A task of its own: what is to run after an iteration is run at once when asked for there.
             loop.execute(takeAnotherIteration);
         } else {
-            inSecondIteration = false;
+            iterations = 0;
+            clientsGathered = 0;
             endTurn();
         }
     }

@@ -91,7 +91,7 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        conversation.failed(cause);
+        conversation.inputFailed(cause);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ringtail.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -76,6 +77,63 @@ class TurnTest {
             }
             assertThat(server.data.loggedPosition()).as("turns").isEqualTo(2);
         }
+    }
+
+    @Test
+    void shortAndLongRequestsOfOneTurnRunInTheOrderOfTheirArrival() throws IOException {
+        try (RawClient first = new RawClient(server.port);
+                RawClient brief = new RawClient(server.port);
+                RawClient lengthy = new RawClient(server.port)) {
+            whileBusy(first, List.of(brief, lengthy), () -> {
+                send(brief, "SET k brief\r\n");
+                send(lengthy, "PING " + "x".repeat(5000) + "\r\nSTRLEN k\r\n");
+            });
+            assertThat(lengthy.reply()).contains("xxx");
+            assertThat(lengthy.reply()).isEqualTo(":5");
+        }
+    }
+
+    @Test
+    void whatAClientHasSentBeforeItResetsItsConnectionIsRun() throws IOException {
+        try (RawClient first = new RawClient(server.port);
+                RawClient hasty = new RawClient(server.port)) {
+            hasty.socket().setSoLinger(true, 0);
+            whileBusy(first, List.of(hasty), () -> {
+                send(hasty, "SET k 1\r\n");
+                assertThatCode(hasty::close).doesNotThrowAnyException();
+            });
+            await().until(() -> first.ask("EXISTS", "k").equals(":1"));
+        }
+    }
+
+    @Test
+    void aClientThatIsKilledEarlierInTheTurnRunsNothing() throws IOException {
+        try (RawClient first = new RawClient(server.port);
+                RawClient killer = new RawClient(server.port);
+                RawClient killed = new RawClient(server.port)) {
+            String id = killed.ask("CLIENT", "ID").substring(1);
+            whileBusy(first, List.of(killer, killed), () -> {
+                send(killer, "CLIENT KILL ID " + id + "\r\n");
+                send(killed, "SET k 1\r\n");
+            });
+            assertThat(killer.reply()).isEqualTo(":1");
+            assertThat(killer.ask("EXISTS", "k")).isEqualTo(":0");
+        }
+    }
+
+    /** Has others send while the loop runs a command of one client, so that the loop reads them in one turn. */
+    private void whileBusy(RawClient client, List<RawClient> others, Runnable sending) throws IOException {
+        for (RawClient other : others) {
+            other.ask("PING");
+        }
+        // The system lists a socket that was read last ahead of others, until the loop has looked once more.
+        client.ask("PING");
+        server.data.written = key -> {
+            if (key.equals("busy")) {
+                sending.run();
+            }
+        };
+        assertThat(client.ask("SET", "busy", "1")).isEqualTo("+OK");
     }
 
     /** Returns when the server's system has it. */

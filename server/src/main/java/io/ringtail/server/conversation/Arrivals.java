@@ -1,0 +1,67 @@
+package io.ringtail.server.conversation;
+
+import io.netty.channel.EventLoop;
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.engine.record.Key;
+import io.ringtail.protocol.RequestPreview;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+
+/**
+ * The connections whose short requests have been read and not run. They run together, in their order, when the loop has
+ * read all sockets. So clients that send one request at a time get what a pipeline gets: the records of their keys come
+ * from memory side by side, and no system call cools the processor's caches between two commands.
+ *
+ * <p>One for each {@link EventLoopContext}; confined to its loop.
+ */
+final class Arrivals {
+    /** A connection that has sent more is served at once, before its socket is read again. */
+    static final int BYTES_MAX = 4096;
+
+    private final EventLoop loop;
+    private final Execution data;
+    private final ArrayDeque<Conversation> waiting = new ArrayDeque<>();
+    private final Key[] keys = new Key[Execution.PREFETCH_MAX];
+    private final RequestPreview preview = new RequestPreview(1);
+    private final Runnable serveAll = this::serveAll;
+
+    Arrivals(EventLoop loop, Execution data) {
+        this.loop = loop;
+        this.data = data;
+        Arrays.setAll(keys, _ -> new Key());
+    }
+
+    /** Has {@link Conversation#serveArrived} called in this turn. */
+    void add(Conversation connection) {
+        waiting.add(connection);
+        if (waiting.size() == keys.length) {
+            serveAll();
+        } else if (waiting.size() == 1) {
+            loop.execute(serveAll);
+        }
+    }
+
+    /** Also before anything that has come later is served. */
+    void serveAll() {
+        if (waiting.size() > 1) {
+            prefetch();
+        }
+        for (Conversation next = waiting.poll(); next != null; next = waiting.poll()) {
+            try {
+                next.serveArrived();
+            } catch (RuntimeException | OutOfMemoryError e) {
+                next.failed(e);
+            }
+        }
+    }
+
+    private void prefetch() {
+        int count = 0;
+        for (Conversation each : waiting) {
+            if (each.preview(preview) && preview.size(0) <= BYTES_MAX) {
+                keys[count++].set(each.session().database(), preview.array(), preview.offset(0), preview.size(0));
+            }
+        }
+        data.prefetch(keys, count);
+    }
+}
