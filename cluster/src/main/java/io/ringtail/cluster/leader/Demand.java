@@ -16,20 +16,33 @@ final class Demand {
     private long dueNanos;
     private long countBefore;
     private long perPeriod;
+    private int level;
 
     Demand(Leaders at) {
         this.at = at;
         dueNanos = at.nanosIn(PERIOD_MILLIS);
     }
 
-    /** A binary logarithm. It rises at once and falls slowly, so that pauses move no leader. */
+    /**
+     * A binary logarithm. It rises at once and falls slowly, so that pauses move no leader. A load that wavers around a
+     * power of two keeps its level, because each new level makes all members look at all shards.
+     */
     int level() {
         if (at.isPast(dueNanos)) {
             long count = at.node.loops.stream().mapToLong(loop -> loop.ownCommands.get()).sum();
             perPeriod = at.node.isWarmingUp ? 0 : Math.max(count - countBefore, perPeriod * 7 / 8);
             countBefore = count;
             dueNanos = at.nanosIn(PERIOD_MILLIS);
+            level = nextLevel(level, perPeriod);
         }
+        return level;
+    }
+
+    static int nextLevel(int level, long perPeriod) {
+        return Math.clamp(level, logarithm(perPeriod), logarithm(perPeriod + perPeriod / 2));
+    }
+
+    private static int logarithm(long perPeriod) {
         return Long.SIZE - 1 - Long.numberOfLeadingZeros(perPeriod / UNIT_PER_PERIOD | 1);
     }
 }
