@@ -58,6 +58,7 @@ public final class Call {
     private int maxValueSize = 512 * 1024 * 1024;
     private int keptValueSize = Integer.MAX_VALUE;
     private TypeSettings typeSettings = TypeSettings.USUAL;
+    private KeyUses uses = _ -> null;
     private Request request = new Request();
     private ReplyWriter reply = new ReplyWriter();
     private int database;
@@ -108,6 +109,14 @@ public final class Call {
     /** Reads the monotonic clock. */
     public void startClock() {
         clockNanos = System.nanoTime();
+    }
+
+    public void uses(KeyUses known) {
+        uses = known;
+    }
+
+    public KeyUses uses() {
+        return uses;
     }
 
     public DataView data() {

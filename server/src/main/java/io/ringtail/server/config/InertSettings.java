@@ -10,15 +10,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Redis' settings for how it keeps collections in memory and frees them. They change no reply, and Ringtail does both
- * in its own way. Programs set them all the same, so {@code CONFIG SET} takes them and {@code CONFIG GET} gives them
- * back. Safe for concurrent use.
+ * Redis' settings for how it keeps collections in memory, frees them and rewrites its log. They change no reply, and
+ * Ringtail does all that in its own way. Programs set them all the same, so {@code CONFIG SET} takes them and
+ * {@code CONFIG GET} gives them back. Safe for concurrent use.
  */
 public final class InertSettings {
     /** These would have an effect in Redis, so they can only be read. */
     private static final Map<String, String> FIXED = Map.of("maxmemory-clients", "0", "replicaof", "", "slaveof", "");
 
     private final Map<String, String> values = new ConcurrentHashMap<>(Map.ofEntries(
+            Map.entry("aof-use-rdb-preamble", "yes"),
+            Map.entry("auto-aof-rewrite-percentage", "100"),
             Map.entry("hash-max-listpack-entries", "128"),
             Map.entry("hash-max-listpack-value", "64"),
             Map.entry("lazyfree-lazy-eviction", "no"),
@@ -54,11 +56,12 @@ public final class InertSettings {
         Map<String, String> own = new HashMap<>();
         Map<String, String> rest = new LinkedHashMap<>();
         changes.forEach((name, value) -> {
-            if (get(name) == null) {
+            String before = get(name);
+            if (before == null) {
                 rest.put(name, value);
                 return;
             }
-            SettingType type = current(name).startsWith("lazyfree")
+            SettingType type = before.equals("yes") || before.equals("no")
                     ? SettingType.yesNo() : SettingType.number(Long.MIN_VALUE, Long.MAX_VALUE, "COUNT");
             try {
                 String fixed = FIXED.get(name);

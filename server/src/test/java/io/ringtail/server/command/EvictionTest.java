@@ -8,6 +8,7 @@ import io.ringtail.cluster.topology.KeyspaceSyntax;
 import io.ringtail.server.clients.LocalCluster;
 import io.ringtail.server.process.Patience;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -104,6 +105,36 @@ class EvictionTest {
         client.ask("RT.KEYSPACE SET lfu: maxmemory 50k");
         awaitAtMost(30, client, 100, "lfu:#");
         assertThat(each(client, 20, "EXISTS lfu:often#")).isEqualTo(20);
+    }
+
+    @Test
+    void objectFreqCountsTheUsesOfAKeyOfACache() throws IOException {
+        client.ask("SET lru:counted v");
+        client.ask("SET uncounted v");
+        each(client, 9, "GET lru:counted");
+        // Counts halve now and then.
+        assertThat(Long.parseLong(client.ask("OBJECT FREQ lru:counted").substring(1))).isBetween(5L, 10L);
+        each(client, 600, "GET lru:counted");
+        assertThat(client.ask("OBJECT FREQ lru:counted")).isEqualTo(":255");
+        assertThat(client.ask("OBJECT FREQ uncounted")).contains("access frequency not tracked");
+    }
+
+    @Test
+    void objectIdletimeOfAKeyOfACacheCountsFromItsLastRead() throws IOException {
+        client.ask("SET lru:idle v");
+        alone.await("an idle key", () -> idleSeconds("lru:idle") >= 2);
+        long readNanos = System.nanoTime();
+        client.ask("GET lru:idle");
+        long idleSeconds = idleSeconds("lru:idle");
+        assertThat(idleSeconds).isLessThanOrEqualTo((System.nanoTime() - readNanos) / 1_000_000_000 + 1);
+    }
+
+    private long idleSeconds(String key) {
+        try {
+            return Long.parseLong(client.ask("OBJECT IDLETIME " + key).substring(1));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test

@@ -98,6 +98,30 @@ class InfoTest {
     }
 
     @Test
+    void settingsOfRedisWithoutEffectAreCheckedAndReadBack() throws IOException {
+        try (TestServer server = new TestServer();
+                RawClient client = new RawClient(server.port)) {
+            assertThat(client.ask("CONFIG", "SET", "aof-use-rdb-preamble", "no")).isEqualTo("+OK");
+            assertThat(client.ask("CONFIG", "SET", "aof-use-rdb-preamble", "7")).startsWith("-ERR CONFIG SET failed");
+            assertThat(client.ask("CONFIG", "GET", "aof-use-rdb-preamble")).contains("no");
+            assertThat(client.ask("CONFIG", "SET", "auto-aof-rewrite-percentage", "0")).isEqualTo("+OK");
+        }
+    }
+
+    @Test
+    void debugObjectDescribesCollectionsToo() throws IOException {
+        try (TestServer server = new TestServer();
+                RawClient client = new RawClient(server.port)) {
+            client.ask("SET", "number", "123");
+            client.ask("HSET", "hash", "field", "x".repeat(5000));
+            client.ask("RPUSH", "list", "x".repeat(100));
+            assertThat(client.ask("DEBUG", "OBJECT", "number")).contains(" encoding:int serializedlength:3 ");
+            assertThat(client.ask("DEBUG", "OBJECT", "hash")).containsPattern("hashtable serializedlength:5\\d{3} ");
+            assertThat(client.ask("DEBUG", "OBJECT", "list")).containsPattern("listpack serializedlength:[12]\\d{2} ");
+        }
+    }
+
+    @Test
     void commandsDescribeThemselvesWithTenElements() throws IOException {
         try (TestServer server = new TestServer();
                 RawClient client = new RawClient(server.port)) {

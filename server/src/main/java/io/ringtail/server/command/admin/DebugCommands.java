@@ -8,7 +8,6 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
-import io.ringtail.engine.record.Record;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
@@ -17,7 +16,7 @@ import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.HelpText;
-import io.ringtail.server.command.Numbers;
+import io.ringtail.server.command.data.InspectionCommands;
 import io.ringtail.server.command.data.ValueDigest;
 import io.ringtail.server.command.service.Services;
 import java.io.IOException;
@@ -32,7 +31,7 @@ final class DebugCommands {
     static void register(CommandTable table, Services services) {
         Command debug = table.container("debug").docs(GROUP, "1.0.0", "Depends on the subcommand", "For testing.", "");
         add(debug, "sleep", 3, DebugCommands::sleep, "Answers after a while.", "seconds").flags(WORKER);
-        add(debug, "object", 3, DebugCommands::object, "Describes a value.", "key")
+        add(debug, "object", 3, InspectionCommands::describe, "Describes a value.", "key")
                 .flags(READONLY)
                 .keys(2, 2, 1);
         add(debug, "digest-value", -2, ValueDigest::answer, "Answers Redis' checksum of each value.", "[key ...]")
@@ -86,19 +85,6 @@ final class DebugCommands {
             Thread.currentThread().interrupt();
         }
         call.reply().ok();
-    }
-
-    private static void object(Call call) {
-        Record record = call.record();
-        if (!call.data().read(call.key(2), record)) {
-            throw CommandException.NO_SUCH_KEY;
-        }
-        int size = record.valueSize();
-        boolean integer = Numbers.isLong(record.valueArray(), record.valueOffset(), size);
-        String encoding = integer ? "int" : size <= 44 ? "embstr" : "raw";
-        call.reply()
-                .simpleString("Value at:0x" + Long.toHexString(call.key(2).token()) + " refcount:1 encoding:" + encoding
-                        + " serializedlength:" + size + " lru:0 lru_seconds_idle:0");
     }
 
     private static void protocol(Call call) {

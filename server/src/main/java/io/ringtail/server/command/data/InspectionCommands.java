@@ -15,16 +15,18 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyUses;
 import io.ringtail.server.command.Numbers;
 
 /**
- * {@code OBJECT} and {@code MEMORY USAGE}. Stateless; each handler is confined to the thread that runs its call.
+ * {@code OBJECT}, {@code DEBUG OBJECT} and {@code MEMORY USAGE}. Stateless; each handler is confined to the thread that
+ * runs its call.
  *
  * <p>{@code OBJECT ENCODING} answers the encoding that Redis would choose after a {@code SET} of the value, because
- * clients look at it. Ringtail does not use these encodings. Accesses are not tracked, so the idle time is the time
- * since the last write.
+ * clients look at it. Ringtail does not use these encodings. Reads are followed only in caches. For other keys the
+ * idle time is the time since the last write.
  */
-final class InspectionCommands {
+public final class InspectionCommands {
     private static final CommandException NO_FREQUENCY =
             new CommandException("ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note"
                     + " that when switching between policies at runtime LRU and LFU data will take some time to adjust.");
@@ -32,6 +34,9 @@ final class InspectionCommands {
     private static final int MAX_EMBEDDED_SIZE = 44;
     /** Where the milliseconds begin in a hybrid logical time. */
     private static final int HLC_MILLIS_SHIFT = 16;
+
+    /** Redis counts in one byte. */
+    private static final int FREQUENCY_MAX = 255;
 
     private static final int SAMPLED_ELEMENTS = 8;
 
@@ -43,9 +48,9 @@ final class InspectionCommands {
         "ENCODING <key>",
         "    Name the form in which the value is kept.",
         "FREQ <key>",
-        "    Say how often the key is accessed; needs an LFU policy.",
+        "    Say how often a key of a cache was used lately.",
         "IDLETIME <key>",
-        "    Count the seconds since the key was last written.",
+        "    Count the seconds since the key was last written or, in a cache, used.",
         "REFCOUNT <key>",
         "    Count the references to the value.",
         "HELP",
@@ -115,14 +120,31 @@ final class InspectionCommands {
 
     private static void encoding(Call call) {
         if (read(call, call.part().bytes(0, MAX_EMBEDDED_SIZE - 1))) {
-            Record record = call.record();
-            if (record.showsCollection()) {
-                call.reply().bulk(encodingOfCollection(call));
-                return;
-            }
-            boolean integer = !record.isPart() && Numbers.isLong(record.valueArray(), record.valueOffset(), record.valueSize());
-            call.reply().bulk(integer ? "int" : record.wholeValueSize() <= MAX_EMBEDDED_SIZE ? "embstr" : "raw");
+            call.reply().bulk(encodingOfRead(call));
         }
+    }
+
+    private static String encodingOfRead(Call call) {
+        Record record = call.record();
+        if (record.showsCollection()) {
+            return encodingOfCollection(call);
+        }
+        boolean isInteger =
+                !record.isPart() && Numbers.isLong(record.valueArray(), record.valueOffset(), record.valueSize());
+        return isInteger ? "int" : record.wholeValueSize() <= MAX_EMBEDDED_SIZE ? "embstr" : "raw";
+    }
+
+    /** {@code DEBUG OBJECT}. */
+    public static void describe(Call call) {
+        Record record = call.record();
+        if (!call.data().read(call.key(2), record, call.part().bytes(0, MAX_EMBEDDED_SIZE - 1))) {
+            throw CommandException.NO_SUCH_KEY;
+        }
+        long idleSeconds = idleSecondsOfRead(call);
+        String encoding = encodingOfRead(call);
+        long bytes = record.showsCollection() ? bytesOfRead(call) : record.wholeValueSize();
+        call.reply().simpleString("Value at:0x" + Long.toHexString(call.key(2).token()) + " refcount:1 encoding:"
+                + encoding + " serializedlength:" + bytes + " lru:0 lru_seconds_idle:" + idleSeconds);
     }
 
     private static String encodingOfCollection(Call call) {
@@ -142,15 +164,25 @@ final class InspectionCommands {
 
     private static void freq(Call call) {
         if (read(call, ValuePart.NONE)) {
-            throw NO_FREQUENCY;
+            KeyUses.Use use = call.uses().of(call.key(2));
+            if (use == null) {
+                throw NO_FREQUENCY;
+            }
+            call.reply().integer(Math.min(FREQUENCY_MAX, use.count()));
         }
     }
 
     private static void idletime(Call call) {
         if (read(call, ValuePart.NONE)) {
-            long writtenAtMillis = call.record().hlc() >>> HLC_MILLIS_SHIFT;
-            call.reply().integer(Math.max(0, call.data().nowMillis() - writtenAtMillis) / 1000);
+            call.reply().integer(idleSecondsOfRead(call));
         }
+    }
+
+    private static long idleSecondsOfRead(Call call) {
+        long writtenAtMillis = call.record().maxHlc() >>> HLC_MILLIS_SHIFT;
+        KeyUses.Use use = call.uses().of(call.key(2));
+        long unusedMillis = use == null ? Long.MAX_VALUE : use.idleMillis();
+        return Math.clamp(call.data().nowMillis() - writtenAtMillis, 0, unusedMillis) / 1000;
     }
 
     private static void refcount(Call call) {
@@ -165,15 +197,17 @@ final class InspectionCommands {
                 throw CommandException.SYNTAX;
             }
         }
+        if (read(call, ValuePart.NONE)) {
+            call.reply().integer(bytesOfRead(call));
+        }
+    }
+
+    private static long bytesOfRead(Call call) {
         Key key = call.key(2);
         Record record = call.record();
-        if (call.data().read(key, record, ValuePart.NONE)) {
-            OpenTree tree = WholeTrees.open(call, key);
-            long bytes = (long) key.size() + record.size() - record.valueSize() + record.wholeValueSize();
-            call.reply().integer(tree != null ? tree.estimateBytes() : bytes + bytesOfElements(call, key));
-        } else {
-            call.reply().nullBulk();
-        }
+        OpenTree tree = WholeTrees.open(call, key);
+        long bytes = (long) key.size() + record.size() - record.valueSize() + record.wholeValueSize();
+        return tree != null ? tree.estimateBytes() : bytes + bytesOfElements(call, key);
     }
 
     /** About what the elements of a set or a hash take that have records of their own, judged by a few. */

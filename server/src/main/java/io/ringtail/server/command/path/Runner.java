@@ -53,6 +53,7 @@ final class Runner {
         this.messaging = services.messaging();
         this.call = call;
         this.usedKeys = new UsedKeys(services.metrics(), call);
+        call.uses(usedKeys);
         this.execution = call.execution();
         this.threadMetrics = services.metrics().newThread(services.table().indexed().size());
         this.scripts = new ScriptRuns(this, call, services.scripts());

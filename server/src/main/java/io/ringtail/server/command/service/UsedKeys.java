@@ -7,6 +7,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.command.KeyUses;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.RecentUse;
 import java.util.Objects;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Tells {@link HotKeys} of some commands, and {@link RecentUse} of all while there is one. Other commands cost one
  * count. One for each thread that runs commands; confined to it.
  */
-public final class UsedKeys {
+public final class UsedKeys implements KeyUses {
     /** Keys of one command that are sampled. */
     private static final int SAMPLED_MAX = 16;
     /** As in Redis, these look at a key without using it. */
@@ -44,6 +45,16 @@ public final class UsedKeys {
     /** The same on all nodes. */
     public static long hash(byte[] array, int offset, int size) {
         return MemberKeys.hash(array, offset, size);
+    }
+
+    @Override
+    public @Nullable Use of(Key key) {
+        RecentUse table = metrics.recentUse;
+        if (table == null || !table.follows(key.bytes(), key.userKeyOffset(), key.userKeySize())) {
+            return null;
+        }
+        RecentUse.Use use = table.find(hash(key.bytes(), key.userKeyOffset(), key.userKeySize()), call.clockNanos());
+        return use == null ? new Use(Long.MAX_VALUE, 0) : new Use(use.idleMillis(), use.count());
     }
 
     public void note(Command command, Request answered) {
@@ -73,7 +84,8 @@ public final class UsedKeys {
         String name = command.fullName();
         return call.session().noTouch()
                 ? name.equals("touch")
-                : !LOOKING.contains(name) && !name.startsWith("object|") && !name.startsWith("memory|");
+                : !LOOKING.contains(name) && !name.startsWith("object|") && !name.startsWith("memory|")
+                        && !name.startsWith("debug|");
     }
 
     private void noteKey(int index) {

@@ -1,0 +1,15 @@
+package io.ringtail.server.command;
+
+import io.ringtail.engine.record.Key;
+import org.jspecify.annotations.Nullable;
+
+/** What this node remembers of the commands on a key. An interface, so that handlers know no metrics. */
+@FunctionalInterface
+public interface KeyUses {
+
+    /** @param idleMillis {@link Long#MAX_VALUE} when no use is remembered */
+    record Use(long idleMillis, int count) {}
+
+    /** Null for a key that is in no cache: its uses are not followed. */
+    @Nullable Use of(Key key);
+}
