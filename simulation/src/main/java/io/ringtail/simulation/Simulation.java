@@ -58,8 +58,7 @@ public final class Simulation {
 
     /** These rely on what links promise: each message arrives once, and in its order. */
     private static final Set<MessageType> SENT_ONCE =
-            EnumSet.of(
-                    MessageType.FORWARD, MessageType.SUBMIT, MessageType.PROPOSE, MessageType.LOCK, MessageType.LEAD);
+            EnumSet.of(MessageType.FORWARD, MessageType.SUBMIT, MessageType.PROPOSE, MessageType.LOCK);
 
     private final SimulationOptions options;
     private final SimulatedWorld world;

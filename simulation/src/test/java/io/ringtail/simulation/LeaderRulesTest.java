@@ -181,6 +181,45 @@ class LeaderRulesTest {
     }
 
     @Test
+    void aNodeWithAFullDiskDoesNotEndAKeyByItsOwnClock() {
+        try (Stage stage = new Stage(Set.of())) {
+            String key = stage.keysLedBy(A).getFirst();
+            assertThat(stage.ask(A, "SET " + key + " held PX 60000")).isEqualTo("OK");
+            stage.fillDisk(C);
+            stage.setClockAhead(C, 120_000);
+            stage.pass(6000);
+            assertThat(List.of(stage.ask(C, "GET " + key), stage.ask(A, "GET " + key))).containsOnly("held");
+        }
+    }
+
+    @Test
+    void keysExpireForReadersWhileMostDisksStayFull() {
+        try (Stage stage = new Stage(Set.of())) {
+            assertThat(stage.ask(A, "SET key held PX 3000")).isEqualTo("OK");
+            stage.fillDisk(B);
+            stage.fillDisk(C);
+            stage.pass(6000);
+            assertThat(List.of(A, B, C)).extracting(node -> stage.ask(node, "GET key")).containsOnly("nil");
+        }
+    }
+
+    @Test
+    void anOldStatusThatArrivesLateHidesNoLeaderForGood() {
+        try (Stage stage = new Stage(Set.of())) {
+            List<String> keys = stage.keysLedBy(A);
+            stage.repeatStatuses(true);
+            stage.crash(A, 1000);
+            stage.pass(2000);
+            stage.repeatStatuses(false);
+            stage.pass(5000);
+            for (int node : List.of(A, B, C)) {
+                assertThat(stage.node(node).leftovers()).containsEntry("shards without a leader", 0L);
+                assertThat(keys).isNotEmpty().allMatch(key -> stage.ask(node, "SET " + key + " 1").equals("OK"));
+            }
+        }
+    }
+
+    @Test
     void aBorrowerThatHasLostItsLocksCommitsNothingBesideTheNextHolder() {
         play(Flaw.TERM_OUTLIVES_DOUBT, "1 [A-Z].*|0 .*", "1 1", (stage, keys) -> {
             stage.cut(B, C, true);

@@ -102,6 +102,15 @@ final class Stage implements AutoCloseable {
         cluster.suffer(new Fault(world.nowNanos(), Fault.Kind.CRASH, node, node, millis * MILLI, 0));
     }
 
+    /** Writes large values until the node has noticed. */
+    void fillDisk(int node) {
+        cluster.suffer(new Fault(world.nowNanos(), Fault.Kind.DISK_FULL, node, node, 600_000 * MILLI, 0));
+        for (int i = 0; !ask(node, "INFO persistence").contains("aof_last_write_status:err"); i++) {
+            assertThat(i).as("writes that fill the disk").isLessThan(1000);
+            String ignored = ask(0, "SET filling" + i + " " + "x".repeat(1000));
+        }
+    }
+
     /** Its first loop does nothing, and its links stay as they are. */
     void pause(int node, long millis) {
         node(node).entrance(0).loop().pause(millis * MILLI);
@@ -109,6 +118,11 @@ final class Stage implements AutoCloseable {
 
     void holdUpElections(boolean isSo) {
         world.network().lose(type -> isSo && type == MessageType.ELECT.code());
+    }
+
+    /** Each status arrives once more within two seconds, as one from a connection that has been replaced. */
+    void repeatStatuses(boolean isSo) {
+        world.network().duplicate(isSo ? 1 : 0, type -> type == MessageType.LEAD.code());
     }
 
     void setClockAhead(int node, long millis) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Records from this node's store do, if no entry came between them. Other replicas confirm them afterwards.
  *   <li>Fetched records do, if a second read of all finds the same versions. Otherwise the command takes locks.
  *   <li>A key that has expired may be alive by another node's clock. So the command goes to the leader, which
- *       deletes the key if it has expired there.
+ *       deletes the key if it has expired there. Only where disks stay full does this node's clock decide, so that
+ *       reads go on.
  * </ul>
  *
  * <p>One for each event loop; confined to it.
@@ -78,7 +79,7 @@ final class Moment {
         // In this order: a record shows what it holds at the moment asked for last.
         boolean wasLive = record.isLive(0);
         return !record.isLive(nowMillis) && wasLive && !key.hasSubkey() && !node.keepsSiblings(key)
-                && node.store().refusal() == null && !leadership.has(Flaw.END_NOT_WRITTEN);
+                && leadership.mayBeWritten(key) && !leadership.has(Flaw.END_NOT_WRITTEN);
     }
 
     /** The handler has ended. Restarts the command unless its reply may stand. */

@@ -39,6 +39,10 @@ final class Campaign {
     /** How long another replica has to be the better leader. Members do not see a death at the same moment. */
     private static final long OUTRANKED_MILLIS = 150;
 
+    /** How long shards are without a leader before all statuses are exchanged anew, at first and at most. */
+    private static final long RECHECK_MILLIS = 250;
+    private static final long RECHECK_MILLIS_MAX = 2000;
+
     /** A term of this node. */
     private static final class Office {
         final Council council;
@@ -67,7 +71,13 @@ final class Campaign {
     private Status announced = Status.UNKNOWN;
     private boolean isUnsettled = true;
     private boolean looksAtLocksSoon;
+    private boolean wantsAllStatuses;
     private int lostInRow;
+
+    /** 0 while every shard has a leader. */
+    private long recheckMillis;
+
+    private long recheckNanos;
     private long durablePosition;
     private long slowFromNanos;
 
@@ -85,10 +95,30 @@ final class Campaign {
             return;
         }
         at.loop.schedule(this::tick, TICK_MILLIS);
-        if (isUnsettled || !own.equals(status(own.claims()))) {
+        if (recheckMillis > 0 && at.isPast(recheckNanos)) {
+            recheck();
+        } else if (isUnsettled || !own.equals(status(own.claims()))) {
             plan();
         }
         leftovers.look();
+        node.unfit.pass(at.loop.nanoTime());
+    }
+
+    /**
+     * A status is told only when it changes. But a connection that has been replaced can still deliver an older one,
+     * which hides the claims of the latest.
+     */
+    private void recheck() {
+        recheckIn(Math.min(RECHECK_MILLIS_MAX, 2 * recheckMillis));
+        informed.clear();
+        wantsAllStatuses = true;
+        plan();
+        wantsAllStatuses = false;
+    }
+
+    private void recheckIn(long millis) {
+        recheckMillis = millis;
+        recheckNanos = at.nanosIn(millis);
     }
 
     void linkChanged(long memberId) {
@@ -166,6 +196,7 @@ final class Campaign {
         node.unapplied.ignore(!node.isActive || node.has(Flaw.READ_PASSES_ENTRY));
         own = status(List.of());
         if (node.ringView.ring().isAlone() && offices.isEmpty() && node.log.isEmpty) {
+            recheckMillis = 0;
             return;
         }
         Shards shards = node.shards();
@@ -173,6 +204,7 @@ final class Campaign {
         node.locked(() -> learn(shards, statuses.values()));
         statuses.keySet().retainAll(own.reached());
         statuses.put(node.selfId, own);
+        node.unfit.look(statuses, at.loop.nanoTime());
         Choice choice = new Choice(statuses);
         offices.entrySet().removeIf(each -> !keeps(shards, each.getKey(), each.getValue(), choice));
         List<Claim> claims = offices.values().stream().map(office -> office.claim).toList();
@@ -181,6 +213,11 @@ final class Campaign {
         Routes routes = new Routes(node.shardCount());
         forEachClaim(shards, statuses.values(), routes::add);
         node.routes = routes;
+        if (node.leaderlessCount() == 0) {
+            recheckMillis = 0;
+        } else if (recheckMillis == 0) {
+            recheckIn(RECHECK_MILLIS);
+        }
         announce();
         statuses.forEach((member, status) -> tellIfDeposed(shards, member, status));
         stand(shards, shards.seats.stream()
@@ -279,7 +316,7 @@ final class Campaign {
         int size = message.size();
         for (long member : own.reached()) {
             message.truncate(size);
-            message.writeBoolean(!node.statuses.containsKey(member));
+            message.writeBoolean(wantsAllStatuses || !node.statuses.containsKey(member));
             if (informed.contains(member) || at.calls.tell(member, message)) {
                 informed.add(member);
             } else {

@@ -8,6 +8,7 @@ import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.engine.Store;
+import io.ringtail.engine.record.Key;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ public final class Leadership {
     /** The latest that each member has told. */
     final Map<Long, Status> statuses = new ConcurrentHashMap<>();
 
+    final UnfitMembers unfit = new UnfitMembers();
     final AtomicLong proposalIds;
     volatile Routes routes = new Routes(0);
     volatile boolean isActive;
@@ -135,6 +137,11 @@ public final class Leadership {
     /** Whether commands go through leaders: no member is known to be too old for that. */
     public boolean isActive() {
         return isActive;
+    }
+
+    /** False when most replicas of a key have taken no writes for long, as with full disks. */
+    public boolean mayBeWritten(Key key) {
+        return shards().seat(key).council().hasMajority(member -> !unfit.isLasting(member));
     }
 
     public Routes routes() {

@@ -7,8 +7,8 @@ import io.ringtail.cluster.message.ProtocolVersion;
  * change threads. Confined to the loop.
  *
  * <p>Messages of one link arrive in the order they were sent, each whole and once, or the link breaks; after it broke,
- * nothing that was sent on it and not answered ever will be ({@link TransportListener#linkDown}). What is queued for a
- * peer is bounded in bytes.
+ * nothing that was sent on it and not answered ever will be ({@link TransportListener#linkDown}). A request of a broken
+ * link may still arrive, even after those of the next link. What is queued for a peer is bounded in bytes.
  */
 public interface Transport {
     /**

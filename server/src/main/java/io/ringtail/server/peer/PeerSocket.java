@@ -436,7 +436,15 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     void fail(String reason) {
         if (!closing) {
             network.warnings().warn("closing the connection with {}: {}", this, reason);
+            dropUnsent();
             close();
+        }
+    }
+
+    /** The system would go on sending after the close, and old messages would arrive behind those of the next link. */
+    private void dropUnsent() {
+        if (isEstablished() && channel.isActive()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
         }
     }
 

@@ -7,6 +7,7 @@ import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Member;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -400,6 +401,24 @@ class HostilePeersTest {
         }
         assertThat(log.warned("closing the connection with node 000000000007 at ")).isTrue();
         assertOthersGoOn();
+    }
+
+    @Test
+    void aLinkThatIsGivenUpDeliversNothingLater() throws IOException {
+        PeerNode a = pair(PeerNode.impatient(1, 1000, 3000, 4 << 20));
+        try (ServerSocket listening = new ServerSocket()) {
+            listening.setReceiveBufferSize(4 << 10);
+            listening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            a.network.contact("127.0.0.1", listening.getLocalPort());
+            try (RawPeer peer = RawPeer.accept(listening).admit(STRANGER)) {
+                await().until(() -> a.control.isUp(STRANGER));
+                // More than the peer's system takes, and less than the sender's.
+                String text = "x".repeat(30_000);
+                assertThat(a.control.ask(STRANGER, text)).isEqualTo(1);
+                await().until(() -> a.control.count("down " + STRANGER) == 1);
+                assertThat(peer.drain()).isLessThan(text.length());
+            }
+        }
     }
 
     @Test
