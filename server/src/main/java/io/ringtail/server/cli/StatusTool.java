@@ -17,7 +17,16 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Shows a running cluster: what is wrong, what is under way, nodes, hot and big keys.",
-        footer = "Exits with 2 if something is critical, and with 1 if the node cannot be asked.")
+        footer = {
+            "",
+            "Columns of a node:",
+            "  ANSWERS  how long other nodes wait for it",
+            "  CMD/S    commands of its own clients; work as a replica does not count",
+            "  BUSY     the part of the time in which its event loops work",
+            "  OWNS     its share of the ring; a new node gets it when it is filled",
+            "",
+            "Exits with 2 if something is critical, and with 1 if the node cannot be asked."
+        })
 final class StatusTool extends Tool {
     private static final int CRITICAL = 2;
     private static final long WATCH_NANOS = 2_000_000_000L;

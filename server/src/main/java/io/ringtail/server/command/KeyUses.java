@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface KeyUses {
 
-    /** @param idleMillis {@link Long#MAX_VALUE} when no use is remembered */
+    /** When no use is remembered, the idle time is {@link Long#MAX_VALUE}. */
     record Use(long idleMillis, int count) {}
 
     /** Null for a key that is in no cache: its uses are not followed. */

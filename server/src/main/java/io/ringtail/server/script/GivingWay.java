@@ -9,6 +9,7 @@ import java.util.List;
  * Keeps one long script from taking time away from event loops: it offers its processor often, and has its garbage
  * {@linkplain EarlyCollections collected in small portions}. Confined to the script's thread.
  */
+@SuppressWarnings("ThreadPriorityCheck") // yielding is a courtesy, on which no result depends
 public final class GivingWay {
     private static final long YIELD_NANOS = 200_000;
     private static final List<GarbageCollectorMXBean> COLLECTORS = ManagementFactory.getGarbageCollectorMXBeans();

@@ -64,7 +64,7 @@ public final class StatusScreen {
     }
 
     private void lists(Status status) {
-        table("HOT KEY|>DB|>CMD/S|MOSTLY AT", status.hotKeys().stream().limit(LISTED)
+        table("HOT KEY|>DB|>CMD/S|MOSTLY VIA", status.hotKeys().stream().limit(LISTED)
                 .map(key -> List.of(key.name(), "" + key.database(), Shown.count(key.perSecond()), key.node())));
         String searched = status.searchedPercent() < 100 ? " (" + status.searchedPercent() + " % searched)" : "";
         table("BIG KEY" + searched + "|>DB|>SIZE|TYPE", status.bigKeys().stream().limit(LISTED)

@@ -100,7 +100,7 @@ function showPlots({nodes}) {
 function showLists(status) {
   const named = {'Key': key => code(key.name), 'DB': key => key.database};
   put('#hot', table(status.hotKeys, 'No key stands out.',
-    {...named, 'Commands/s': key => count(key.perSecond), 'Mostly at': key => key.node}));
+    {...named, 'Commands/s': key => count(key.perSecond), 'Mostly via': key => key.node}));
   put('#searched', status.searchedPercent < 100 ? `${percent(status.searchedPercent)} searched` : '');
   put('#big', table(status.bigKeys, 'No keys found.',
     {...named, 'Type': key => key.type, 'Size': key => bytes(key.bytes)}));

@@ -208,6 +208,8 @@ final class InfoCommand {
                 .add("maxmemory", services.eviction().bytesMax())
                 .add("maxmemory_human", human(services.eviction().bytesMax()))
                 .add("maxmemory_policy", services.eviction().policy().text())
+                // Deleted data leave the disk by compaction. No object waits to be freed.
+                .add("lazyfree_pending_objects", 0)
                 .add("mem_fragmentation_ratio",
                         String.format(Locale.ROOT, "%.2f", now.residentBytes() / (double) Math.max(1, now.usedBytes())))
                 .add("mem_fragmentation_bytes", now.residentBytes() - now.usedBytes())
