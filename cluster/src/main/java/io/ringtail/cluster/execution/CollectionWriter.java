@@ -59,7 +59,8 @@ final class CollectionWriter {
          */
         void read(Key key, Context seen, Record state);
 
-        void write(Key key, Record record);
+        /** @param isWhole whether the record has all of the state that {@link #read} has found */
+        void write(Key key, Record record, boolean isWhole);
 
         /** {@link #read} of the header; which record has it now. */
         default Record readHeader(Key key, Context seen, Record spare) {
@@ -67,10 +68,8 @@ final class CollectionWriter {
             return spare;
         }
 
-        /** The same of a header that was made of the state that {@link #read} has found. */
-        default void writeHeader(Key key, Record whole) {
-            write(key, whole);
-        }
+        /** Writes a header that was made of the state that {@link #readHeader} has found. */
+        void writeHeader(Key key, Record whole);
 
         /**
          * Sees to it that an element has a record of its own.
@@ -146,11 +145,13 @@ final class CollectionWriter {
         }
         for (int i = 0; i < changes.count(); i++) {
             changes.key(i, elementKey, key);
+            boolean isWhole = false;
             if (hasOutside) {
                 // A sole element has just been read.
                 if (changes.count() > 1 || heldBefore > 0) {
                     place.read(elementKey, seenOfElement, element);
                 }
+                isWhole = !element.hasCounts();
                 Record ignored = header.withoutVoidCounts(element);
                 header.withoutVoidCounts(seenOfElement);
             } else {
@@ -161,7 +162,9 @@ final class CollectionWriter {
                 Record ignored = element.merge(moved).detach();
                 seenOfElement.merge(seenOfMoved.of(moved));
             }
-            place.write(elementKey, change(hlc, changes, i));
+            changeElement(hlc, changes, i);
+            boolean isCrowded = element.isCausal() && element.causal().actorCount() > Record.MAX_ACTORS;
+            place.write(elementKey, isCrowded ? element.prune(Record.MAX_ACTORS) : element, isWhole && !isCrowded);
         }
         if (counts) {
             place.writeHeader(key, header);
@@ -219,7 +222,7 @@ final class CollectionWriter {
         return header.maxHlc();
     }
 
-    private Record change(long hlc, ElementChanges changes, int index) {
+    private void changeElement(long hlc, ElementChanges changes, int index) {
         switch (changes.kind(index)) {
             case PUT -> changes.putInto(index, element, hlc, actor, seenOfElement);
             case REMOVE -> {
@@ -229,7 +232,6 @@ final class CollectionWriter {
                 Record ignored = element.increment(hlc, actor, changes.delta(index), changes.isThere(index));
             }
         }
-        return element.isCausal() && element.causal().actorCount() > Record.MAX_ACTORS ? element.prune(Record.MAX_ACTORS) : element;
     }
 
     private static long later(long a, long b) {

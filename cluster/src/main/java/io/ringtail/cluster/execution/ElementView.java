@@ -124,8 +124,9 @@ final class ElementView implements CollectionWriter.Place {
     }
 
     @Override
-    public void write(Key key, Record record) {
-        overlay.write(key, record, false);
+    public void write(Key key, Record record, boolean isWhole) {
+        // Only then is the store still as it was read, and need not merge.
+        overlay.write(key, record, isWhole && overlay.commitsAtOnce());
     }
 
     @Override
@@ -136,10 +137,10 @@ final class ElementView implements CollectionWriter.Place {
     @Override
     public boolean put(Key key, Record element) {
         if (overlay.commitsAtOnce()) {
-            write(key, element);
+            write(key, element, false);
         } else if (overlay.isAlone) {
             overlay.read(key, probe, ValuePart.ALL);
-            write(key, probe.merge(element));
+            write(key, probe.merge(element), false);
         }
         return mayLeaveHeader;
     }

@@ -85,7 +85,8 @@ final class Growth {
         own.merge(held);
         // What a clock far ahead has written stays in the header.
         if (!node.clock().isTooFarAhead(own.maxHlc())) {
-            place.write(element, own.addTombstone(node.clock().tickAbove(own.maxHlc()), node.store().actor(), NOTHING));
+            long hlc = node.clock().tickAbove(own.maxHlc());
+            place.write(element, own.addTombstone(hlc, node.store().actor(), NOTHING), false);
         }
         return false;
     }

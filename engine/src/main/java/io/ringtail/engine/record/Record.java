@@ -587,6 +587,11 @@ public final class Record {
         }
     }
 
+    /** Whether anybody has incremented it. */
+    public boolean hasCounts() {
+        return causal && !state().context.counts.isEmpty();
+    }
+
     /**
      * Whether {@code member}, of the collection whose header this is, may as well not be there: all that it says, and
      * all that it hides, is void by this header and every one that it is merged into.
