@@ -15,6 +15,8 @@
 
 # Options that the training run and every later one must share, or the cache of classes does not fit.
 shared_flags=(-XX:+UseSerialGC)
+# Many survivors move to the old generation soon. Else each collection copies megabytes of a script's tables again.
+shared_flags+=(-XX:TargetSurvivorRatio=10)
 # With less inlining the compiler needs 40 % less time, and the code is as fast.
 shared_flags+=(-XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9)
 # Memory that has not been touched before costs a page fault for every 4 KiB, and a collection meets a lot of it at once. The JVM would warn where there are no huge pages to have.

@@ -41,6 +41,7 @@ public final class ServerUnderTest implements Closeable {
             "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "-XX:+UseSerialGC",
+            "-XX:TargetSurvivorRatio=10",
             "-XX:InlineSmallCode=1000",
             "-XX:MaxInlineLevel=9",
             "-XX:+ExitOnOutOfMemoryError");
