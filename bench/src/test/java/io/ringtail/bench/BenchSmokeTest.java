@@ -73,7 +73,7 @@ class BenchSmokeTest {
     @Test
     void aClusterIsDriven() {
         Run run = bench(
-                "cluster", "--rounds", "1", "--seconds", "0.3", "--warmup-seconds", "0.1", "--keys", "2000", "--clients", "5",
+                "cluster", "--rounds", "1", "--seconds", "0.3", "--warmup-seconds", "0", "--keys", "2000", "--clients", "5",
                 "--only", "set-p16,get", "--systems", "cluster,redis", "--spread", "--server-core", "-1", "--driver-core", "-1",
                 "--memory-limit", "64");
         assertThat(run.code).as(run.output).isZero();

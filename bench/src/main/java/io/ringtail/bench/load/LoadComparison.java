@@ -18,8 +18,9 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>A round starts each server anew and fills it; then, row by row, each server in turn is warmed up with the row's
  * load until its compilers rest. Then they take turns of a quarter of a second, while the others are stopped (SIGSTOP),
- * because the speed of a virtual machine changes from second to second. All turns count, also those with a flush. Each
- * round has its own luck with compilers and memory. Confined to one thread, which is the driver's.
+ * because the speed of a virtual machine changes from second to second. Once the compilers rest again all turns
+ * count, also those with a flush. Each round has its own luck with compilers and memory. Confined to one thread,
+ * which is the driver's.
  */
 public final class LoadComparison {
     private static final int FILL_PIPELINE = 64;
@@ -30,6 +31,7 @@ public final class LoadComparison {
     private static final double COMPILING_MAX = 0.08;
 
     private static final int WARM_UPS_MAX = 12;
+    private static final int REHEARSALS_MAX = 5;
 
     /**
      * What is asked. Immutable.
@@ -159,22 +161,47 @@ public final class LoadComparison {
                 warmUp(server, load.awaiting(server.replicasAwaited()));
                 pauseIfMany(server, servers.size());
             }
-            Map<String, LoadFigures> sums = new LinkedHashMap<>();
-            for (int turn = 0; turn < turns; turn++) {
-                for (SystemUnderTest server : (round + turn) % 2 == 1 ? servers : servers.reversed()) {
-                    resumeIfMany(server, servers.size());
-                    LoadFigures figures = measure(server, load.awaiting(server.replicasAwaited()));
-                    sums.merge(server.name(), figures, LoadFigures::then);
-                    pauseIfMany(server, servers.size());
-                }
+            if (servers.size() > 1 && plan.warmupSeconds > 0) {
+                rehearse(servers, load);
             }
-            sums.forEach((name, figures) -> {
+            takeTurns(round % 2 == 1 ? servers : servers.reversed(), load, turns).forEach((name, figures) -> {
                 measured.computeIfAbsent(row, unused -> new LinkedHashMap<>())
                         .computeIfAbsent(name, unused -> new ArrayList<>())
                         .add(figures);
                 out.printf(Locale.ROOT, "round %d, %s, %s: %s%n", round, row.name(), name, oneLine(figures));
             });
             out.flush();
+        }
+    }
+
+    private Map<String, LoadFigures> takeTurns(List<SystemUnderTest> servers, Load load, int turns) throws IOException {
+        Map<String, LoadFigures> sums = new LinkedHashMap<>();
+        for (int turn = 0; turn < turns; turn++) {
+            for (SystemUnderTest server : turn % 2 == 0 ? servers : servers.reversed()) {
+                resumeIfMany(server, servers.size());
+                LoadFigures figures = measure(server, load.awaiting(server.replicasAwaited()));
+                sums.merge(server.name(), figures, LoadFigures::then);
+                pauseIfMany(server, servers.size());
+            }
+        }
+        return sums;
+    }
+
+    /** Being stopped leads a server into branches that its compiled code lacks. So the first turns do not count. */
+    private void rehearse(List<SystemUnderTest> servers, Load load) throws IOException {
+        int turns = (int) Math.ceil(plan.warmupSeconds / TURN_SECONDS);
+        for (int i = 0; i < REHEARSALS_MAX; i++) {
+            double before = servers.stream().mapToDouble(SystemUnderTest::compilerSeconds).sum();
+            Map<String, LoadFigures> ignored = takeTurns(servers, load, turns);
+            for (SystemUnderTest server : servers) {
+                server.resume();
+                awaitCompiled(server);
+                server.pause();
+            }
+            double compiled = servers.stream().mapToDouble(SystemUnderTest::compilerSeconds).sum() - before;
+            if (compiled < COMPILING_MAX * plan.warmupSeconds) {
+                return;
+            }
         }
     }
 
