@@ -79,7 +79,7 @@ public final class Key {
 
     /** Makes this the internal key that stands encoded in {@code encoded[offset, offset + length)}. */
     public Key setEncoded(byte[] encoded, int offset, int length) {
-        // From the source: reading the copy would stall the processor until all earlier stores are in its cache.
+        // From the source: a read of the copy may have to wait for the stores that have just made it.
         token = (long) LONG.get(encoded, offset);
         userKeyOffset = userKeyOffset(encoded, offset) - offset;
         userKeySize = userKeySize(encoded, offset);

@@ -10,6 +10,6 @@ public interface KeyUses {
     /** When no use is remembered, the idle time is {@link Long#MAX_VALUE}. */
     record Use(long idleMillis, int count) {}
 
-    /** Null for a key that is in no cache: its uses are not followed. */
+    /** Null for a key that is in no LRU or LFU cache: its uses are not followed. */
     @Nullable Use of(Key key);
 }
