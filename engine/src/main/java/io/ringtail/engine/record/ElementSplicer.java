@@ -62,13 +62,12 @@ final class ElementSplicer {
             }
             int spare = made.bytes == arrays[0] ? 1 : 0;
             beginTarget(spare, made.size + change.nameSize + change.valueSize + GROWTH_BYTES_MAX);
-            if (cursor.find(change.nameArray, change.nameOffset, change.nameSize)) {
+            if (made.findAgain(cursor, change.nameArray, change.nameOffset, change.nameSize)) {
                 replace(change);
             } else {
                 append(change);
             }
-            made.bytes = target;
-            made.size = targetSize;
+            made.set(target, targetSize, made.typeOffset, made.countOffset, made.count);
         }
         header.context.type |= Context.ADDS;
         members.raise(actor, hlc);

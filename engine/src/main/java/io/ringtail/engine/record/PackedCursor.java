@@ -91,6 +91,17 @@ final class PackedCursor {
         return findNext(name, from, size);
     }
 
+    /** Moves to the element at an offset, and tells whether it has a name. */
+    boolean isAt(int elementOffset, int versionBeforeOffset, byte[] name, int from, int size) {
+        endOffset = elementOffset;
+        versionOffset = versionBeforeOffset;
+        return next() && isNamed(name, from, size);
+    }
+
+    private boolean isNamed(byte[] name, int from, int size) {
+        return Arrays.equals(bytes, nameOffset, nameOffset + nameSize, name, from, from + size);
+    }
+
     /** Whether several elements have a name. Moves this cursor. */
     boolean isRepeated(byte[] name, int from, int size) {
         return find(name, from, size) && findNext(name, from, size);
@@ -108,7 +119,7 @@ final class PackedCursor {
             if (!next()) {
                 return false;
             }
-            if (Arrays.equals(bytes, nameOffset, nameOffset + nameSize, name, from, from + size)) {
+            if (isNamed(name, from, size)) {
                 return true;
             }
         }

@@ -23,7 +23,13 @@ final class PackedHeader {
     /** How many elements are packed; 0 when this is not in use. */
     int count;
 
+    /** Where a command has found an element last, and the version of the element before; 0 for nowhere. */
+    private int foundOffset;
+
+    private int foundBehindVersionOffset;
+
     void set(byte[] bytes, int size, int typeOffset, int countOffset, int count) {
+        this.foundOffset = 0;
         this.bytes = bytes;
         this.size = size;
         this.typeOffset = typeOffset;
@@ -33,6 +39,8 @@ final class PackedHeader {
 
     void copy(PackedHeader other) {
         set(other.bytes, other.size, other.typeOffset, other.countOffset, other.count);
+        foundOffset = other.foundOffset;
+        foundBehindVersionOffset = other.foundBehindVersionOffset;
     }
 
     void clear() {
@@ -48,5 +56,17 @@ final class PackedHeader {
     /** Puts a cursor before the first element. */
     void begin(PackedCursor cursor) {
         cursor.begin(bytes, firstOffset(), size);
+    }
+
+    /** Notes where a cursor stands: a command that finds an element often goes on to replace it. */
+    void found(PackedCursor cursor) {
+        foundOffset = cursor.offset;
+        foundBehindVersionOffset = cursor.previousVersionOffset;
+    }
+
+    /** {@link PackedCursor#find} of a name that is not repeated. Looks first where an element was found last. */
+    boolean findAgain(PackedCursor cursor, byte[] name, int from, int nameSize) {
+        return foundOffset != 0 && cursor.isAt(foundOffset, foundBehindVersionOffset, name, from, nameSize)
+                || cursor.find(name, from, nameSize);
     }
 }

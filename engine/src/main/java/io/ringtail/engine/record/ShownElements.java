@@ -110,7 +110,11 @@ public final class ShownElements {
     /** Moves to the element of a name; false when there is none. A walk has to begin anew with {@link #of} then. */
     public boolean find(byte[] name, int offset, int size) {
         if (isPacked && !(mayRepeat && packed.isRepeated(name, offset, size))) {
-            return packed.find(name, offset, size) && showPacked();
+            if (!packed.find(name, offset, size)) {
+                return false;
+            }
+            header().packed.found(packed);
+            return showPacked();
         }
         isPacked = false;
         Elements elements = header().elements();
