@@ -313,6 +313,7 @@ final class Proposal {
 
     private void end(Fate fate, String error) {
         at.memory.add(-body.length);
+        at.proposer.stragglers.ended(listeners.size());
         for (int i = 0; i < listeners.size(); i++) {
             listeners.get(i).ended(fate, error);
         }

@@ -22,6 +22,8 @@ public final class Proposer {
 
     private static final long FORGET_MILLIS = 20;
 
+    final Stragglers stragglers = new Stragglers();
+
     private final Leaders at;
     private final List<Proposal> open = new ArrayList<>();
     private final ArrayDeque<MessageWriter> spare = new ArrayDeque<>();
@@ -42,8 +44,9 @@ public final class Proposer {
         return draft.begin(shards, level);
     }
 
-    /** Has an entry proposed when the present turn ends. The listener is not told from within this call. */
+    /** Has an entry proposed when this turn or the next ends. The listener is not told from within this call. */
     public void propose(Draft entry, EntryListener listener) {
+        stragglers.opened();
         for (int i = open.size() - 1; i >= 0 && entry.council != null; i--) {
             if (open.get(i).isLike(entry) && open.get(i).draft.size() < PROPOSAL_BYTES) {
                 open.get(i).add(entry, listener);
@@ -58,6 +61,11 @@ public final class Proposer {
     void endTurn() {
         if (forgetsInTurn) {
             sendForgotten();
+        }
+        if (stragglers.waitForNextTurn()) {
+            // So that there is a next turn, also if no client brings one about.
+            at.later(0, () -> {});
+            return;
         }
         for (int i = 0; i < open.size(); i++) {
             open.get(i).begin();
