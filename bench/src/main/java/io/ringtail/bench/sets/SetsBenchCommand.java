@@ -207,21 +207,22 @@ public final class SetsBenchCommand implements Callable<Integer> {
         for (int done = 0; done < operations; done += TURN) {
             int[] numbers = random.ints(TURN, 0, count).toArray();
             long begin = System.nanoTime();
-            change(execution, () -> {
-                for (int number : numbers) {
-                    operate(members, kind, set, number);
-                }
-            });
+            change(execution, () -> operateInSeries(execution, members, kind, set, numbers));
             nanos += System.nanoTime() - begin;
             if (kind == Kind.REMOVE) {
-                change(execution, () -> {
-                    for (int number : numbers) {
-                        operate(members, Kind.ADD, set, number);
-                    }
-                });
+                change(execution, () -> operateInSeries(execution, members, Kind.ADD, set, numbers));
             }
         }
         return nanos / 1e3 / operations;
+    }
+
+    /** Each is a command of its own, as in a server. */
+    private void operateInSeries(Execution execution, OpenCollection members, Kind kind, Key set, int[] numbers) {
+        for (int number : numbers) {
+            operate(members, kind, set, number);
+            execution.next();
+            execution.admit(true);
+        }
     }
 
     private void operate(OpenCollection members, Kind kind, Key set, int number) {

@@ -230,17 +230,28 @@ public final class Execution implements AutoCloseable {
                 && !client.unsettled.hasReads() && !client.unsettled.hasBarrier()));
     }
 
-    /** Whether anything was committed since {@link #enter}. */
+    /** Whether anything was committed since {@link #enter} or {@link #next}. */
     public boolean hasCommitted() {
         return overlay.hasCommitted;
     }
 
-    /** Leaves the exclusive section, and drops what is not committed. Returns whether anything was committed. */
-    public boolean exit() {
+    /** Ends a command as {@link #exit} does, but stays in the section for the client's next one. */
+    public void next() {
+        boolean ignored = endCommand();
+        section.unpin();
+    }
+
+    private boolean endCommand() {
         boolean hasCommitted = overlay.end();
         if (hasCommitted && client.synced.changedHere()) {
             changed.add(client.synced);
         }
+        return hasCommitted;
+    }
+
+    /** Leaves the exclusive section, and drops what is not committed. Returns whether anything was committed. */
+    public boolean exit() {
+        boolean hasCommitted = endCommand();
         boolean appends = storeCommit.hasMuchPending();
         if (section.exit() && section.mayBlock) {
             storeSource.members.forgetAhead();

@@ -98,6 +98,10 @@ final class Section {
         isPinned = true;
     }
 
+    void unpin() {
+        isPinned = false;
+    }
+
     boolean mayWait() {
         return mayBlock || isPinned;
     }

@@ -407,8 +407,10 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
                     turnReads.add(next, answeredInTurn);
                 }
                 answered(mark);
-                if (next == request && state == State.SERVING) {
+                if (next == request && state == State.SERVING && decoder.bufferedBytes() > 0) {
+                    replyMemory.begins(request);
                     answeredInTurn += context.dispatcher.runLike(session, request, decoder, reply);
+                    replyMemory.forget();
                 }
                 context.usher.makeOffers();
             }

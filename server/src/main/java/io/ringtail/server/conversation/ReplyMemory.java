@@ -56,6 +56,12 @@ final class ReplyMemory implements BufferMemory {
         return missingBytes > 0;
     }
 
+    /** A series has ended. A read of it that has found no memory runs next by itself, and asks again. */
+    void forget() {
+        running = null;
+        missingBytes = 0;
+    }
+
     /** Whether a request that is to be run again has to wait still. */
     boolean isMissing() {
         if (missingBytes > 0 && ++looks < LOOKS && !budget.hasRoomFor(missingBytes)) {

@@ -53,11 +53,10 @@ public final class Dispatcher {
     private final Batch batch;
     private final RequestPreview fetchPreview = new RequestPreview(FETCHED_AHEAD_MAX);
     private final LookAhead ahead;
-    private final SetSeries series;
-    private final @Nullable Command set;
+    private final Series series;
     private final RequestPreview nextPreview = new RequestPreview(1);
 
-    /** The command of the last request, if its like may follow in a batch. */
+    /** The command of the last request, if its like may follow in a batch or a series. */
     private @Nullable Command batched;
     private final ScriptThreads scriptThreads;
     private long startNanos;
@@ -73,8 +72,7 @@ public final class Dispatcher {
         placement = new Placement(table, call, runner, new Delegation(table, call));
         batch = new Batch(services, runner, call);
         ahead = new LookAhead(table, call);
-        series = new SetSeries(runner, ahead);
-        set = table.resolve(Request.of("SET".getBytes(StandardCharsets.US_ASCII)));
+        series = new Series(runner, ahead);
         call.keeps(services.data().memory().valueBytesMax());
         services.configuration().whenChanged(Settings.PROTO_MAX_BULK_LEN, settings ->
                 call.limits(settings.integer(Settings.DATABASES), settings.integer(Settings.PROTO_MAX_BULK_LEN)));
@@ -202,7 +200,7 @@ public final class Dispatcher {
             Outcome inCluster = session.state().unsettled.isEmpty() ? Outcome.MAY_WAIT : Outcome.BEHIND;
             return isDistributed ? inCluster : runOrWait(command, session, request, reply);
         }
-        boolean hasLike = command == set ? request.count() == 3 : command.batched() != null && !isDistributed;
+        boolean hasLike = command.batched() == null ? series.takes(command, request) : !isDistributed;
         if (hasLike && session.connection().mayWait()) {
             batched = command;
         }
@@ -211,13 +209,13 @@ public final class Dispatcher {
                 : placement.runHere(command, session, request, reply);
     }
 
-    /** Runs the like of the request that was just answered: see {@link Batch}, {@link SetSeries}. Returns how many. */
+    /** Runs the like of the request that was just answered: see {@link Batch}, {@link Series}. Returns how many. */
     public int runLike(Session session, Request answered, RequestDecoder decoder, ReplyWriter reply) {
         Command command = batched;
         if (command == null) {
             return 0;
         }
-        return command == set
+        return command.batched() == null
                 ? series.run(command, session, answered, decoder, reply)
                 : batch.run(command, session, answered, decoder, reply);
     }
@@ -245,9 +243,7 @@ public final class Dispatcher {
 
     /** For a command that was {@linkplain Session#isTrying run in tries or parts}, when it is answered. */
     public void logIfSlow(Session session, Request request, long nanos) {
-        if (services.slowLog().wants(nanos)) {
-            services.slowLog().add(nanos, SlowLogArguments.of(request), session.peer(), session.name());
-        }
+        runner.logIfSlow(session, request, nanos);
     }
 
     private Outcome reject(Session session, ReplyWriter reply, @Nullable Command command, String error) {

@@ -91,10 +91,7 @@ final class Runner {
             error = errorOf(command, e);
             reply.error(error);
         } finally {
-            if (call.record().tailSize() > KEPT_VALUE_BYTES) {
-                // The next command may be long in coming, and others need the memory.
-                byte[] ignored = call.record().clear().ownArray(0);
-            }
+            releaseLargeValue();
         }
         session.state().endSuspension();
         call.startClock();
@@ -104,6 +101,13 @@ final class Runner {
             MonitorFeed.send(services, session, request);
         }
         return null;
+    }
+
+    /** The next command may be long in coming, and others need the memory. */
+    void releaseLargeValue() {
+        if (call.record().tailSize() > KEPT_VALUE_BYTES) {
+            byte[] ignored = call.record().clear().ownArray(0);
+        }
     }
 
     /** Returns false when long work has to be done ahead of another attempt. */
@@ -258,10 +262,16 @@ final class Runner {
             services.metrics().error(error);
             threadMetrics.failed(command.index());
         }
-        if (services.slowLog().wants(nanos) && !command.has(CommandFlag.SKIP_SLOWLOG) && !call.session().isTrying()) {
-            services.slowLog().add(nanos, SlowLogArguments.of(request), call.session().peer(), call.session().name());
+        if (!command.has(CommandFlag.SKIP_SLOWLOG) && !call.session().isTrying()) {
+            logIfSlow(call.session(), request, nanos);
         }
         services.latencyEvents().record(command.has(CommandFlag.FAST) ? "fast-command" : "command", nanos);
+    }
+
+    void logIfSlow(Session session, Request request, long nanos) {
+        if (services.slowLog().wants(nanos)) {
+            services.slowLog().add(nanos, SlowLogArguments.of(request), session.peer(), session.name());
+        }
     }
 
     /** Counts like commands that were answered since the clock was read. */
