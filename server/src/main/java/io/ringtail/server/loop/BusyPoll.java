@@ -14,9 +14,13 @@ public final class BusyPoll implements SelectStrategy {
     /** Clients in one turn. A few clients gain too little for the CPU time. */
     static final int CROWD = 4;
 
-    private static final long CROWD_REMEMBERED_NANOS = 5_000_000;
+    private static final long CROWD_REMEMBERED_NANOS = 20_000_000;
+    /** Between two looks. A look takes a lock that senders need, and slows a thread on the same physical core. */
+    private static final long REST_NANOS = 5_000;
+
     private static final long CREDIT_NANOS_MAX = 2_000_000;
     private static final int MISSES_MAX = 3;
+    private static final int PAUSES_PER_CLOCK_READ = 16;
 
     private final LongSupplier nanos;
     private long crowdedUntilNanos;
@@ -48,6 +52,7 @@ public final class BusyPoll implements SelectStrategy {
         long spentNanos = 0;
         int ready = readyNow.get();
         while (ready == 0 && spentNanos < POLL_NANOS) {
+            restUntil(beginNanos + spentNanos + REST_NANOS);
             ready = readyNow.get();
             spentNanos = nanos.getAsLong() - beginNanos;
         }
@@ -57,5 +62,13 @@ public final class BusyPoll implements SelectStrategy {
             creditNanos = misses == MISSES_MAX ? -CREDIT_NANOS_MAX : creditNanos - spentNanos;
         }
         return ready == 0 ? SELECT : ready;
+    }
+
+    private void restUntil(long endNanos) {
+        while (nanos.getAsLong() - endNanos < 0) {
+            for (int i = 0; i < PAUSES_PER_CLOCK_READ; i++) {
+                Thread.onSpinWait();
+            }
+        }
     }
 }

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 
 final class BusyPollTest {
     private long nowNanos;
-    private final BusyPoll poll = new BusyPoll(() -> nowNanos);
+    private int looks;
+    private final BusyPoll poll = new BusyPoll(() -> nowNanos += 20);
 
     /** Of 1,000 turns of 20 µs, after each of which a request comes so late: the polling, as a part of the work. */
     private double polledShare(int clients, long gapNanos) throws Exception {
@@ -17,6 +18,7 @@ final class BusyPollTest {
             nowNanos += 20_000;
             long beginNanos = nowNanos;
             int ready = poll.calculateStrategy(() -> {
+                looks++;
                 nowNanos += 1000;
                 return nowNanos - beginNanos >= gapNanos ? 1 : 0;
             }, false);
@@ -34,6 +36,12 @@ final class BusyPollTest {
     @Test
     void manyClientsArePolledForWithinTheBudget() throws Exception {
         assertThat(polledShare(BusyPoll.CROWD, 40_000)).isBetween(0.45, 0.55);
+    }
+
+    @Test
+    void theLoopRestsBetweenTwoLooks() throws Exception {
+        double polledMicros = polledShare(BusyPoll.CROWD, 40_000) * 20_000;
+        assertThat(polledMicros / looks).isGreaterThan(4);
     }
 
     @Test
