@@ -11,7 +11,7 @@ public final class Median {
      * of none.
      */
     public static double of(double... figures) {
-        double[] sorted = Arrays.stream(figures).filter(figure -> !Double.isNaN(figure)).sorted().toArray();
+        double[] sorted = sorted(figures);
         if (sorted.length == 0) {
             return Double.NaN;
         }
@@ -21,10 +21,28 @@ public final class Median {
 
     /** The median of {@code a[i] / b[i]}: each round's ratio is of figures that were taken side by side. */
     public static double ofRatios(double[] a, double[] b) {
+        return of(ratios(a, b));
+    }
+
+    /**
+     * How far {@link #ofRatios} may be off: half the width of a confidence interval of about 95 %. The true median lies
+     * within the square root of the number of rounds, counted in ranks from the middle. NaN of fewer than five rounds.
+     */
+    public static double marginOfRatios(double[] a, double[] b) {
+        double[] sorted = sorted(ratios(a, b));
+        int outside = (int) Math.floor(sorted.length / 2.0 - Math.sqrt(sorted.length));
+        return sorted.length < 5 ? Double.NaN : (sorted[sorted.length - 1 - outside] - sorted[outside]) / 2;
+    }
+
+    private static double[] sorted(double[] figures) {
+        return Arrays.stream(figures).filter(figure -> !Double.isNaN(figure)).sorted().toArray();
+    }
+
+    private static double[] ratios(double[] a, double[] b) {
         double[] ratios = new double[Math.min(a.length, b.length)];
         for (int i = 0; i < ratios.length; i++) {
             ratios[i] = b[i] == 0 ? Double.NaN : a[i] / b[i];
         }
-        return of(ratios);
+        return ratios;
     }
 }

@@ -99,12 +99,13 @@ public final class TypesCommand implements Callable<Integer> {
             other.resume();
         }
         TextTable table =
-                new TextTable().row("requests/s by " + pipeline, "Ringtail", "Redis", "ratio", "per CPU second");
+                new TextTable().row("requests/s by " + pipeline, "Ringtail", "Redis", "ratio", "+-", "per CPU second");
         for (int test = 0; test < tests.size(); test++) {
             table.row(tests.get(test),
                     TextTable.number(Median.of(rates[test][0])),
                     TextTable.number(Median.of(rates[test][1])),
                     ratio(Median.ofRatios(rates[test][0], rates[test][1])),
+                    ratio(Median.marginOfRatios(rates[test][0], rates[test][1])),
                     ratio(cpuSeconds[test][1] / cpuSeconds[test][0]));
         }
         return table;
