@@ -61,6 +61,9 @@ final class EntryLog {
     private final ChangeCursor[] ahead = new ChangeCursor[ReplicaData.PREFETCH_MAX];
     private final Key[] keysAhead = new Key[ahead.length];
 
+    @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
+    private int prefetched;
+
     EntryLog(Leadership node, Notes notes) {
         this.node = node;
         this.notes = notes;
@@ -185,7 +188,9 @@ final class EntryLog {
 
     /** Puts the entries of a committed proposal into the store. They have whole records only. */
     void apply(long id, List<LogEntry> entries, ReplicaData data) {
-        boolean isNoted = held.containsKey(id);
+        Held noted = held.get(id);
+        boolean isNoted = noted != null;
+        boolean isOwn = noted != null && noted.proposerId == node.selfId;
         node.changes.incrementAndGet();
         try {
             for (int next = 0; next < entries.size(); ) {
@@ -193,6 +198,7 @@ final class EntryLog {
                 while (count < ahead.length && next < entries.size()) {
                     count += ahead[count].of(entries.get(next++)).next() ? 1 : 0;
                 }
+                prefetchLocks(isOwn ? count : 0);
                 data.prefetch(keysAhead, count, true);
                 for (int i = 0; i < count; i++) {
                     applyRest(ahead[i], id, isNoted, data);
@@ -202,6 +208,15 @@ final class EntryLog {
             notes.unquote();
             node.changes.incrementAndGet();
         }
+    }
+
+    /** The proposer releases them next. */
+    private void prefetchLocks(int count) {
+        int touched = 0;
+        for (int i = 0; i < count; i++) {
+            touched += node.locks.prefetch(keysAhead[i].slot());
+        }
+        prefetched = touched;
     }
 
     private void applyRest(ChangeCursor each, long id, boolean isNoted, ReplicaData data) {

@@ -62,6 +62,7 @@ public final class Leaders {
     final MessageWriter message = new MessageWriter();
     final Key key = new Key();
     final Record record = new Record();
+    int prefetched;
 
     private final List<Submission> submissions = new ArrayList<>();
 

@@ -111,6 +111,9 @@ final class Proposal {
         private final List<Long> accepted = new ArrayList<>(4);
         private int unanswered;
         private long sentNanos;
+        /** The only other member that is sent it at once; 0 when all are. */
+        private long hurriedId;
+
         private boolean isOver;
         private boolean isWorthAnother;
         private String reason = "too few replicas have answered";
@@ -136,6 +139,8 @@ final class Proposal {
 
         private void send() {
             sentNanos = at.loop.nanoTime();
+            long secondId = isQuick ? second().chooseFor(entries.size()) : 0;
+            hurriedId = secondId != 0 && at.speaksWith(secondId) ? secondId : 0;
             try {
                 MessageWriter message = Calls.begin(at.message, MessageType.PROPOSE);
                 message.writeLong(shards.ring.epoch()).writeLong(id).writeBytes(body, 0, body.length);
@@ -151,6 +156,14 @@ final class Proposal {
             at.message.sent();
         }
 
+        private SecondReplica second() {
+            return at.proposer.secondOf(shards, Objects.requireNonNull(council));
+        }
+
+        private boolean isUnhurried(long memberId) {
+            return hurriedId != 0 && memberId != hurriedId;
+        }
+
         private List<Long> members() {
             return councils.size() == 1
                     ? councils.iterator().next().members()
@@ -158,7 +171,7 @@ final class Proposal {
         }
 
         private void send(Long member, MessageWriter message) {
-            if (at.calls.send(member, message, node.options.writeTimeoutMillis(), this)) {
+            if (at.calls.send(member, message, isUnhurried(member), node.options.writeTimeoutMillis(), this)) {
                 holders.add(member);
                 unanswered++;
                 note(member, "propose", "");
@@ -170,7 +183,9 @@ final class Proposal {
         @Override
         public void replied(long memberId, MessageType type, MessageReader in) {
             Verdict verdict = Verdict.read(memberId, in, node.ringView);
-            at.quorums.noteWriteLatency(memberId, at.loop.nanoTime() - sentNanos);
+            if (!isUnhurried(memberId)) {
+                at.quorums.noteWriteLatency(memberId, at.loop.nanoTime() - sentNanos);
+            }
             if (verdict != Verdict.ACCEPTED && verdict != Verdict.UNLOGGED) {
                 holders.remove(Long.valueOf(memberId));
             }
@@ -227,6 +242,7 @@ final class Proposal {
         private void commit() {
             note(0, "committed", "");
             if (isQuick) {
+                second().answeredFirst(accepted.getLast());
                 node.locked(this::applyHere);
             }
             if (isQuick) {

@@ -6,6 +6,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,6 +29,8 @@ public final class Proposer {
     private final List<Proposal> open = new ArrayList<>();
     private final ArrayDeque<MessageWriter> spare = new ArrayDeque<>();
     private final Map<Long, MessageWriter> toForget = new TreeMap<>();
+    private final Map<Council, SecondReplica> seconds = new HashMap<>();
+    private @Nullable Shards shardsOfSeconds;
     private @Nullable Draft draft;
     private boolean forgetsSoon;
     private boolean forgetsInTurn;
@@ -74,6 +77,14 @@ public final class Proposer {
             }
         }
         open.clear();
+    }
+
+    SecondReplica secondOf(Shards shards, Council trio) {
+        if (shards != shardsOfSeconds) {
+            shardsOfSeconds = shards;
+            seconds.clear();
+        }
+        return seconds.computeIfAbsent(trio, _ -> new SecondReplica());
     }
 
     /** @param isUrgent whether reads may wait for it */

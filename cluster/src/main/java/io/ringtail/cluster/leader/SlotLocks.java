@@ -85,9 +85,9 @@ public final class SlotLocks {
         return take(slot, false, 0);
     }
 
-    /** Brings a lock closer to the processor. */
-    void prefetch(int slot) {
-        int ignored = states.getOpaque(slot);
+    /** Brings a lock closer to the processor, if the caller keeps the result: the compiler drops an unused read. */
+    int prefetch(int slot) {
+        return states.getPlain(slot);
     }
 
     /** Hands the lock on to those who have waited longest. */

@@ -109,9 +109,11 @@ public final class Submission {
         Routes routes = node.routes;
         Shards shards = node.shards();
         List<Part> parts = new ArrayList<>(3);
+        int touched = 0;
         for (int i = 0; i < writes.size(); i++) {
-            node.locks.prefetch(writes.get(i).slot);
+            touched += node.locks.prefetch(writes.get(i).slot);
         }
+        at.prefetched = touched;
         for (int i = 0; i < writes.size(); i++) {
             BlindWrite write = writes.get(i);
             Shards.Table table = shards.table(write, at.key);

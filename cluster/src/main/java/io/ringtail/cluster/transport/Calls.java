@@ -95,11 +95,20 @@ public final class Calls {
      * @return false when it was not sent, and the callback will never be called
      */
     public boolean send(long memberId, MessageWriter request, long timeoutMillis, Callback callback) {
+        return send(memberId, request, false, timeoutMillis, callback);
+    }
+
+    /** @param isUnhurried see {@link Transport#sendUnhurried} */
+    public boolean send(
+            long memberId, MessageWriter request, boolean isUnhurried, long timeoutMillis, Callback callback) {
         if (pendingCount >= MAX_PENDING) {
             return false;
         }
         request.setLong(ID_OFFSET, nextId);
-        if (!transport.send(memberId, request.bytes(), 0, request.size())) {
+        boolean isSent = isUnhurried
+                ? transport.sendUnhurried(memberId, request.bytes(), 0, request.size())
+                : transport.send(memberId, request.bytes(), 0, request.size());
+        if (!isSent) {
             return false;
         }
         await(nextId++, memberId, timeoutMillis + (request.size() >> 20) * MEBIBYTE_MILLIS, callback);

@@ -11,6 +11,9 @@ import io.ringtail.cluster.message.ProtocolVersion;
  * link may still arrive, even after those of the next link. What is queued for a peer is bounded in bytes.
  */
 public interface Transport {
+    /** How long an unhurried message may wait for others. */
+    int UNHURRIED_MILLIS = 4;
+
     /**
      * Queues a message for a member; it goes out with all others of the loop's turn when the turn ends. The bytes are
      * copied.
@@ -18,6 +21,14 @@ public interface Transport {
      * @return false when the link is not up or has too much queued: the message is not sent, now or later
      */
     boolean send(long memberId, byte[] message, int offset, int size);
+
+    /**
+     * {@link #send} of a message that nobody waits for. It goes out with the next ordinary message for the member, and
+     * after {@value #UNHURRIED_MILLIS} ms at the latest.
+     */
+    default boolean sendUnhurried(long memberId, byte[] message, int offset, int size) {
+        return send(memberId, message, offset, size);
+    }
 
     /**
      * Sends what is queued so far, when there is a reason not to wait for the turn's end. The turn goes on. One that

@@ -95,7 +95,14 @@ public final class LoopLinks implements Transport {
     public boolean send(long memberId, byte[] message, int offset, int size) {
         assert eventLoop().inEventLoop();
         OutgoingLink link = outgoing.get(memberId);
-        return link != null && link.send(message, offset, size);
+        return link != null && link.send(message, offset, size, false);
+    }
+
+    @Override
+    public boolean sendUnhurried(long memberId, byte[] message, int offset, int size) {
+        assert eventLoop().inEventLoop();
+        OutgoingLink link = outgoing.get(memberId);
+        return link != null && link.send(message, offset, size, true);
     }
 
     @Override

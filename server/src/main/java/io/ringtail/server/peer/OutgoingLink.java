@@ -209,7 +209,7 @@ final class OutgoingLink implements PeerSocket.User {
 
     // ---- in use
 
-    boolean send(byte[] message, int offset, int size) {
+    boolean send(byte[] message, int offset, int size, boolean isUnhurried) {
         PeerSocket connected = socket;
         if (connected == null) {
             return false;
@@ -222,7 +222,7 @@ final class OutgoingLink implements PeerSocket.User {
             return false;
         }
         usedMillis = links.pulseMillis();
-        return connected.queue(message, offset, size);
+        return connected.queue(message, offset, size, isUnhurried);
     }
 
     boolean isResponsive() {

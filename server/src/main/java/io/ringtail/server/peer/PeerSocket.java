@@ -12,6 +12,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.transport.Transport;
 import io.ringtail.server.loop.Addresses;
 import io.ringtail.server.loop.SharedReceiveBuffer;
 import io.ringtail.server.tls.Tls;
@@ -72,6 +73,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     private boolean pausesReading;
     private boolean waitsForMemory;
     private boolean inTurn;
+    private boolean joinsLaterTurn;
     private boolean lostIn;
     private boolean lostOut;
     private long heardMillis;
@@ -302,6 +304,11 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
 
     /** Queues a frame for the end of the turn; false when the connection is ending. */
     boolean queue(byte[] payload, int offset, int size) {
+        return queue(payload, offset, size, false);
+    }
+
+    /** @param isUnhurried whether it may wait for a later turn: see {@link Transport#sendUnhurried} */
+    boolean queue(byte[] payload, int offset, int size, boolean isUnhurried) {
         SendQueue out = queue;
         if (size < 1 || size > network.options().frameBytesMax()) {
             throw new IllegalArgumentException(
@@ -322,16 +329,16 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         DelayLine late = delayed;
         if (delayMillis > 0 || (late != null && !late.isEmpty())) {
             if (late == null) {
-                late = new DelayLine(frame -> append(frame, 0, frame.length));
+                late = new DelayLine(frame -> append(frame, 0, frame.length, false));
                 delayed = late;
             }
             late.hold(links.eventLoop(), payload, offset, size, delayMillis);
             return true;
         }
-        return append(payload, offset, size);
+        return append(payload, offset, size, isUnhurried);
     }
 
-    private boolean append(byte[] payload, int offset, int size) {
+    private boolean append(byte[] payload, int offset, int size, boolean isUnhurried) {
         SendQueue out = queue;
         if (closing || out == null) {
             return false;
@@ -345,11 +352,32 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
             fail("there is no memory for what it is sent");
             return false;
         }
+        if (isUnhurried && out.turnBytes() < SendQueue.CHUNK_SIZE) {
+            joinLaterTurn(out);
+        } else {
+            joinTurn();
+        }
+        return true;
+    }
+
+    private void joinTurn() {
         if (!inTurn) {
             inTurn = true;
             links.atTurnEnd(this);
         }
-        return true;
+    }
+
+    private void joinLaterTurn(SendQueue out) {
+        if (joinsLaterTurn) {
+            return;
+        }
+        joinsLaterTurn = true;
+        links.loop().schedule(() -> {
+            joinsLaterTurn = false;
+            if (out.messages() > 0) {
+                joinTurn();
+            }
+        }, Transport.UNHURRIED_MILLIS);
     }
 
     /** Sends what the turn queued. */

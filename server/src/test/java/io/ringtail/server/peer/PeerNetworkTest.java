@@ -340,6 +340,24 @@ class PeerNetworkTest {
     }
 
     @Test
+    void unhurriedMessagesShareOneWriteWhenTheirTimeIsUp() {
+        PeerNode a = node(1, 1);
+        PeerNode b = node(2, 1);
+        PeerNode.introduce(a, b);
+        awaitUp(a, b);
+        PeerNode.Desk desk = a.data.getFirst();
+        long messages = a.counts(2).messagesOut.sum();
+        long writes = a.counts(2).writes.sum();
+
+        desk.askUnhurried(2, numbered("later ", 500));
+
+        assertThat(a.counts(2).messagesOut.sum() - messages).isGreaterThanOrEqualTo(500);
+        // Pings and their answers have writes of their own.
+        assertThat(a.counts(2).writes.sum() - writes).isLessThan(100);
+        await().untilAsserted(() -> assertThat(answers(desk, 2)).containsExactly(numbered("2: later ", 500)));
+    }
+
+    @Test
     void largeMessagesGoThroughWhole() {
         PeerNode a = node(1, 1);
         PeerNode b = node(2, 1);

@@ -6,6 +6,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.ReplyPath;
+import io.ringtail.cluster.transport.Transport;
 import io.ringtail.cluster.transport.TransportListener;
 import io.ringtail.server.loop.ControlLoop;
 import io.ringtail.server.loop.OffloadPool;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -85,6 +87,23 @@ final class PeerNode implements AutoCloseable {
                 }
                 return taken;
             });
+        }
+
+        /** Sends texts unhurried, and flushes after each. Returns when their time is up and the loop has flushed. */
+        void askUnhurried(long memberId, String... texts) {
+            CompletableFuture<Void> flushed = new CompletableFuture<>();
+            links.loop().execute(() -> {
+                for (String text : texts) {
+                    byte[] request = message(2, text);
+                    links.sendUnhurried(memberId, request, 0, request.length);
+                    links.flush();
+                }
+                links.loop().schedule(() -> {
+                    links.flush();
+                    flushed.complete(null);
+                }, Transport.UNHURRIED_MILLIS);
+            });
+            flushed.join();
         }
 
         boolean isResponsive(long memberId) {
