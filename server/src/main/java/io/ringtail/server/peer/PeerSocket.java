@@ -45,6 +45,8 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     private static final long MEMORY_WAIT_NANOS = 3_000_000_000L;
 
     private static final int MEMORY_LOOK_MILLIS = 5;
+    /** A larger write costs by its bytes, so waiting for more saves nothing. */
+    private static final int UNHURRIED_BYTES_MAX = 64 << 10;
 
     /** To whom the connection belongs. Called on the loop. */
     interface User {
@@ -352,7 +354,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
             fail("there is no memory for what it is sent");
             return false;
         }
-        if (isUnhurried && out.turnBytes() < SendQueue.CHUNK_SIZE) {
+        if (isUnhurried && out.turnBytes() < UNHURRIED_BYTES_MAX) {
             joinLaterTurn(out);
         } else {
             joinTurn();
