@@ -4,6 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,6 +39,11 @@ public final class ReplyWriter {
 
     private static final int MIN_BYTES = 512;
     private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    /** Of a bulk string of up to eight bytes, with its two lines. */
+    private static final int WORD_BULK_BYTES_MAX = 14;
+
     private static final byte[] EMPTY = new byte[0];
 
     /** What was written before {@link #array}: {@code size} bytes of an array. */
@@ -116,8 +124,25 @@ public final class ReplyWriter {
     }
 
     public void bulk(byte[] source, int offset, int size) {
-        header('$', size);
-        payload(source, offset, size);
+        boolean isWord = size <= Long.BYTES && offset <= source.length - Long.BYTES;
+        if (isWord && array.length - this.size >= WORD_BULK_BYTES_MAX) {
+            wordBulk((long) LONG.get(source, offset), size);
+        } else {
+            header('$', size);
+            payload(source, offset, size);
+        }
+    }
+
+    /** A copy of a few bytes would cost a call. The line's end goes over the rest of the word. */
+    private void wordBulk(long word, int bytes) {
+        byte[] array = this.array;
+        int at = size;
+        INT.set(array, at, '$' | ('0' + bytes) << 8 | '\r' << 16 | '\n' << 24);
+        LONG.set(array, at + Integer.BYTES, word);
+        at += Integer.BYTES + bytes;
+        array[at] = '\r';
+        array[at + 1] = '\n';
+        size = at + 2;
     }
 
     public void bulk(byte[] source) {

@@ -30,6 +30,20 @@ class ReplyWriterTest {
     }
 
     @Test
+    void shortStringsAreWrittenWhereverTheyLie() {
+        String text = "abcdefghijklmnopqrst";
+        ReplyWriter writer = new ReplyWriter();
+        StringBuilder expected = new StringBuilder();
+        for (int size = 0; size <= 10; size++) {
+            for (int offset = 0; offset + size <= text.length(); offset++) {
+                writer.bulk(Wire.bytes(text), offset, size);
+                expected.append('$').append(size).append("\r\n").append(text, offset, offset + size).append("\r\n");
+            }
+        }
+        assertThat(Wire.drained(writer)).isEqualTo(expected.toString());
+    }
+
+    @Test
     void writesWhatBothVersionsShare() {
         assertWritten(ReplyWriter::ok, "+OK\r\n");
         assertWritten(ReplyWriter::pong, "+PONG\r\n");
