@@ -155,6 +155,13 @@ final class Run {
 
     /** The index of the first entry from {@code from} on whose key is not less than the given one. */
     int ceiling(int from, byte[] key, int size) {
+        // The changes of a queue are all on one side of most keys.
+        if (from == count || compare(from, key, 0, size) >= 0) {
+            return from;
+        }
+        if (compare(count - 1, key, 0, size) < 0) {
+            return count;
+        }
         int index = search(from, key, 0, size);
         return index < 0 ? ~index : index;
     }

@@ -30,6 +30,14 @@ public final class Tree {
     /** A change of many keys lets the root become so many times too large before it passes them down. */
     private static final int BULK_TIMES = 8;
 
+    /**
+     * While changes have many keys each, a root may be saved so many times too large. It is written seldom then, and
+     * the pages beneath it cost more.
+     */
+    private static final int BUSY_TIMES = 2;
+
+    private static final int MANY_KEYS = 8;
+
     private static final byte[] NOTHING = {};
 
     final Draft draft;
@@ -46,6 +54,9 @@ public final class Tree {
     private Page root = leafRoot;
     private long count;
     private boolean isChanged;
+    private int changedKeys;
+    /** Of the change that was saved last: a pipeline commits its first command by itself. */
+    private int changedKeysBefore;
 
     /** The root as it was opened or saved last. */
     private final EntryBytes encoded = new EntryBytes();
@@ -70,6 +81,7 @@ public final class Tree {
     /** Gives the version of the changes that follow. It has to be later than all that the tree knows. */
     public void begin(long hlc, long actor) {
         draft.begin(hlc, actor);
+        changedKeys = 0;
     }
 
     /** Makes this a new tree without entries. */
@@ -106,6 +118,7 @@ public final class Tree {
 
     /** Makes a page of any size the root. */
     void plant(Page page) {
+        window.forgetPath();
         Page balanced = balancer.balance(page);
         rootRun.count = 0;
         root = new Page(balanced.height, rootRun.append(balanced.run, 0, balanced.run.count), balanced.children);
@@ -124,7 +137,10 @@ public final class Tree {
 
     /** Writes the new pages and frees the replaced ones; reads come before that. Returns the root, to be stored. */
     public EntryBytes save() {
-        balanceBeyond(shape.rootBytes());
+        boolean isBusy = Math.max(changedKeys, changedKeysBefore) >= MANY_KEYS;
+        changedKeysBefore = changedKeys;
+        balanceBeyond(isBusy ? BUSY_TIMES * shape.rootBytes() : shape.rootBytes());
+        window.forgetPath();
         root = draft.save(root);
         writers.add(draft.actor, draft.hlc, draft.hlc);
         if (root != encodedPage) {
@@ -358,6 +374,7 @@ public final class Tree {
         window.changed(encodedEntry, Integer.BYTES, keySize, added);
         rootRun.put(encodedEntry, size, root.isLeaf());
         count += added;
+        changedKeys++;
         balanceBeyond(BULK_TIMES * shape.rootBytes());
     }
 }

@@ -1,11 +1,25 @@
 package io.ringtail.engine.tree;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * The entries of one leaf as a reader sees them, with the changes that wait above it. A {@link Tree} keeps the last
- * one, so that a walk, or the head of a queue, descends once for each leaf. Confined to the tree's thread.
+ * one, so that a walk, or the head of a queue, descends once for each leaf. Until the tree changes, it descends only
+ * from the lowest page that is above both leaves. Confined to the tree's thread.
  */
 final class Window {
+    /** A page with the changes above it laid over its own. It covers the ranks {@code [firstRank, endRank)}. */
+    private record Level(Page page, Run seen, long firstRank, long endRank) {
+        boolean has(long rank) {
+            return rank >= firstRank && rank < endRank;
+        }
+    }
+
     Run run = Run.EMPTY;
+
+    /** The pages between the root and the leaf, from the top. */
+    private final List<Level> path = new ArrayList<>();
 
     /** The entries {@code [from, to)} have the ranks from {@link #firstRank} on. */
     private int from;
@@ -14,6 +28,7 @@ final class Window {
     private long firstRank;
 
     void close() {
+        forgetPath();
         run = Run.EMPTY;
         from = 0;
         to = 0;
@@ -27,37 +42,53 @@ final class Window {
         return from + (int) (rank - firstRank);
     }
 
+    /** Its pages may be replaced and freed. */
+    void forgetPath() {
+        path.clear();
+    }
+
     private void descend(Page root, long rank, Draft draft) {
-        Page page = root;
-        Run seen = root.run;
-        long before = 0;
-        while (!page.isLeaf()) {
-            int child = 0;
-            int first = 0;
-            int end = seen.count;
-            for (; child + 1 < page.children.length; child++) {
-                byte[] high = page.children[child + 1].low();
-                int next = seen.ceiling(first, high, high.length);
-                long count = page.children[child].count() + seen.added(first, next);
-                if (rank - before < count) {
-                    end = next;
-                    break;
-                }
-                before += count;
-                first = next;
-            }
-            page = draft.page(page, child);
-            seen = page.run.under(seen, first, end, page.isLeaf());
+        while (!path.isEmpty() && !path.getLast().has(rank)) {
+            path.removeLast();
         }
-        PageFormat.check(rank - before < seen.count, "it has fewer keys than its parent says");
-        run = seen;
+        Level level = path.isEmpty() ? new Level(root, root.run, 0, Long.MAX_VALUE) : path.getLast();
+        for (level = below(level, rank, draft); !level.page.isLeaf(); level = below(level, rank, draft)) {
+            path.add(level);
+        }
+        PageFormat.check(rank - level.firstRank < level.seen.count, "it has fewer keys than its parent says");
+        run = level.seen;
         from = 0;
-        to = seen.count;
-        firstRank = before;
+        to = run.count;
+        firstRank = level.firstRank;
+    }
+
+    private static Level below(Level level, long rank, Draft draft) {
+        Child[] children = level.page.children;
+        Run seen = level.seen;
+        long before = level.firstRank;
+        long endRank = level.endRank;
+        int child = 0;
+        int first = 0;
+        int end = seen.count;
+        for (; child + 1 < children.length; child++) {
+            byte[] high = children[child + 1].low();
+            int next = seen.ceiling(first, high, high.length);
+            long count = children[child].count() + seen.added(first, next);
+            if (rank - before < count) {
+                end = next;
+                endRank = before + count;
+                break;
+            }
+            before += count;
+            first = next;
+        }
+        Page page = draft.page(level.page, child);
+        return new Level(page, page.run.under(seen, first, end, page.isLeaf()), before, endRank);
     }
 
     /** A key has been added (1), removed (-1) or replaced (0). */
     void changed(byte[] key, int offset, int size, int added) {
+        forgetPath();
         if (from == to) {
             return;
         }

@@ -69,14 +69,41 @@ class TreePropertyTest {
                 tree.remove();
             }
             assertEquals(model.headMap(key).size(), tree.rank(bytes(key)), "seed " + seed);
+            if (step % 5 == 0) {
+                seekAnywhere(tree, model);
+            }
             if (random.nextInt(step % 1000 < 500 ? 2 : 100) == 0) {
                 byte[] root = save(tree);
+                seekAnywhere(tree, model);
                 if (random.nextInt(20) == 0) {
                     tree = open(TreeShape.TINY, root, 1);
                     assertEquals(model, contents(tree), "seed " + seed);
                 }
             }
         }
+    }
+
+    private void seekAnywhere(Tree tree, NavigableMap<String, String> model) {
+        if (!model.isEmpty()) {
+            int rank = random.nextInt(model.size());
+            String key = new String(tree.seek(rank).key(), US_ASCII);
+            assertEquals(rank, model.headMap(key).size(), "seed " + seed);
+            assertEquals(model.get(key), new String(tree.value(), US_ASCII), "seed " + seed);
+        }
+    }
+
+    @Test
+    void aWalkReadsEachPageOnce() {
+        Tree tree = open(TreeShape.USUAL, null, 1);
+        for (long i = 0; i < 50_000; i++) {
+            tree.add(new EntryBytes().addLong(i), new byte[10], 0, 10);
+        }
+        save(tree);
+        pages.reads = 0;
+        for (long rank = 0; rank < tree.count(); rank++) {
+            assertEquals(rank, EntryBytes.longAt(tree.seek(rank).key(), 0));
+        }
+        assertEquals(pages.stored.size(), pages.reads);
     }
 
     @Test
