@@ -162,7 +162,7 @@ final class DatacentersTest {
 
     @Test
     void oneDatacenterServesWithoutWaitingForTheOtherAndGoesOnWhenItIsLost() throws Exception {
-        assertThat(run(cluster -> cluster.up(null, PORT, null, 2, 50, List.of("--memory-limit", "64mb", "--repair-interval", "5"))))
+        assertThat(run(cluster -> cluster.up(null, PORT, null, 2, 50, SteppedCluster.comparingOften())))
                 .contains("6 nodes", "in 2 data centers that are 50 ms apart");
         Set<String> near = ids(directory, NEAR);
         Set<String> far = ids(directory, FAR);

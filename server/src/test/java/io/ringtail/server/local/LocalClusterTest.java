@@ -23,7 +23,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class LocalClusterTest {
     private static final int PORT = 19_370;
-    private static final List<String> FEW_PARTITIONS = List.of("--memory-limit", "64mb", "--partitions", "64");
     private static final int KEYS = 300;
     private static final long PATIENCE_SECONDS = Patience.SECONDS;
 
@@ -59,8 +58,8 @@ final class LocalClusterTest {
 
     @Test
     void aClusterIsStartedBrokenMendedAndStopped() throws Exception {
-        List<String> options = FEW_PARTITIONS;
-        assertThat(run(cluster -> cluster.up(3, PORT, 2, null, null, options))).contains("3 nodes on ports 19370 to 19372 in 2 racks");
+        assertThat(run(cluster -> cluster.up(3, PORT, 2, null, null, SteppedCluster.SMALL)))
+                .contains("3 nodes on ports 19370 to 19372 in 2 racks");
         assertThat(text(1, "SET", "key", "before")).isEqualTo("OK");
         assertThat(line(2)).matches("2 running 127.0.0.1:19371 \\d+ [0-9a-f]{12} \\d+ 3 - 0");
 
@@ -98,7 +97,7 @@ final class LocalClusterTest {
 
     @Test
     void nodesAreAddedAndRemovedAliveAndDead() throws Exception {
-        run(cluster -> cluster.up(3, PORT + 20, null, null, null, FEW_PARTITIONS));
+        run(cluster -> cluster.up(3, PORT + 20, null, null, null, SteppedCluster.SMALL));
         for (int key = 0; key < KEYS; key++) {
             assertThat(text(21, "SET", "key:" + key, "value")).isEqualTo("OK");
         }
@@ -126,7 +125,7 @@ final class LocalClusterTest {
 
     @Test
     void aDeadNodeIsReplaced() throws Exception {
-        run(cluster -> cluster.up(3, PORT + 30, null, null, null, List.of("--memory-limit", "64mb")));
+        run(cluster -> cluster.up(3, PORT + 30, null, null, null, SteppedCluster.SMALL));
         for (int key = 0; key < KEYS; key++) {
             assertThat(text(31, "SET", "key:" + key, "value")).isEqualTo("OK");
         }
@@ -135,7 +134,7 @@ final class LocalClusterTest {
         assertThat(directory.resolve("node-2")).doesNotExist();
         assertThat(run(LocalCluster::status).lines().map(line -> line.split(" +", -1)[0])).containsExactly("node", "1", "3", "4");
         run(LocalCluster::settle);
-        assertThat(load(4)).as("it owns a third").matches("4 running \\S+ \\S+ \\S+ 33\\.[34] \\d+ 0\\.0 0 \\d+ settled");
+        assertThat(load(4)).as("it owns a third").matches("4 running \\S+ \\S+ \\S+ (32\\.8|34\\.4) \\d+ 0\\.0 0 \\d+ settled");
         assertThat(text(34, "RT.CONSISTENCY", "READ", "ONE")).isEqualTo("OK");
         for (int key = 0; key < KEYS; key++) {
             assertThat(text(34, "GET", "key:" + key)).as("key %d", key).isEqualTo("value");

@@ -22,6 +22,9 @@ import redis.clients.jedis.commands.ProtocolCommand;
 final class SteppedCluster implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = Patience.MILLIS;
 
+    /** Little memory, few partitions to elect and to move, and restarts that do not wait for the compiler. */
+    static final List<String> SMALL = List.of("--memory-limit", "64mb", "--partitions", "64", "--warm-up-max", "0");
+
     private final Path directory;
     private final int port;
 
@@ -48,9 +51,14 @@ final class SteppedCluster implements AutoCloseable {
 
     /** A new cluster with little memory, whose replicas compare every few seconds. */
     void up(int nodes, String... options) throws IOException {
-        List<String> all = new ArrayList<>(List.of("--memory-limit", "64mb", "--repair-interval", "5"));
+        run(cluster -> cluster.up(nodes, port, null, null, null, comparingOften(options)));
+    }
+
+    static List<String> comparingOften(String... options) {
+        List<String> all = new ArrayList<>(SMALL);
+        all.addAll(List.of("--repair-interval", "5"));
         all.addAll(List.of(options));
-        run(cluster -> cluster.up(nodes, port, null, null, null, all));
+        return all;
     }
 
     /** Nothing goes between nodes of the one side and nodes of the other. */
