@@ -134,7 +134,8 @@ final class LocalClusterTest {
         assertThat(directory.resolve("node-2")).doesNotExist();
         assertThat(run(LocalCluster::status).lines().map(line -> line.split(" +", -1)[0])).containsExactly("node", "1", "3", "4");
         run(LocalCluster::settle);
-        assertThat(load(4)).as("it owns a third").matches("4 running \\S+ \\S+ \\S+ (32\\.8|34\\.4) \\d+ 0\\.0 0 \\d+ settled");
+        assertThat(load(4)).as("it owns a third")
+                .matches("4 running \\S+ \\S+ \\S+ (32\\.8|34\\.4) \\d+ 0\\.0 0 \\d+ settled");
         assertThat(text(34, "RT.CONSISTENCY", "READ", "ONE")).isEqualTo("OK");
         for (int key = 0; key < KEYS; key++) {
             assertThat(text(34, "GET", "key:" + key)).as("key %d", key).isEqualTo("value");
