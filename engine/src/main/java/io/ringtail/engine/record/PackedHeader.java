@@ -66,7 +66,7 @@ final class PackedHeader {
 
     /** {@link PackedCursor#find} of a name that is not repeated. Looks first where an element was found last. */
     boolean findAgain(PackedCursor cursor, byte[] name, int from, int nameSize) {
-        return foundOffset != 0 && cursor.isAt(foundOffset, foundBehindVersionOffset, name, from, nameSize)
+        return (foundOffset != 0 && cursor.isAt(foundOffset, foundBehindVersionOffset, name, from, nameSize))
                 || cursor.find(name, from, nameSize);
     }
 }
