@@ -163,9 +163,14 @@ public final class Operation {
      * Whether this, a read, must have met {@code change}, which was over when it began: their quorums meet, and it did
      * not go by a topology of before. Without a majority a node that has not heard of a hand-over reads from the
      * replicas of before, of whom a change since need not have asked any; with one it finds somebody who has heard.
+     *
+     * <p>A hand-over carries what was written at its keyspace's level, which is a majority in all workloads. So a read
+     * of a later epoch may miss a change that asked for less.
      */
     boolean mustMeet(Operation change) {
-        return quorum().meets(change.quorum()) && (quorum().isMajority() || firstEpoch >= change.lastEpoch);
+        return quorum().meets(change.quorum())
+                && (quorum().isMajority() || firstEpoch >= change.lastEpoch)
+                && (change.quorum().isMajority() || lastEpoch <= change.firstEpoch);
     }
 
     public int id() {
