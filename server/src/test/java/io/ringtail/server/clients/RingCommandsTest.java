@@ -10,11 +10,14 @@ import io.ringtail.server.process.WireClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -243,21 +246,24 @@ class RingCommandsTest {
     }
 
     @Test
-    void latencyIsToldOfEachPeer() throws Exception {
-        try (RespClient client = connect(0)) {
-            for (int i = 0; i < 40; i++) {
-                assertThat(client.ask("SET latency:" + i + " v")).isEqualTo(RespClient.OK);
-                assertThat(client.ask("GET latency:" + i)).isEqualTo("v");
-            }
-            for (Object each : list(client.ask("RT.NODES"))) {
-                Map<String, Object> node = map(each);
-                boolean isSelf = node.get("id").equals(cluster.id(0));
-                assertThat((long) node.get("write-micros")).as("%s", node).matches(micros -> isSelf ? micros == 0 : micros > 0);
-            }
-            assertThat(client.ask("INFO cluster")).asString()
-                    .containsPattern("peer0:id=[0-9a-f]+,read_usec=[0-9]+,write_usec=[1-9][0-9]*")
-                    .contains("peer" + (NODES - 2) + ":id=");
-        }
+    void latencyIsToldOfEachPeerThatWasAsked() throws Exception {
+        // Only the leader of a key asks its replicas.
+        String key = IntStream.range(0, 10_000).mapToObj(i -> "latency:" + i)
+                .filter(each -> cluster.leaderOf(each) == 0).findFirst().orElseThrow();
+        List<Integer> asked = Arrays.stream(nodesOf(key), 0, 3).filter(node -> node != 0).boxed().toList();
+        assertThat(ask(0, "SET " + key + " v")).isEqualTo(RespClient.OK);
+        cluster.await("the third replica's answer",
+                () -> asked.stream().allMatch(node -> cluster.node(0).writeMicros(cluster.node(node).selfId()) > 0));
+
+        Map<Object, Object> micros = new HashMap<>();
+        list(ask(0, "RT.NODES")).forEach(each -> micros.put(map(each).get("id"), map(each).get("write-micros")));
+        String info = String.valueOf(ask(0, "INFO cluster"));
+        assertThat(micros).hasSize(NODES).containsEntry(cluster.id(0), 0L);
+        assertThat(info).contains("peer" + (NODES - 2) + ":id=");
+        assertThat(asked).hasSize(2).allSatisfy(node -> {
+            assertThat((long) micros.get(cluster.id(node))).isPositive();
+            assertThat(info).containsPattern(":id=" + cluster.id(node) + ",read_usec=[0-9]+,write_usec=[1-9]");
+        });
     }
 
     @Test
