@@ -365,7 +365,7 @@ public final class CommitLog implements Closeable {
         if (segment.isHalfFull() && !preparationWanted) {
             preparationWanted = true;
             wake();
-        } else if (policy == SyncPolicy.ALWAYS) {
+        } else if (policy == SyncPolicy.ALWAYS || segment.hasCacheToDrop()) {
             wake();
         }
     }
@@ -489,6 +489,7 @@ public final class CommitLog implements Closeable {
         if ((preparationWanted || preparationFailure != null) && prepared == null) {
             prepareSegment();
         }
+        dropFromCache();
         long waitNanos = IDLE_NANOS;
         switch (policy) {
             case ALWAYS -> {
@@ -504,6 +505,16 @@ public final class CommitLog implements Closeable {
             case NO -> sync(false);
         }
         return writeFailure != null || preparationFailure != null ? Math.min(waitNanos, retryIntervalNanos) : waitNanos;
+    }
+
+    private void dropFromCache() {
+        SegmentWriter segment;
+        synchronized (stateLock) {
+            segment = current;
+        }
+        if (segment != null && segment.hasCacheToDrop()) {
+            segment.dropFromCache();
+        }
     }
 
     private long nanosToNextSync() {

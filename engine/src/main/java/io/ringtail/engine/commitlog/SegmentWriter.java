@@ -13,7 +13,8 @@ import java.util.zip.CRC32C;
  * One segment that is being written. Made by {@link CommitLog}, which also closes it.
  *
  * <p>{@link #write} and {@link #extend} are confined to the holder of the append lock; {@link #seal} is called once,
- * after the last write, by the holder of the sync lock; {@link #sync} by any thread.
+ * after the last write, by the holder of the sync lock; {@link #dropFromCache} by the log's thread; {@link #sync} by
+ * any thread.
  *
  * <p>Room is reserved without making the file longer. So a sync writes the inode too, because each frame changes the
  * size. Writing zeros ahead would avoid that, and would write everything twice.
@@ -21,6 +22,9 @@ import java.util.zip.CRC32C;
  * <p>Invariant: after a failed write nothing is written before the file has been cut back to the end of the last frame.
  */
 final class SegmentWriter {
+    /** The page cache is given back in steps of this size. A multiple of every size of pages. */
+    static final long CACHE_STEP_BYTES = 4 << 20;
+
     private final Path path;
     private final long id;
     private final long salt;
@@ -30,6 +34,9 @@ final class SegmentWriter {
     private long capacity;
     /** Written by the holder of the append lock only. */
     private volatile long end = LogFormat.FRAMES_OFFSET;
+    /** Written by the log's thread only. */
+    private volatile long droppedBytes;
+
     private boolean hasFrames;
     private boolean endIsDirty;
 
@@ -149,6 +156,20 @@ final class SegmentWriter {
         file.sync();
     }
 
+    boolean hasCacheToDrop() {
+        return end - droppedBytes >= CACHE_STEP_BYTES;
+    }
+
+    /**
+     * Only a start reads the log, and its pages would push those of tables out. Pages that are freed in small steps
+     * are the ones that the next frames get. A fresh page can cost a virtual machine several times as much.
+     */
+    void dropFromCache() {
+        // The page of the end stays, or the next frame would have to read it from the disk.
+        droppedBytes = end - end % CACHE_STEP_BYTES;
+        file.dropFromCache(droppedBytes);
+    }
+
     /**
      * Makes all frames durable, then writes the footer and makes it durable: a footer says that the frames before it
      * were synced. Without room for a footer the segment stays without one, which recovery understands.
@@ -165,8 +186,7 @@ final class SegmentWriter {
             file.truncate(end);
         }
         file.sync();
-        // Only a start reads the log. Its pages would push those of tables out, and the next segment can reuse them.
-        file.dropFromCache();
+        file.dropFromCache(file.position());
         file.close();
     }
 

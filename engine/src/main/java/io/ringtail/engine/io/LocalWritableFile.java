@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /**
  * A file of the operating system, open for appending. Made by {@link LocalFileSystem}; its user closes it. Confined to
- * one thread at a time, {@link #sync} excepted.
+ * one thread at a time, {@link #sync} and {@link #dropFromCache} excepted.
  *
  * <p>Writes go to an explicit place, so that what a failed write may have left is overwritten or cut, never skipped
  * over.
@@ -87,8 +87,8 @@ final class LocalWritableFile implements WritableFile {
     }
 
     @Override
-    public void dropFromCache() {
-        NativeFiles.dropFromCache(file);
+    public void dropFromCache(long bytes) {
+        NativeFiles.dropFromCache(file, bytes);
     }
 
     @Override

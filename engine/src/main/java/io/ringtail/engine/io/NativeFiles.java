@@ -7,7 +7,7 @@ import java.nio.file.Path;
  * The system calls the JDK does not offer: reserving room for a file without changing its size, giving it back, and
  * dropping a file from the page cache.
  *
- * <p>Called by {@link LocalFileSystem}, seldom (once a commit log segment). Where a call is missing (not Linux, or
+ * <p>Called by {@link LocalFileSystem}, once for some megabytes of a commit log. Where a call is missing (not Linux, or
  * access to native code denied) {@link #UNSUPPORTED} is returned, and the caller does without. Safe for concurrent use.
  */
 final class NativeFiles {
@@ -53,13 +53,13 @@ final class NativeFiles {
         }
     }
 
-    /** Frees the clean pages that cache a file. This is advice: if it fails, the pages stay. */
-    static void dropFromCache(Path file) {
+    /** Frees the clean pages of {@code [0, size)}, and starts to write the others. If it fails, the pages stay. */
+    static void dropFromCache(Path file, long size) {
         try (Arena arena = Arena.ofConfined()) {
             long name = arena.allocateFrom(file.toString()).address();
             int descriptor = LinuxCalls.call(OPEN, name, O_WRONLY | O_CLOEXEC, 0, 0);
             if (descriptor >= 0) {
-                int ignored = LinuxCalls.call(FADVISE, descriptor, 0, 0, POSIX_FADV_DONTNEED);
+                int ignored = LinuxCalls.call(FADVISE, descriptor, 0, size, POSIX_FADV_DONTNEED);
                 ignored = LinuxCalls.call(CLOSE, descriptor, 0, 0, 0);
             }
         }

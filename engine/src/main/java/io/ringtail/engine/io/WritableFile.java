@@ -21,6 +21,9 @@ public interface WritableFile extends Closeable {
     /** Returns when all that was written before the call would survive a power cut. */
     void sync() throws IOException;
 
-    /** Says that what has been synced will not be read soon, so that the memory which caches it may be reused. */
-    default void dropFromCache() {}
+    /**
+     * Says that the first bytes will not be read soon. Those that are on the disk leave the page cache; the others are
+     * sent there, and may leave with the next call. It promises nothing about durability. For any thread.
+     */
+    default void dropFromCache(long bytes) {}
 }
