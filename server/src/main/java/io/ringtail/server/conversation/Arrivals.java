@@ -18,15 +18,21 @@ final class Arrivals {
     /** A connection that has sent more is served at once, before its socket is read again. */
     static final int BYTES_MAX = 4096;
 
+    /** So many bytes of replies end a turn, so that clients can read them while the next ones are made. */
+    private static final int REPLY_BYTES = 16 << 10;
+
     private final EventLoop loop;
+    private final Runnable endTurn;
     private final Execution data;
     private final ArrayDeque<Conversation> waiting = new ArrayDeque<>();
     private final Key[] keys = new Key[Execution.PREFETCH_MAX];
     private final RequestPreview preview = new RequestPreview(1);
     private final Runnable serveAll = this::serveAll;
+    private boolean isServing;
 
-    Arrivals(EventLoop loop, Execution data) {
+    Arrivals(EventLoop loop, Execution data, Runnable endTurn) {
         this.loop = loop;
+        this.endTurn = endTurn;
         this.data = data;
         Arrays.setAll(keys, _ -> new Key());
     }
@@ -43,14 +49,33 @@ final class Arrivals {
 
     /** Also before anything that has come later is served. */
     void serveAll() {
-        if (waiting.size() > 1) {
-            prefetch();
+        // The end of a turn comes back here when a socket fails.
+        if (isServing) {
+            return;
         }
+        isServing = true;
+        try {
+            if (waiting.size() > 1) {
+                prefetch();
+            }
+            serveInOrder();
+        } finally {
+            isServing = false;
+        }
+    }
+
+    private void serveInOrder() {
+        long replyBytes = 0;
         for (Conversation next = waiting.poll(); next != null; next = waiting.poll()) {
             try {
-                next.serveArrived();
+                replyBytes += next.serveArrived();
             } catch (RuntimeException | OutOfMemoryError e) {
                 next.failed(e);
+            }
+            // Replies in a cluster wait for other nodes, whose messages should be few and large.
+            if (replyBytes >= REPLY_BYTES && !waiting.isEmpty() && !data.isDistributed()) {
+                replyBytes = 0;
+                endTurn.run();
             }
         }
     }

@@ -235,11 +235,13 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         return into.count() > 0;
     }
 
-    /** A connection that was killed meanwhile runs nothing more. */
-    void serveArrived() {
+    /** Returns the bytes of replies that wait for the turn's end. A connection that was killed runs nothing more. */
+    long serveArrived() {
         if (wire.isOpen()) {
             serveReceived();
         }
+        // The replies are a worker's while it runs a command.
+        return state == State.SERVING ? reply.size() : 0;
     }
 
     private void serveReceived() {

@@ -119,7 +119,7 @@ public final class EventLoopContext {
         this.usher = new Usher(services.waiting(), loop, data, loopData.links());
         this.busyNanos = services.metrics().newLoop();
         this.dispatcher = new Dispatcher(services, data);
-        this.arrivals = new Arrivals(loop, data);
+        this.arrivals = new Arrivals(loop, data, this::endTurn);
     }
 
     /** To be called before the loop serves. */
@@ -138,6 +138,10 @@ public final class EventLoopContext {
     }
 
     private void endIteration() {
+        if (!inTurn) {
+            // Its arrivals have ended the turn already.
+            return;
+        }
         boolean hasGrown = answered.size() > Math.max(1, clientsGathered);
         if (++iterations < ITERATIONS_MAX && hasGrown && loopData.hasFewRequests() && !loop.isShuttingDown()) {
             clientsGathered = answered.size();

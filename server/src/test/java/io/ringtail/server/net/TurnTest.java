@@ -94,6 +94,27 @@ class TurnTest {
     }
 
     @Test
+    void aLargeReplyDoesNotWaitForTheOtherClientsOfItsTurn() throws IOException {
+        try (RawClient first = new RawClient(server.port);
+                RawClient reader = new RawClient(server.port);
+                RawClient a = new RawClient(server.port);
+                RawClient b = new RawClient(server.port)) {
+            String value = "v".repeat(20_000);
+            assertThat(reader.ask("SET", "large", value)).isEqualTo("+OK");
+            whileBusy(first, List.of(reader, a, b), () -> {
+                send(reader, "SET read 1\r\nGET large\r\n");
+                send(a, "SET a 1\r\n");
+                send(b, "SET b 1\r\n");
+            });
+            for (RawClient client : List.of(reader, a, b)) {
+                assertThat(client.reply()).isEqualTo("+OK");
+            }
+            assertThat(reader.reply()).isEqualTo("$" + value);
+            assertThat(server.data.loggedPosition()).as("turns: the value, first, reader, a and b").isEqualTo(4);
+        }
+    }
+
+    @Test
     void whatAClientHasSentBeforeItResetsItsConnectionIsRun() throws IOException {
         try (RawClient first = new RawClient(server.port);
                 RawClient hasty = new RawClient(server.port)) {
