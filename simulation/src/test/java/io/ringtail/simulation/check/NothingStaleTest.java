@@ -236,4 +236,28 @@ class NothingStaleTest {
         story.read(null, 7, 8).of("third");
         isGood();
     }
+
+    @Test
+    void aReadOfAllReplicasMeetsAWriteToOneInItsEpoch() {
+        story.write("a", 1, 2).version(1);
+        story.write("b", 3, 4).version(2).required(1);
+        story.read("a", 5, 6).version(1).required(3);
+        isBad();
+    }
+
+    @Test
+    void aHandOverMayLeaveAWriteToOneBehind() {
+        story.write("a", 1, 2).version(1);
+        story.write("b", 3, 4).version(2).required(1);
+        story.read("a", 5, 6).version(1).required(3).inEpoch(2);
+        isGood();
+    }
+
+    @Test
+    void aHandOverCarriesAWriteToAMajority() {
+        story.write("a", 1, 2).version(1);
+        story.write("b", 3, 4).version(2);
+        story.read("a", 5, 6).version(1).required(3).inEpoch(2);
+        isBad();
+    }
 }
