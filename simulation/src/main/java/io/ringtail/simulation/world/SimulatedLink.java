@@ -237,6 +237,11 @@ final class SimulatedLink {
         }
 
         @Override
+        public boolean isOpen() {
+            return upAtAcceptor;
+        }
+
+        @Override
         public void send(byte[] message, int offset, int size) {
             if (upAtAcceptor && acceptor.loop().isAlive() && !replies.add(message, offset, size)) {
                 // The asker does not read: what a server does with such a peer.
@@ -247,6 +252,11 @@ final class SimulatedLink {
 
     /** Of a link that is long gone. */
     private record DeadReplyPath(long memberId) implements ReplyPath {
+        @Override
+        public boolean isOpen() {
+            return false;
+        }
+
         @Override
         public void send(byte[] message, int offset, int size) {}
     }

@@ -26,6 +26,7 @@ class SimulatedNetworkTest {
         final SimulatedLoop loop;
         final SimulatedTransport transport;
         final List<String> told = new ArrayList<>();
+        final List<ReplyPath> paths = new ArrayList<>();
         boolean answers = true;
 
         Node(SimulatedMachine machine) {
@@ -39,6 +40,7 @@ class SimulatedNetworkTest {
         public void request(ReplyPath from, byte[] message, int offset, int size) {
             String text = new String(message, offset, size, StandardCharsets.UTF_8);
             told.add("request " + text);
+            paths.add(from);
             if (answers) {
                 byte[] answer = (text + "!").getBytes(StandardCharsets.UTF_8);
                 from.send(answer, 0, answer.length);
@@ -149,6 +151,18 @@ class SimulatedNetworkTest {
         a.send(b, "again");
         runMillis(100);
         assertThat(b.told).endsWith("request again");
+    }
+
+    @Test
+    void theReplyPathOfABrokenLinkStaysClosed() {
+        link();
+        a.send(b, "before");
+        runMillis(100);
+        world.network().breakLinks(one, two);
+        runMillis(1000);
+        a.send(b, "after");
+        runMillis(100);
+        assertThat(b.paths).extracting(ReplyPath::isOpen).containsExactly(false, true);
     }
 
     @Test
