@@ -9,6 +9,6 @@ final class Versions {
     /** The version of this build. */
     static String ringtail() {
         String version = Server.class.getPackage().getImplementationVersion();
-        return version == null ? "0.1.0-SNAPSHOT" : version;
+        return version == null ? "0.3.0-SNAPSHOT" : version;
     }
 }

@@ -150,7 +150,7 @@ final class InfoCommand {
     /** The version of this build, from the jar's manifest. */
     static String version() {
         String version = InfoCommand.class.getPackage().getImplementationVersion();
-        return version == null ? "0.1.0-SNAPSHOT" : version;
+        return version == null ? "0.3.0-SNAPSHOT" : version;
     }
 
     private void clients(Lines lines, Call call) {
