@@ -1,9 +1,9 @@
 package io.ringtail.embed;
 
 import io.ringtail.protocol.client.BlockingClient;
+import io.ringtail.server.local.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ final class StoredDataMaker implements AutoCloseable {
     }
 
     private List<String> killedNode() throws IOException, InterruptedException {
-        int[] ports = freePorts(2);
+        int[] ports = FreePorts.several(2);
         List<String> described;
         try (BlockingClient client = start("node", "--port", text(ports[0]), "--node-port", text(ports[1]), "--compression", "lz4")) {
             StoredData.fill(client);
@@ -58,7 +58,7 @@ final class StoredDataMaker implements AutoCloseable {
 
     /** Of three nodes the last one misses some writes, for which the others keep hints. */
     private List<String> stoppedCluster() throws IOException, InterruptedException {
-        int[] ports = freePorts(6);
+        int[] ports = FreePorts.several(6);
         servers.clear();
         List<String> described;
         List<BlockingClient> clients = new ArrayList<>();
@@ -127,21 +127,6 @@ final class StoredDataMaker implements AutoCloseable {
 
     private static String text(int port) {
         return Integer.toString(port);
-    }
-
-    /** Ports that nobody listens at, for a moment. */
-    static int[] freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0));
-            }
-            return sockets.stream().mapToInt(ServerSocket::getLocalPort).toArray();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
     }
 
     private static void zip(Path folder, Path into) throws IOException {

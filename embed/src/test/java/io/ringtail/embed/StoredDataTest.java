@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringtail.protocol.client.BlockingClient;
+import io.ringtail.server.local.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -100,7 +101,7 @@ class StoredDataTest {
 
     /** At other ports than they had: each is told where the others are now. */
     private List<Ringtail> startAll(int count) throws Exception {
-        int[] ports = StoredDataMaker.freePorts(count);
+        int[] ports = FreePorts.several(count);
         try (ExecutorService starting = Executors.newFixedThreadPool(count)) {
             List<Callable<Ringtail>> starts = new ArrayList<>();
             for (int node = 0; node < count; node++) {

@@ -9,13 +9,13 @@ import io.ringtail.protocol.client.Reply;
 import io.ringtail.protocol.client.ReplyDecoder;
 import io.ringtail.protocol.client.ReplyLimits;
 import io.ringtail.protocol.client.RequestEncoder;
+import io.ringtail.server.local.FreePorts;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,7 +115,7 @@ public final class ServerUnderTest implements Closeable {
     private static ServerUnderTest ringtail(List<String> command, int memoryLimitMegabytes, List<String> options)
             throws IOException {
         TemporaryDirectory directory = TemporaryDirectory.create("ringtail-bench-");
-        int port = freePort();
+        int port = FreePorts.one();
         command.addAll(List.of(
                 "server",
                 "--port", Integer.toString(port),
@@ -134,7 +134,7 @@ public final class ServerUnderTest implements Closeable {
     /** Starts the {@code redis-server} of the path, with its log on and never rewritten. */
     public static ServerUnderTest redis(int core, List<String> options) throws IOException {
         TemporaryDirectory directory = TemporaryDirectory.create("ringtail-bench-redis-");
-        int port = freePort();
+        int port = FreePorts.one();
         List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
         command.addAll(List.of(
                 "redis-server",
@@ -190,13 +190,6 @@ public final class ServerUnderTest implements Closeable {
     String lastOutput() throws IOException {
         List<String> lines = Files.readAllLines(output);
         return String.join(" | ", lines.subList(Math.max(0, lines.size() - 10), lines.size()));
-    }
-
-    /** A port nobody listens on at the moment. */
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     public String name() {

@@ -1,6 +1,7 @@
 package io.ringtail.bench.load;
 
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.local.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -59,10 +60,10 @@ public final class SystemUnderTest implements Closeable {
             throws IOException {
         List<ServerUnderTest> servers = new ArrayList<>();
         try {
-            int firstNodePort = ServerUnderTest.freePort();
+            int firstNodePort = FreePorts.one();
             for (int i = 0; i < nodes; i++) {
                 List<String> all = new ArrayList<>(List.of(
-                        "--node-port", Integer.toString(i == 0 ? firstNodePort : ServerUnderTest.freePort())));
+                        "--node-port", Integer.toString(i == 0 ? firstNodePort : FreePorts.one())));
                 if (i > 0) {
                     all.addAll(List.of("--join", "127.0.0.1:" + firstNodePort));
                 }

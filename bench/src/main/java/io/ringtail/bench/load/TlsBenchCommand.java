@@ -5,6 +5,7 @@ import io.ringtail.bench.Median;
 import io.ringtail.bench.TemporaryDirectory;
 import io.ringtail.bench.TextTable;
 import io.ringtail.server.cli.Main;
+import io.ringtail.server.local.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -42,8 +43,8 @@ public final class TlsBenchCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         int core = CpuAffinity.obstacle().isEmpty() ? 0 : -1;
         RedisBenchmark driver = new RedisBenchmark(core < 0 ? -1 : 1);
-        int ourPort = ServerUnderTest.freePort();
-        int redisPort = ServerUnderTest.freePort();
+        int ourPort = FreePorts.one();
+        int redisPort = FreePorts.one();
         try (TemporaryDirectory files = TemporaryDirectory.create("ringtail-bench-tls-");
                 ServerUnderTest ours =
                         ServerUnderTest.ringtail(Main.class.getName(), core, 1024, options(files.path(), ourPort));

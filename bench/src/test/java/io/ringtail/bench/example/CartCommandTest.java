@@ -2,6 +2,7 @@ package io.ringtail.bench.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.server.local.FreePorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
@@ -9,7 +10,7 @@ import picocli.CommandLine;
 
 /** The example that {@code docs/conflicts.md} shows: real nodes, really cut apart. */
 class CartCommandTest {
-    private static final int PORT = 19_330;
+    private static final int PORT = FreePorts.inARow(10);
 
     @Test
     void bothSidesOfACutAreSiblingsUntilTheirUnionIsWritten() {

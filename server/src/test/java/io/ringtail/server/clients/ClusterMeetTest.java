@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ringtail.server.process.ClusterProcesses;
+import io.ringtail.server.local.FreePorts;
 import io.ringtail.server.process.Patience;
 import io.ringtail.server.process.ServerProcess;
 import io.ringtail.server.process.WireClient;
@@ -46,7 +46,7 @@ class ClusterMeetTest {
     }
 
     private void start(int count) throws IOException {
-        for (int port : ClusterProcesses.freePorts(count, NODE_PORT_DISTANCE)) {
+        for (int port : FreePorts.several(count)) {
             servers.add(ServerProcess.launchAt(
                     port, Map.of(), List.of(), directory.resolve("node-" + port), "--node-port", Integer.toString(port + NODE_PORT_DISTANCE), "--memory-limit", "64mb"));
         }

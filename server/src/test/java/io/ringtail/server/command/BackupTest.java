@@ -5,15 +5,13 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.server.clients.LocalCluster;
+import io.ringtail.server.local.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -80,18 +78,14 @@ class BackupTest {
             old.stop(1);
             assertThat(backUp(old)).isOne();
         }
-        List<ServerSocket> free = new ArrayList<>();
-        for (int i = 0; i < 5; i++) {
-            free.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        List<String> nodes =
-                free.stream().map(socket -> "127.0.0.1:%1$s@%1$s".formatted(socket.getLocalPort())).toList();
+        int[] free = FreePorts.several(5);
+        List<String> nodes = IntStream.of(free).mapToObj(port -> "127.0.0.1:%1$s@%1$s".formatted(port)).toList();
         assertThat(restore("new", "--at", moment, "--nodes", String.join(",", nodes), "--replication-factor", 2))
                 .isZero();
         // All at once, because each waits for the others.
         List<CompletableFuture<LocalCluster>> starts = IntStream.range(0, 5)
                 .mapToObj(i -> CompletableFuture.supplyAsync(
-                        () -> start(i + 1, free.get(i)), Thread.ofPlatform()::start))
+                        () -> start(i + 1, free[i]), Thread.ofPlatform()::start))
                 .toList();
         try {
             LocalCluster last = starts.stream().map(CompletableFuture::join).toList().getLast();
@@ -105,12 +99,11 @@ class BackupTest {
         }
     }
 
-    private LocalCluster start(int number, ServerSocket reserved) {
+    private LocalCluster start(int number, int nodePort) {
         try {
             LocalCluster node = LocalCluster.start(directory, 0);
-            reserved.close();
             node.add("data-dir", directory + "/new/node-" + number + "/data", "warm-up-max", "0",
-                    "node-port", "" + reserved.getLocalPort());
+                    "node-port", "" + nodePort);
             return node;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,9 +1,8 @@
 package io.ringtail.server.command;
 
+import io.ringtail.server.local.FreePorts;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -29,10 +28,7 @@ final class RealRedis implements AutoCloseable {
     static RealRedis start(Path directory) throws IOException, InterruptedException {
         Path program = program(directory);
         Assumptions.assumeTrue(program != null, "no redis-server on PATH");
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.one();
         Process process = new ProcessBuilder(program.toString(), "--port", "" + port, "--bind", "127.0.0.1",
                         "--save", "", "--daemonize", "no", "--enable-debug-command", "yes")
                 .directory(directory.toFile())

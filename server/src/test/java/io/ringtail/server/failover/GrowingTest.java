@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.local.FreePorts;
 import io.ringtail.server.process.ClusterProcesses;
 import io.ringtail.server.process.Patience;
 import io.ringtail.server.process.ServerProcess;
@@ -96,7 +97,7 @@ final class GrowingTest {
     }
 
     private void round(int round, Victim victim) throws Exception {
-        int[] ports = ClusterProcesses.freePorts(2);
+        int[] ports = FreePorts.several(2);
         int killed = victim.isNewcomer() ? -1 : node(victim);
         List<HostAndPort> others = victim.isNewcomer() ? cluster.addressesBut() : cluster.addressesBut(killed);
         try (ClusterLoad plain = new ClusterLoad("plain" + round + ":", CLIENT_TIMEOUT_MILLIS, true);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.local.FreePorts;
 import io.ringtail.server.process.ClusterProcesses;
 import io.ringtail.server.process.Patience;
 import io.ringtail.server.process.ServerProcess;
@@ -31,7 +32,7 @@ final class ReplacingTest {
 
     @Test
     void aNewNodeTakesThePlaceOfOneThatIsDeadForGood(@TempDir Path data) throws Exception {
-        int[] ports = ClusterProcesses.freePorts(2);
+        int[] ports = FreePorts.several(2);
         try (ClusterProcesses cluster = new ClusterProcesses(data, 4).start();
                 ClusterLoad load = new ClusterLoad("load:", CLIENT_TIMEOUT_MILLIS, true)) {
             Settling.awaitSettled(cluster);

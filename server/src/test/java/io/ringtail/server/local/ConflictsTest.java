@@ -21,7 +21,7 @@ import redis.clients.jedis.commands.ProtocolCommand;
  * kept.
  */
 final class ConflictsTest {
-    private static final int PORT = 19_360;
+    private static final int PORT = FreePorts.inARow(10);
     private static final int NODES = 3;
 
     private static final ProtocolCommand RT_GET = SteppedCluster.word("RT.GET");

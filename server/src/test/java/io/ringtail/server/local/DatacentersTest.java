@@ -24,7 +24,7 @@ import redis.clients.jedis.Jedis;
 
 /** Two data centers of three real processes each, a long way apart: odd nodes are in one, even ones in the other. */
 final class DatacentersTest {
-    private static final int PORT = 19_340;
+    private static final int PORT = FreePorts.inARow(10);
     private static final List<Integer> NEAR = List.of(1, 3, 5);
     private static final List<Integer> FAR = List.of(2, 4, 6);
 

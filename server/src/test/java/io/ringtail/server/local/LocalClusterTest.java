@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 final class LocalClusterTest {
-    private static final int PORT = 19_370;
+    private static final int PORT = FreePorts.inARow(40);
     private static final int KEYS = 300;
     private static final long PATIENCE_SECONDS = Patience.SECONDS;
 
@@ -59,13 +59,13 @@ final class LocalClusterTest {
     @Test
     void aClusterIsStartedBrokenMendedAndStopped() throws Exception {
         assertThat(run(cluster -> cluster.up(3, PORT, 2, null, null, SteppedCluster.SMALL)))
-                .contains("3 nodes on ports 19370 to 19372 in 2 racks");
+                .contains("3 nodes on ports " + PORT + " to " + (PORT + 2) + " in 2 racks");
         assertThat(text(1, "SET", "key", "before")).isEqualTo("OK");
-        assertThat(line(2)).matches("2 running 127.0.0.1:19371 \\d+ [0-9a-f]{12} \\d+ 3 - 0");
+        assertThat(line(2)).matches("2 running 127.0.0.1:" + (PORT + 1) + " \\d+ [0-9a-f]{12} \\d+ 3 - 0");
 
         run(cluster -> cluster.kill(2));
         assertThat(text(3, "SET", "key", "while node 2 is dead")).isEqualTo("OK");
-        assertThat(line(2)).matches("2 dead 127.0.0.1:19371 - [0-9a-f]{12} - - - -");
+        assertThat(line(2)).matches("2 dead 127.0.0.1:" + (PORT + 1) + " - [0-9a-f]{12} - - - -");
         await("its death is known").atMost(Patience.LIMIT).until(() -> line(1).matches(".* 3 2 \\d+"));
         run(cluster -> cluster.restart(2));
         assertThat(text(2, "GET", "key")).isEqualTo("while node 2 is dead");
@@ -117,7 +117,8 @@ final class LocalClusterTest {
         assertThat(run(cluster -> cluster.remove(3, false, PATIENCE_SECONDS))).contains("node 3 has left");
         assertThat(run(LocalCluster::status).lines().map(line -> line.split(" +", -1)[0])).containsExactly("node", "2", "4", "5");
         run(cluster -> cluster.down(false));
-        assertThat(run(cluster -> cluster.up(null, null, null, null, null, List.of()))).contains("3 nodes on ports 19391, 19393, 19394");
+        assertThat(run(cluster -> cluster.up(null, null, null, null, null, List.of())))
+                .contains("3 nodes on ports " + (PORT + 21) + ", " + (PORT + 23) + ", " + (PORT + 24));
         for (int key = 0; key < KEYS; key++) {
             assertThat(text(25, "GET", "key:" + key)).isEqualTo("value");
         }

@@ -19,7 +19,7 @@ import redis.clients.jedis.Jedis;
  * strings the last writer wins.
  */
 final class SetsInCutsTest {
-    private static final int PORT = 19_380;
+    private static final int PORT = FreePorts.inARow(10);
     private static final int NODES = 3;
 
     @TempDir

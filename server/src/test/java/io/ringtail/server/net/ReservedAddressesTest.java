@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringtail.server.config.Configuration;
+import io.ringtail.server.local.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,17 +23,11 @@ class ReservedAddressesTest {
         return ReservedAddresses.of(configuration);
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket free = listen(0)) {
-            return free.getLocalPort();
-        }
-    }
-
     /** As it was before there was such a port: programs that run beside each other go on doing so. */
     @Test
     void aServerDoesWithoutThePortForClusterClientsWhenItIsTaken() throws IOException {
-        int port = freePort();
-        int besides = port + 5_000 <= 65_535 ? port + 5_000 : port - 5_000;
+        int port = FreePorts.one();
+        int besides = port + 5_000;
         try (ServerSocket other = listen(besides);
                 ReservedAddresses reserved = reserve(port, "auto")) {
             assertThat(other.getLocalPort()).isEqualTo(besides);
@@ -44,7 +39,7 @@ class ReservedAddressesTest {
 
     @Test
     void oneThatWasGivenHasToBeFreeAndNothingIsLeftTakenWhenItIsNot() throws IOException {
-        int port = freePort();
+        int port = FreePorts.one();
         try (ServerSocket other = listen(0)) {
             assertThatThrownBy(() -> reserve(port, Integer.toString(other.getLocalPort())))
                     .isInstanceOf(IOException.class)

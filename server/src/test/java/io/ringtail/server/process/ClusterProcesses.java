@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.local.FreePorts;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,8 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +30,6 @@ import redis.clients.jedis.HostAndPort;
  * is safe for concurrent use.
  */
 public final class ClusterProcesses implements AutoCloseable {
-    /** Below the ports that the system gives to clients, which would take one while its node is down. */
-    private static final int LOWEST_PORT = 20_000;
-
-    private static final int HIGHEST_PORT = 32_000;
     private static final String WARM_UP_MAX = "--warm-up-max";
     private static final Duration JOIN_TIMEOUT = Patience.LIMIT;
     private static final Duration SETTLE_TIMEOUT = Patience.LIMIT;
@@ -63,7 +54,7 @@ public final class ClusterProcesses implements AutoCloseable {
         this.options = Arrays.asList(options).contains("--partitions")
                 ? options
                 : Stream.concat(Stream.of("--partitions", "128"), Stream.of(options)).toArray(String[]::new);
-        int[] all = freePorts(2 * nodes);
+        int[] all = FreePorts.several(2 * nodes);
         ports = Arrays.copyOf(all, nodes);
         nodePorts = Arrays.copyOfRange(all, nodes, 2 * nodes);
         ids = new String[nodes];
@@ -376,37 +367,6 @@ public final class ClusterProcesses implements AutoCloseable {
             }
         }
         return text.toString();
-    }
-
-    /** Ports that nobody listens at, below those that the system gives to clients. */
-    public static int[] freePorts(int count) throws IOException {
-        return freePorts(count, 0);
-    }
-
-    /**
-     * Likewise, with another one that is free at a distance above each.
-     *
-     * @param distance 0 for none
-     */
-    public static int[] freePorts(int count, int distance) throws IOException {
-        SplittableRandom random = new SplittableRandom(ThreadLocalRandom.current().nextLong());
-        Set<Integer> found = new HashSet<>();
-        while (found.size() < count) {
-            int port = random.nextInt(LOWEST_PORT, HIGHEST_PORT - distance);
-            if (isFree(port) && isFree(port + distance)) {
-                found.add(port);
-            }
-        }
-        return found.stream().mapToInt(Integer::intValue).toArray();
-    }
-
-    private static boolean isFree(int port) throws IOException {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (BindException e) {
-            return false;
-        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ringtail.server.process;
 
+import io.ringtail.server.local.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -30,7 +31,8 @@ public final class Namespaces implements AutoCloseable {
         long pid = ProcessHandle.current().pid();
         // Names of interfaces have at most 15 characters.
         this.name = "rt" + Long.toHexString(pid);
-        this.subnet = String.format(Locale.ROOT, SUBNET_FORMAT, pid % 256);
+        // No other process has this block of ports, so none has this subnet.
+        this.subnet = String.format(Locale.ROOT, SUBNET_FORMAT, FreePorts.one() / FreePorts.BLOCK_SIZE % 256);
         this.count = count;
     }
 

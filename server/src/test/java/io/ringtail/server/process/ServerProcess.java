@@ -1,10 +1,10 @@
 package io.ringtail.server.process;
 
+import io.ringtail.server.local.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -161,11 +161,8 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** A port nobody listens on at the moment. */
-    public static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
+    public static int freePort() {
+        return FreePorts.one();
     }
 
     private void readOutput() {

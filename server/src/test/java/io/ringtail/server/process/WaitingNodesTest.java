@@ -3,6 +3,7 @@ package io.ringtail.server.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringtail.server.local.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,7 @@ final class WaitingNodesTest {
 
     @Test
     void aNodeIsReadyWhenItCanServeAndSaysWhatItWaitsForUntilThen(@TempDir Path data) throws Exception {
-        int[] ports = ClusterProcesses.freePorts(4, NODE_PORT_DISTANCE);
+        int[] ports = FreePorts.several(4);
         String nodes = "127.0.0.1:" + (ports[0] + NODE_PORT_DISTANCE);
         try (ServerProcess first = launch(data, ports[0]);
                 ServerProcess second = launch(data, ports[1], "--join", nodes);

@@ -10,10 +10,10 @@ import io.netty.handler.ssl.SslProvider;
 import io.ringtail.protocol.client.BlockingClient;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.clients.LocalCluster;
+import io.ringtail.server.local.FreePorts;
 import io.ringtail.server.process.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,11 +44,7 @@ class TlsTest {
         stranger = SelfSigned.write(directory, "stranger");
         ofNodes = Files.copy(trusted, directory.resolve("nodes"));
         cluster = LocalCluster.start(directory, 1, settings(ofNodes, 0));
-        int free;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            free = socket.getLocalPort();
-        }
-        cluster.add(settings(trusted, free));
+        cluster.add(settings(trusted, FreePorts.one()));
         cluster.await("the second node", () -> cluster.node(1).isMember());
         cluster.server(0).services().security().awaitTold();
         cluster.server(1).services().security().awaitTold();
