@@ -1,6 +1,5 @@
 package io.ringtail.cluster.execution;
 
-import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * that it has touched. So there is no deadlock, and each start gets further.
  */
 public final class Suspension implements KeyGuard {
+    /** A command that touches more keys claims all keys instead, so that its claims take bounded memory. */
     private static final long TOKENS_MAX = Runtime.getRuntime().maxMemory() / 2048;
 
     final Changes changes = new Changes();
@@ -119,12 +119,12 @@ public final class Suspension implements KeyGuard {
 
     @Override
     public void writes(@Nullable Key key) {
-        long token = key == null ? Claims.ALL_KEYS : key.token();
-        if (isDistributed || !tokens.add(token)) {
+        if (isDistributed || tokens.contains(Claims.ALL_KEYS)) {
             return;
         }
-        if (tokens.size() > TOKENS_MAX) {
-            throw new QuorumException("OOM a script touches at most " + TOKENS_MAX + " keys (see memory-limit)");
+        long token = key == null || tokens.size() >= TOKENS_MAX ? Claims.ALL_KEYS : key.token();
+        if (!tokens.add(token)) {
+            return;
         }
         ReentrantLock exclusive = node.exclusive();
         exclusive.lock();
