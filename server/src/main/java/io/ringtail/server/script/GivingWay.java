@@ -11,21 +11,21 @@ import java.util.List;
  */
 @SuppressWarnings("ThreadPriorityCheck") // yielding is a courtesy, on which no result depends
 public final class GivingWay {
-    private static final long YIELD_NANOS = 200_000;
     private static final List<GarbageCollectorMXBean> COLLECTORS = ManagementFactory.getGarbageCollectorMXBeans();
 
+    private final Yielding yielding = new Yielding(System::nanoTime, Thread::yield);
     private final EarlyCollections collections = new EarlyCollections(new JvmHeap());
-    private long yieldedNanos = System.nanoTime();
+    private long lookedNanos = System.nanoTime();
 
     public void maybeGiveWay(long nowNanos) {
-        if (nowNanos - yieldedNanos >= YIELD_NANOS) {
+        if (nowNanos - lookedNanos >= Yielding.INTERVAL_NANOS) {
             collections.maybeCollect();
-            Thread.yield();
-            yieldedNanos = System.nanoTime();
+            yielding.maybeYield();
+            lookedNanos = System.nanoTime();
         }
     }
 
-    private static final class JvmHeap implements EarlyCollections.Heap {
+    private final class JvmHeap implements EarlyCollections.Heap {
         /** Keeps the compiler from leaving the allocation out. */
         @SuppressWarnings("UnusedVariable")
         private volatile byte[] garbage = {};
@@ -50,7 +50,7 @@ public final class GivingWay {
         @Override
         public void makeGarbage(int bytes) {
             garbage = new byte[bytes];
-            Thread.yield();
+            yielding.maybeYield();
         }
     }
 }

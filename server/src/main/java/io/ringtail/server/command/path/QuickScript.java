@@ -4,6 +4,7 @@ import io.ringtail.cluster.execution.Restart;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.script.QuickBudget;
 
 /**
  * A script that runs in the exclusive section, as any command does. It gives up when it takes long or would wait for
@@ -13,23 +14,24 @@ final class QuickScript extends ScriptCalls {
     private static final long STEPS_MAX = 100_000;
 
     private final Runner runner;
-    private final long deadlineNanos;
+    private final QuickBudget budget;
 
-    QuickScript(Runner runner, Command command, Invocation invocation, long deadlineNanos) {
+    QuickScript(Runner runner, Command command, Invocation invocation, QuickBudget budget) {
         super(runner, command, invocation, runner.call.request());
         this.runner = runner;
-        this.deadlineNanos = deadlineNanos;
+        this.budget = budget;
     }
 
     @Override
     byte[] carryOut(Command command, Request called, int protocolVersion) {
-        giveUpIf(command.has(CommandFlag.WORKER) || runner.call.clockNanos() - deadlineNanos > 0);
+        budget.countCommand();
+        giveUpIf(command.has(CommandFlag.WORKER) || budget.isSpent(runner.call.clockNanos()));
         return stage(runner, command, called, protocolVersion);
     }
 
     @Override
     public void progress(long steps) {
-        giveUpIf(steps > STEPS_MAX || System.nanoTime() - deadlineNanos > 0);
+        giveUpIf(steps > STEPS_MAX || budget.isSpent(System.nanoTime()));
     }
 
     private static void giveUpIf(boolean isLong) {

@@ -12,6 +12,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.StagedMessages;
+import io.ringtail.server.script.QuickBudget;
 import io.ringtail.server.script.Scripts;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * {@link LongScript}. Confined to the runner's thread.
  */
 final class ScriptRuns {
-    /** How long the scripts of one command, or of one client's turn, may hold up an event loop. */
-    private static final long QUICK_NANOS = 2_000_000;
-
     /** A quick script starts again for each record that it misses. A long one repeats only the command. */
     private static final int FETCHES_MAX = 8;
 
@@ -34,8 +32,9 @@ final class ScriptRuns {
     private final Scripts scripts;
     private final Plan plan;
     private final StagedMessages ownMessages;
+    private final QuickBudget quickBudget = new QuickBudget();
     private @Nullable Interpreter interpreter;
-    private long deadlineNanos;
+    private long beganNanos;
     private long elsewhereNanos;
     private int runsInAttempt;
 
@@ -71,7 +70,8 @@ final class ScriptRuns {
     /** An attempt at a script, or at a transaction with scripts, has entered the exclusive section. */
     void beginAttempt() {
         call.execution().guardKeys();
-        deadlineNanos = call.clockNanos() + QUICK_NANOS;
+        beganNanos = call.clockNanos();
+        quickBudget.begin(beganNanos);
         runsInAttempt = 0;
         Suspension suspension = call.session().state().suspension();
         if (suspension != null) {
@@ -103,7 +103,7 @@ final class ScriptRuns {
 
     /** Whether a script has begun long after a moment: the client's next requests should let others go first. */
     boolean isLateAfter(long startNanos) {
-        return runsInAttempt > 0 && deadlineNanos - startNanos > 2 * QUICK_NANOS;
+        return runsInAttempt > 0 && beganNanos - startNanos > QuickBudget.BASE_NANOS;
     }
 
     void tookElsewhere(long nanos) {
@@ -122,7 +122,7 @@ final class ScriptRuns {
         Suspension suspension = call.session().state().suspension();
         runsInAttempt++;
         ScriptCalls script = suspension == null
-                ? new QuickScript(runner, command, invocation(command), deadlineNanos)
+                ? new QuickScript(runner, command, invocation(command), quickBudget)
                 : suspension.part(
                         LongScript.class, () -> new LongScript(runner, command, invocation(command), suspension));
         try {
@@ -150,7 +150,7 @@ final class ScriptRuns {
 
     private void runQuickly(QuickScript quick) {
         try {
-            if (!scripts.isWarm() || call.clockNanos() - deadlineNanos > 0) {
+            if (!scripts.isWarm() || quickBudget.isSpent(call.clockNanos())) {
                 throw Restart.Reason.WORKER.restart();
             }
             String error = quick.invocation.run(interpreter(), scripts.cache(), quick.request, quick, call.reply());
