@@ -15,14 +15,28 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.peer }} is down"
-          description: "Start it, or if it is lost for good, run RT.REMOVE {{ $labels.id }}."
+          description: "Start it. If it is lost for good, ringtail status says whether it can be removed."
+      - alert: RingtailServiceDown
+        expr: ringtail_partitions_unwritable / ringtail_partitions > 0 or ringtail_partitions_unreadable / ringtail_partitions > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Clients of {{ $labels.instance }} cannot use {{ $value | humanizePercentage }} of the keys"
+          description: "ringtail status says why, and what to do."
+      - alert: RingtailPartitionsLeaderless
+        expr: ringtail_partitions_leaderless > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} finds no leader for {{ $value }} shards"
+          description: "Their keys cannot be written. Look for nodes that are down, cut off or out of disk."
       - alert: RingtailNotReady
         expr: ringtail_ready == 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot serve all commands"
-          description: "It waits for other members. Its log says for which."
+          description: "ringtail status says why. After a start, its log says what it waits for."
       - alert: RingtailWritesRefused
         expr: ringtail_writes_refused == 1
         for: 0m
@@ -35,7 +49,14 @@ groups:
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: "Writes of {{ $labels.instance }} reach too few replicas"
+          summary: "Writes of the clients of {{ $labels.instance }} fail"
+          description: "Look for nodes that are down, slow or out of disk with ringtail status."
+      - alert: RingtailReadsFail
+        expr: rate(ringtail_failed_reads_total[2m]) > 0
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "Reads of the clients of {{ $labels.instance }} fail"
           description: "Look for nodes that are down or slow with ringtail status."
       - alert: RingtailMemberSlow
         expr: min by (job, peer) (ringtail_peer_ping_seconds) > 0.025
@@ -94,11 +115,11 @@ groups:
           summary: "Partitions are under way, but no data move"
           description: "RT.TRANSFERS shows which node is behind."
       - alert: RingtailClockDiffers
-        expr: min by (job, peer) (abs(ringtail_peer_clock_ahead_seconds)) > 1
+        expr: abs(ringtail_clock_ahead_seconds) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The clock of {{ $labels.peer }} was wrong when it connected"
+          summary: "The clock of {{ $labels.instance }} differs from those of the others"
           description: "Run NTP on all nodes."
       - alert: RingtailCacheOverfull
         expr: sum by (job, keyspace) (ringtail_cache_bytes) > 1.5 * max by (job, keyspace) (ringtail_cache_limit_bytes)

@@ -164,6 +164,10 @@ public final class Shards {
         return seat(key).shard;
     }
 
+    Shard of(Keyspace keyspace, int partition) {
+        return Objects.requireNonNull(byKeyspace.get(keyspace)).seats[partition].shard;
+    }
+
     public @Nullable Shard of(long shardId) {
         Seat seat = seat(shardId);
         return seat == null ? null : seat.shard;

@@ -318,10 +318,6 @@ public final class Quorums {
         return writes.revised;
     }
 
-    public long writesFailed() {
-        return writes.failed;
-    }
-
     /** Records that were sent to another data center once for several of its replicas. */
     public long writesRelayed() {
         return writes.relayed;

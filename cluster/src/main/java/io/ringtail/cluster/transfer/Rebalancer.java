@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -409,6 +410,28 @@ public final class Rebalancer {
             counts.computeIfAbsent(source.datacenter(), unused -> new SourceCount()).add(has, isGivenUp);
         }
         return before == 0 || haveEnough(keyspace, all, counts.values());
+    }
+
+    /** Whether the replicas that are up would be enough for every hand-over, if those that are down were removed. */
+    public static boolean canDoWithout(Ring ring, LongPredicate isDown) {
+        Topology topology = ring.topology();
+        for (Keyspace keyspace : topology.keyspaces()) {
+            for (int partition = 0; partition < topology.partitions(); partition++) {
+                ReplicaSet replicas = ring.replicasOf(keyspace, partition);
+                Map<String, SourceCount> counts = new TreeMap<>();
+                SourceCount all = new SourceCount();
+                for (int i = 0; i < replicas.countBefore(); i++) {
+                    Member source = topology.members().get(replicas.preference()[i]);
+                    boolean isGone = isDown.test(source.id());
+                    all.add(!isGone, isGone);
+                    counts.computeIfAbsent(source.datacenter(), _ -> new SourceCount()).add(!isGone, isGone);
+                }
+                if (all.givenUp > 0 && !haveEnough(keyspace, all, counts.values())) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** Of the replicas of before, in all or in one data center, how many have handed over. */

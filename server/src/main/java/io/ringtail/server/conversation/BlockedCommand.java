@@ -45,6 +45,7 @@ final class BlockedCommand {
     private final int[] sources;
     private final long arrivalMillis;
     private final List<Usher.Place> places = new ArrayList<>();
+    private final List<Want> wants = new ArrayList<>();
     private final ArrayDeque<Offer> offers = new ArrayDeque<>(1);
     private Request request;
     private @Nullable Future<?> timer;
@@ -139,6 +140,8 @@ final class BlockedCommand {
         for (int i = 0; i < sources.length && lastWord == null && !isOver; i++) {
             int source = i;
             Want want = Want.of(new Key().set(client.database(), request.bytes(sources[i])), taking.type(), rivals(i));
+            wants.add(want);
+            context.services.waiting().blockingKeys.add(want, readsAsGroup());
             places.add(context.usher.enter(client.state(), want, arrivalMillis, told -> {
                 offers.add(new Offer(source, told));
                 goOn();
@@ -209,7 +212,6 @@ final class BlockedCommand {
             foundNothing();
         } else {
             if (Parts.isError(reply)) {
-                context.services.metrics().error(new String(reply, 1, reply.length - 1, US_ASCII));
                 context.dispatcher.threadMetrics().failed(taking.command().index());
             }
             end(reply);
@@ -270,7 +272,6 @@ final class BlockedCommand {
     void unblock(boolean withError) {
         if (lastWord == null) {
             if (withError) {
-                context.services.metrics().error("UNBLOCKED");
                 context.dispatcher.threadMetrics().failed(taking.command().index());
             }
             lastWord = withError ? UNBLOCKED : ascii(client.protocolVersion() == 3 ? "_\r\n" : "*-1\r\n");
@@ -284,6 +285,8 @@ final class BlockedCommand {
         client.blocked(false);
         places.forEach(Usher.Place::leave);
         places.clear();
+        wants.forEach(want -> context.services.waiting().blockingKeys.remove(want, readsAsGroup()));
+        wants.clear();
         if (timer != null) {
             timer.cancel(false);
         }

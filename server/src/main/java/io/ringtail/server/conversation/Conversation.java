@@ -11,12 +11,15 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestDecoder;
 import io.ringtail.protocol.RequestPreview;
+import io.ringtail.server.command.Command;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.command.path.CommandErrors;
+import io.ringtail.server.command.path.ErrorReplies;
 import io.ringtail.server.command.path.Outcome;
 import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.loop.RateLimitedLog;
 import io.ringtail.server.loop.SharedReceiveBuffer;
+import io.ringtail.server.metrics.ErrorCounts.Access;
 import io.ringtail.server.session.Connection;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.ReplyMode;
@@ -359,9 +362,14 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         if (transaction != null) {
             transaction.fail();
         }
-        context.services.metrics().error(error);
-        reply.error(error);
+        answerError(error, Access.NONE);
         answered(mark);
+    }
+
+    /** For errors that no dispatcher has written and counted. */
+    private void answerError(String error, Access access) {
+        context.services.metrics().errors.count(error, access);
+        reply.error(error);
     }
 
     /** A request that is to be run later, in memory of its own. */
@@ -539,6 +547,10 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         if (state != State.AWAITING) {
             return;
         }
+        if (awaiting != null && (array[offset] == '-' || session.transaction() != null)) {
+            Command command = context.services.table().resolve(awaiting);
+            ErrorReplies.delivered(context.services.metrics().errors, command, array, offset);
+        }
         awaiting = null;
         state = State.SERVING;
         context.beginTurn();
@@ -604,7 +616,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
             wire.close();
             return;
         }
-        reply.error("ERR Protocol error: " + message);
+        answerError("ERR Protocol error: " + message, Access.NONE);
         state = State.ENDING;
         lingers = true;
     }
@@ -683,6 +695,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
                 return;
             }
         }
+        context.services.metrics().evictedClients.increment();
         WARNINGS.warn("closed {}, for which {} bytes were held, {} of them replies that it has not read: of all clients, who may occupy {} bytes together, it had the largest part",
                 session.peer(), heldBytes(), outputBytes, context.clientMemory.budget().limitBytes());
         state = State.ENDING;
@@ -843,6 +856,11 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     }
 
     @Override
+    public void heldReplaced(Access access, byte[] other, int offset) {
+        ErrorReplies.delivered(context.services.metrics().errors, access, other, offset);
+    }
+
+    @Override
     public void heldChanged() {
         if (!readyAtTurnEnd && state != State.CLOSED) {
             readyAtTurnEnd = true;
@@ -961,7 +979,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         reply.rollback(0);
         String error = CommandErrors.writeRefused(refusal);
         for (int i = 0; i < answeredInTurn; i++) {
-            reply.error(error);
+            answerError(error, Access.WRITE);
         }
     }
 
@@ -984,12 +1002,12 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
             @Override
             public void refused(WriteRefusedException refusal) {
                 reply.rollback(0);
-                reply.error(CommandErrors.writeRefused(refusal));
+                answerError(CommandErrors.writeRefused(refusal), Access.WRITE);
                 context.loop.execute(() -> workDone(work, Outcome.ANSWERED, 0));
             }
         });
         if (!taken) {
-            reply.error("ERR too many commands wait for the disk");
+            answerError("ERR too many commands wait for the disk", Access.NONE);
             context.loop.execute(() -> workDone(work, Outcome.ANSWERED, 0));
         }
     }

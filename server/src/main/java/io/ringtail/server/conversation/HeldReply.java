@@ -2,10 +2,13 @@ package io.ringtail.server.conversation;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.protocol.ReplyScanner;
+import io.ringtail.server.metrics.ErrorCounts.Access;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,9 @@ final class HeldReply {
 
         /** They occupy more than when they were first held. */
         void heldGrew(int bytes);
+
+        /** The encoded reply at {@code offset} goes out in the place of one that was made first. */
+        void heldReplaced(Access access, byte[] reply, int offset);
     }
 
     private final Owner owner;
@@ -174,6 +180,7 @@ final class HeldReply {
             byte[] line = line(error);
             for (int i = 0; i < replyCount; i++) {
                 errors.writeBytes(line);
+                owner.heldReplaced(Access.WRITE, line, 0);
             }
             out.release();
             return errors;
@@ -186,22 +193,32 @@ final class HeldReply {
             }
             others = new ByteBuf[replyCount];
         }
+        BitSet failed = new BitSet();
         for (WriteGroup.Failure failure : failures) {
             if (failure.replyIndex() >= 0 && failure.replyIndex() < replyCount) {
                 others[failure.replyIndex()] = Unpooled.wrappedBuffer(line(failure.error()));
+                failed.set(failure.replyIndex());
             }
         }
         if (replyCount == 1 && others[0] != null) {
+            tellReplaced(out, others[0], failed.get(0));
             out.release();
             return others[0];
         }
         byte[] replies = new byte[out.readableBytes()];
         out.readBytes(replies);
         out.release();
-        return replace(replies, others, allocator);
+        return replace(replies, others, failed, allocator);
     }
 
-    private static ByteBuf replace(byte[] replies, @Nullable ByteBuf[] others, ByteBufAllocator allocator) {
+    /** A read that is repeated may meet the same error again, which is counted already. */
+    private void tellReplaced(ByteBuf first, ByteBuf other, boolean isWrite) {
+        if (!ByteBufUtil.equals(first, other)) {
+            owner.heldReplaced(isWrite ? Access.WRITE : Access.READ, other.array(), other.arrayOffset());
+        }
+    }
+
+    private ByteBuf replace(byte[] replies, @Nullable ByteBuf[] others, BitSet failed, ByteBufAllocator allocator) {
         ByteBuf made = allocator.buffer(replies.length + 128);
         int at = 0;
         for (int index = 0; at < replies.length; index++) {
@@ -210,6 +227,7 @@ final class HeldReply {
             if (other == null) {
                 made.writeBytes(replies, at, end - at);
             } else {
+                tellReplaced(Unpooled.wrappedBuffer(replies, at, end - at), other, failed.get(index));
                 made.writeBytes(other);
             }
             at = end;

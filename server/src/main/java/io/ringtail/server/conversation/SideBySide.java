@@ -2,6 +2,8 @@ package io.ringtail.server.conversation;
 
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.path.ErrorReplies;
 import io.ringtail.server.command.path.Outcome;
 import io.ringtail.server.session.Session;
 import java.util.BitSet;
@@ -71,6 +73,8 @@ final class SideBySide {
                 bytes -= size;
                 client.sent(replies.length);
                 context.dispatcher.threadMetrics().sent(replies.length);
+                Command command = context.services.table().resolve(request);
+                ErrorReplies.delivered(context.services.metrics().errors, command, replies, 0);
                 reply.arrived(replies);
             }
         });

@@ -9,6 +9,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.path.CommandErrors;
 import io.ringtail.server.command.path.Outcome;
 import io.ringtail.server.loop.EventLoopLoop;
+import io.ringtail.server.metrics.ErrorCounts.Access;
 import io.ringtail.server.session.Connection;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
@@ -204,6 +205,10 @@ final class SideRun implements Connection, TurnMember, HeldReply.Owner {
     public void heldGrew(int bytes) {
         throw new IllegalStateException("a command that is run beside a connection shows no reads that may be repeated");
     }
+
+    /** Its errors count when they reach a client's connection. */
+    @Override
+    public void heldReplaced(Access access, byte[] reply, int offset) {}
 
     @Override
     public void sendReady() {

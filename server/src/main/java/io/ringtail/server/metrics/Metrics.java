@@ -3,8 +3,6 @@ package io.ringtail.server.metrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -15,11 +13,7 @@ import org.jspecify.annotations.Nullable;
  * enough to be counted in one place. Safe for concurrent use.
  */
 public final class Metrics {
-    /** Most different error prefixes counted apart; more are counted together. */
-    private static final int MAX_ERROR_KINDS = 128;
-
     private final List<ThreadMetrics> threads = new CopyOnWriteArrayList<>();
-    private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
     private final long startMillis = System.currentTimeMillis();
     private final long startNanos = System.nanoTime();
 
@@ -30,6 +24,8 @@ public final class Metrics {
     public final LongAdder queryLimitDisconnections = new LongAdder();
     public final LongAdder coldReads = new LongAdder();
     public final LongAdder evictedKeys = new LongAdder();
+    public final LongAdder evictedClients = new LongAdder();
+    public final ErrorCounts errors = new ErrorCounts();
     public final HotKeys hotKeys = new HotKeys();
     /** Null unless a keyspace evicts by use. */
     public volatile @Nullable RecentUse recentUse;
@@ -68,23 +64,6 @@ public final class Metrics {
             busy.add(nanos);
         }
         return nanos;
-    }
-
-    /** Counts an error reply by its first word. */
-    public void error(String reply) {
-        int space = reply.indexOf(' ');
-        String prefix = space < 0 ? reply : reply.substring(0, space);
-        if (errors.size() >= MAX_ERROR_KINDS && !errors.containsKey(prefix)) {
-            prefix = "OTHER";
-        }
-        errors.computeIfAbsent(prefix, unused -> new LongAdder()).increment();
-    }
-
-    /** Error replies by first word, in order. */
-    public Map<String, Long> errors() {
-        Map<String, Long> sums = new TreeMap<>();
-        errors.forEach((prefix, count) -> sums.put(prefix, count.sum()));
-        return sums;
     }
 
     public long startMillis() {
@@ -201,8 +180,9 @@ public final class Metrics {
     /** {@code CONFIG RESETSTAT}. */
     public void reset() {
         threads.forEach(ThreadMetrics::reset);
-        errors.clear();
+        errors.reset();
         evictedKeys.reset();
+        evictedClients.reset();
         hotKeys.clear();
         for (LongAdder adder : List.of(
                 connectionsReceived,

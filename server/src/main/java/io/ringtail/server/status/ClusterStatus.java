@@ -8,9 +8,13 @@ import static io.ringtail.server.command.CommandFlag.SKIP_SLOWLOG;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
+import io.ringtail.cluster.gossip.Liveness;
+import io.ringtail.cluster.leader.Availability;
 import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
+import io.ringtail.cluster.transfer.Rebalancer;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.client.Reply;
@@ -27,6 +31,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -43,11 +49,21 @@ public final class ClusterStatus {
 
     private final Topology topology;
     private final Map<String, NodeReport> reports;
-    private final Findings findings = new Findings();
+    private final Findings findings;
 
-    private ClusterStatus(Topology topology, Map<String, NodeReport> reports) {
-        this.topology = topology;
+    private ClusterStatus(ClusterNode node, Map<String, NodeReport> reports) {
+        Ring ring = node.ring();
+        Liveness liveness = node.liveness();
+        this.topology = ring.topology();
         this.reports = reports;
+        // A node that is cut off suspects the others, and no second node agrees that they are down.
+        long up = topology.members().stream()
+                .filter(member -> !liveness.isDown(member.id()) && !liveness.isSuspected(member.id()))
+                .count();
+        findings = new Findings(
+                2 * up <= topology.members().size() ? Findings.Changes.NONE
+                        : Rebalancer.canDoWithout(ring, liveness::isDown) ? Findings.Changes.ALL
+                        : Findings.Changes.NO_REMOVAL);
     }
 
     /** @param reporter asked only on a member of a cluster */
@@ -55,7 +71,7 @@ public final class ClusterStatus {
         table.add("rt.status", 1, call -> {
                     ClusterNode node = NodeIds.member(services);
                     Map<String, NodeReport> reports = reporter.get().gather();
-                    Status status = new ClusterStatus(node.ring().topology(), reports).of(figures(table, call));
+                    Status status = new ClusterStatus(node, reports).of(figures(table, call));
                     call.reply().verbatim("txt", Status.JSON.toJson(status));
                 })
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, STALE, WORKER, SKIP_SLOWLOG, ALLOW_BUSY)
@@ -90,6 +106,7 @@ public final class ClusterStatus {
         Movement movement = new Movement(topology);
         AnswerTimes times = new AnswerTimes(
                 topology.members().stream().collect(Collectors.toMap(Member::name, Member::datacenter)), reports);
+        Outages.of(topology, gapsByNode()).forEach(findings::add);
         List<Status.Node> nodes = figures.stream().map(each -> node(each, times, movement)).toList();
         List<String> ids = nodes.stream().map(node -> node.text("id")).toList();
         int[] indexes = topology.members().stream().mapToInt(member -> ids.indexOf(member.name())).toArray();
@@ -112,6 +129,13 @@ public final class ClusterStatus {
                         .limit(Status.LISTED)
                         .toList(),
                 caches);
+    }
+
+    private Map<String, List<Availability.Gap>> gapsByNode() {
+        Map<String, List<Availability.Gap>> gaps = new TreeMap<>();
+        reports.forEach((id, report) -> gaps.put(
+                Reporter.address(topology, NodeIds.parse(id)), Objects.requireNonNullElse(report.gaps(), List.of())));
+        return gaps;
     }
 
     private <T> Stream<T> all(Function<NodeReport, List<T>> part) {

@@ -26,9 +26,23 @@ final class Findings {
     /** A node that has something wrong, and the figure that shows it. */
     private record Case(String address, String figure) {}
 
+    /** Which changes of the members can succeed now. Advice names no other. */
+    enum Changes {
+        ALL,
+        /** The nodes that are down may have the only copies of some writes, so their partitions cannot move. */
+        NO_REMOVAL,
+        /** No majority of the members is up. */
+        NONE
+    }
+
+    private final Changes changes;
     private final List<Status.Finding> found = new ArrayList<>();
     /** What many nodes may have at once is told once. */
     private final Map<Status.Finding, List<Case>> shared = new LinkedHashMap<>();
+
+    Findings(Changes changes) {
+        this.changes = changes;
+    }
 
     /** The critical ones first. */
     List<Status.Finding> all() {
@@ -39,6 +53,10 @@ final class Findings {
                         .collect(Collectors.joining(", ", entry.getKey().text() + ": ", "")),
                 entry.getKey().advice()));
         return Stream.concat(found.stream(), joined).sorted(Comparator.comparing(each -> !each.critical())).toList();
+    }
+
+    void add(Status.Finding finding) {
+        found.add(finding);
     }
 
     private void add(boolean isCritical, String text, String advice) {
@@ -53,7 +71,11 @@ final class Findings {
     void ofNode(Status.Node node, @Nullable NodeReport report, long usualMicros) {
         String name = "Node " + node.text("address");
         if (node.text("state").equals("down")) {
-            add(true, name + " is down", "Start it, or if it is lost for good: RT.REMOVE " + node.text("id"));
+            add(true, name + " is down", switch (changes) {
+                case ALL -> "Start it, or if it is lost for good: RT.REMOVE " + node.text("id");
+                case NO_REMOVAL -> "Start it, or restore it from a backup. The others lack data to take its place.";
+                case NONE -> "Start it, or restore it from a backup. Without a majority no node can be removed.";
+            });
             return;
         }
         double version = node.number("protocol-version");
@@ -82,11 +104,13 @@ final class Findings {
         if (free < DISK_FREE_CRITICAL
                 || (free < DISK_FREE_LOW && node.number("disk-free-bytes") < 2 * node.number("bytes"))) {
             add(free < DISK_FREE_CRITICAL, "Disk nearly full", node, (int) (100 * free) + " % free",
-                    "Add a node or a larger disk. Compaction needs the room.");
+                    "Delete data, or add " + (changes == Changes.ALL ? "a node or " : "")
+                            + "a larger disk. Compaction needs the room.");
         }
         if (node.number("loop-busy-percent") > BUSY_PERCENT) {
             add(false, "Busy", node, Shown.count(node.number("loop-busy-percent")) + " %",
-                    "Spread the clients, add a node, or raise io-threads if cores are idle.");
+                    "Spread the clients" + (changes == Changes.ALL ? ", add a node," : "")
+                            + " or raise io-threads if cores are idle.");
         }
         if (Math.abs(node.number("clock-ahead-millis")) > CLOCK_MILLIS) {
             add(false, "Clock differs", node, node.text("clock-ahead-millis") + " ms", "Run NTP on all nodes.");

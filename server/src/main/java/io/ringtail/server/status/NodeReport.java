@@ -1,7 +1,9 @@
 package io.ringtail.server.status;
 
+import io.ringtail.cluster.leader.Availability;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one node tells for the {@link Status}, beyond gossip. Nodes exchange it as JSON, with the names of these
@@ -9,6 +11,7 @@ import java.util.Map;
  *
  * @param waits by the id of the member that is waited for
  * @param sentPart of what the node has to hand over, from 0 to 1, after {@code sendingMillis}
+ * @param gaps what its clients cannot use; null from an older node
  */
 record NodeReport(
         long epoch,
@@ -22,7 +25,8 @@ record NodeReport(
         long syncLagMillis,
         double sentPart,
         long sendingMillis,
-        long sentBytesPerSecond) {
+        long sentBytesPerSecond,
+        @Nullable List<Availability.Gap> gaps) {
     /** How long another node has taken to answer in the last seconds; 0 if it was not asked. */
     record Wait(long pingMicros, long writeMicros) {}
 }

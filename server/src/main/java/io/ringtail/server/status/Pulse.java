@@ -41,7 +41,7 @@ final class Pulse {
         Metrics metrics = services.metrics();
         LatencyHistogram durations = services.dataDurations();
         LatencyHistogram recent = durations.since(lastDurations);
-        long errors = metrics.errors().values().stream().mapToLong(Long::longValue).sum();
+        long errors = metrics.errors.total();
         seconds.add(new Status.Second(
                 metrics.commandsPerSecond(),
                 Math.max(0, errors - lastErrors),

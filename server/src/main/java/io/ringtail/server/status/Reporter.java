@@ -23,6 +23,7 @@ public final class Reporter implements AutoCloseable {
     private static final int SHOWN_ARGUMENTS = 2;
 
     private final Services services;
+    private final ClusterView cluster;
     private final ClusterNode node;
     private final Survey survey;
     private final Pulse pulse;
@@ -30,6 +31,7 @@ public final class Reporter implements AutoCloseable {
 
     public Reporter(Services services, ClusterView cluster, Survey survey) {
         this.services = services;
+        this.cluster = cluster;
         this.survey = survey;
         node = cluster.node();
         pulse = new Pulse(services, cluster);
@@ -74,7 +76,8 @@ public final class Reporter implements AutoCloseable {
                 services.data().statistics().syncLagMillis(),
                 headway.part(),
                 headway.millis(),
-                node.transfers().progress().bytesPerSecond());
+                node.transfers().progress().bytesPerSecond(),
+                cluster.availability().gaps());
     }
 
     /** Where clients find a member; its id if it is none. */

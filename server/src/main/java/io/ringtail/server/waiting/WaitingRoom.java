@@ -49,6 +49,8 @@ public final class WaitingRoom implements KeyListener {
         }
     }
 
+    public final BlockingKeys blockingKeys = new BlockingKeys();
+
     /** This node's own clients that stand in lines of other nodes. */
     final Map<Ticket, Guest> abroad = new ConcurrentHashMap<>();
 
@@ -96,11 +98,6 @@ public final class WaitingRoom implements KeyListener {
 
     public boolean hasLines(int slot) {
         return linesOfSlot.get(slot) > 0;
-    }
-
-    /** For how many keys clients wait here. */
-    public synchronized int keyCount() {
-        return lines.size();
     }
 
     /** How many places in lines are taken. */

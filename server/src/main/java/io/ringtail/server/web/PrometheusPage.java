@@ -81,11 +81,11 @@ final class PrometheusPage {
                 String label = label("command", command.fullName());
                 add("command_calls_total", "Commands that were run.", label, metrics.calls(index));
                 add("command_seconds_total", "Time spent running them.", label, metrics.nanos(index) / 1e9);
-                add("command_errors_total", "Commands that were refused or have failed.", label, failed);
+                add("command_errors_total", "Commands that were refused or have failed as they ran.", label, failed);
             }
         }
-        metrics.errors().forEach((word, count) ->
-                add("errors_total", "Error replies by their first word.", label("error", word), count));
+        metrics.errors.byOwnCode().forEach((word, count) ->
+                add("errors_total", "Error replies to this node's clients, by code.", label("error", word), count));
         add("hottest_key_commands_per_second", "Of the most used key; ringtail status has its name.", "",
                 metrics.hotKeys.hottest().stream().mapToDouble(HotKeys.Hot::perSecond).max().orElse(0));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.ringtail.server.metrics.ErrorCounts.Access;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -12,6 +13,9 @@ import org.junit.jupiter.api.Test;
 class HeldRepliesTest implements HeldReply.Owner {
     private final HeldReplies replies = new HeldReplies();
     private int changes;
+
+    @Override
+    public void heldReplaced(Access access, byte[] reply, int offset) {}
 
     @Override
     public void heldChanged() {

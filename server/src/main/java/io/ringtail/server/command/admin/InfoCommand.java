@@ -6,6 +6,7 @@ import static io.ringtail.server.command.CommandFlag.WORKER;
 
 import io.ringtail.cluster.antientropy.RepairCounters;
 import io.ringtail.cluster.clock.HybridLogicalClock;
+import io.ringtail.cluster.leader.Availability;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
@@ -41,6 +42,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -136,7 +138,7 @@ final class InfoCommand {
                 .add("jvm_version", Runtime.version())
                 .add("process_id", ProcessHandle.current().pid())
                 .add("run_id", services.runId())
-                .add("ready", services.ready().get() ? 1 : 0)
+                .add("ready", services.servesAll() ? 1 : 0)
                 .add("tcp_port", local.substring(local.lastIndexOf(':') + 1))
                 .add("server_time_usec", System.currentTimeMillis() * 1000)
                 .add("uptime_in_seconds", uptime)
@@ -164,32 +166,46 @@ final class InfoCommand {
             paused += session.isPostponed() || session.isBlocked() ? 1 : 0;
             inTransaction += session.transaction() != null ? 1 : 0;
         }
+        WatchedKeys watched = WatchedKeys.of(services.sessions().all());
         lines.add("connected_clients", services.sessions().count())
-                .add("cluster_connections", 0)
+                .add("cluster_connections", ofLinks(link -> link.connects.sum() - link.breaks.sum()))
                 .add("maxclients", services.configuration().text(Settings.MAXCLIENTS))
                 .add("client_recent_max_input_buffer", maxInput)
                 .add("client_recent_max_output_buffer", maxOutput)
                 .add("blocked_clients", paused)
-                .add("total_blocking_keys", services.waiting().keyCount())
+                .add("total_blocking_keys", services.waiting().blockingKeys.count())
+                .add("total_blocking_keys_on_nokey", services.waiting().blockingKeys.countOfGroups())
                 .add("waiting_places", services.waiting().placeCount())
                 .add("clients_in_transaction", inTransaction)
+                .add("watching_clients", watched.clientCount())
+                .add("total_watched_keys", watched.keyCount())
                 .add("pubsub_clients", services.sessions().all().stream().filter(Session::isSubscribed).count())
                 .add("tracking_clients", services.messaging().tracking().clientCount())
                 .add("long_scripts", services.scripts().threads().count())
                 .add("monitor_clients", services.sessions().monitors().size());
     }
 
+    /** The sum of a figure of the links to other nodes. */
+    private long ofLinks(ToLongFunction<PeerMetrics.Link> figure) {
+        ClusterView view = services.data().cluster();
+        return view == null ? 0 : view.traffic().links().values().stream().mapToLong(figure).sum();
+    }
+
     private void memory(Lines lines, Call call) {
         DataStatistics data = services.data().statistics();
         ServerMemory now = ServerMemory.now(data);
+        long datasetBytes = data.memtableBytes() + data.cacheBytes();
         lines.add("used_memory", now.usedBytes())
                 .add("used_memory_human", human(now.usedBytes()))
                 .add("used_memory_rss", now.residentBytes())
                 .add("used_memory_rss_human", human(now.residentBytes()))
                 .add("used_memory_peak", ServerMemory.peakBytes())
                 .add("used_memory_peak_human", human(ServerMemory.peakBytes()))
+                .add("used_memory_peak_perc", share(now.usedBytes(), ServerMemory.peakBytes()))
+                .add("used_memory_overhead", Math.max(0, now.usedBytes() - datasetBytes))
                 .add("used_memory_startup", ServerMemory.startBytes())
-                .add("used_memory_dataset", data.memtableBytes() + data.cacheBytes())
+                .add("used_memory_dataset", datasetBytes)
+                .add("used_memory_dataset_perc", share(datasetBytes, now.usedBytes()))
                 .add("used_memory_heap", now.heapUsedBytes())
                 .add("heap_committed", now.heapCommittedBytes())
                 .add("heap_max", now.heapMaxBytes())
@@ -199,6 +215,8 @@ final class InfoCommand {
                 .add("block_cache_bytes", data.cacheBytes())
                 .add("index_bytes", data.indexBytes())
                 .add("used_memory_scripts", services.scripts().cache().bytes())
+                .add("used_memory_scripts_human", human(services.scripts().cache().bytes()))
+                .add("used_memory_scripts_eval", services.scripts().cache().bytes())
                 .add("number_of_cached_scripts", services.scripts().cache().count())
                 .add("number_of_functions", services.scripts().libraries().functionCount())
                 .add("number_of_libraries", services.scripts().libraries().all().size())
@@ -213,11 +231,16 @@ final class InfoCommand {
                 .add("mem_fragmentation_ratio",
                         String.format(Locale.ROOT, "%.2f", now.residentBytes() / (double) Math.max(1, now.usedBytes())))
                 .add("mem_fragmentation_bytes", now.residentBytes() - now.usedBytes())
+                .add("mem_clients_normal", services.data().memory().occupiedBytes())
                 .add("mem_allocator", "jvm");
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             String name = "gc_" + collector.getName().toLowerCase(Locale.ROOT).replace(' ', '_');
             lines.add(name + "_collections", collector.getCollectionCount()).add(name + "_millis", collector.getCollectionTime());
         }
+    }
+
+    private static String share(long part, long whole) {
+        return String.format(Locale.ROOT, "%.2f%%", 100.0 * part / Math.max(1, whole));
     }
 
     private static long systemMemory() {
@@ -247,6 +270,8 @@ final class InfoCommand {
                 .add("rdb_saves", data.flushes())
                 .add("aof_enabled", 1)
                 .add("aof_rewrite_in_progress", 0)
+                .add("aof_rewrite_scheduled", 0)
+                .add("aof_last_bgrewrite_status", refusal == null ? "ok" : "err")
                 .add("aof_last_write_status", refusal == null ? "ok" : "err")
                 .add("aof_current_size", data.logBytes())
                 .add("aof_pending_bio_fsync", data.syncLagMillis() > 0 ? 1 : 0)
@@ -267,24 +292,27 @@ final class InfoCommand {
         Metrics metrics = services.metrics();
         DataStatistics data = services.data().statistics();
         Messaging messaging = services.messaging();
-        long errors = metrics.errors().values().stream().mapToLong(Long::longValue).sum();
         lines.add("total_connections_received", metrics.connectionsReceived.sum())
                 .add("total_commands_processed", totalCalls())
                 .add("instantaneous_ops_per_sec", metrics.commandsPerSecond())
                 .add("commands_per_second", String.format(Locale.ROOT, "%.1f", metrics.decayingCommandsPerSecond()))
                 .add("total_net_input_bytes", metrics.receivedBytes())
                 .add("total_net_output_bytes", metrics.sentBytes())
+                .add("total_net_repl_input_bytes", ofLinks(link -> link.bytesIn.sum()))
+                .add("total_net_repl_output_bytes", ofLinks(link -> link.bytesOut.sum()))
                 .add("instantaneous_input_kbps", String.format(Locale.ROOT, "%.2f", metrics.receivedKibPerSecond()))
                 .add("instantaneous_output_kbps", String.format(Locale.ROOT, "%.2f", metrics.sentKibPerSecond()))
                 .add("rejected_connections", metrics.connectionsRejected.sum())
                 .add("evicted_keys", metrics.evictedKeys.sum())
-                .add("evicted_clients", 0)
+                .add("evicted_clients", metrics.evictedClients.sum())
+                .add("total_forks", 0)
+                .add("latest_fork_usec", 0)
                 .add("keyspace_hits", data.readHits())
                 .add("keyspace_misses", data.readMisses())
                 .add("block_cache_hits", data.cacheHits())
                 .add("block_cache_misses", data.cacheMisses())
                 .add("cold_reads", metrics.coldReads.sum())
-                .add("total_error_replies", errors)
+                .add("total_error_replies", metrics.errors.total())
                 .add("acl_access_denied_auth", services.security().log().count("auth"))
                 .add("acl_access_denied_cmd", services.security().log().count("command"))
                 .add("acl_access_denied_key", services.security().log().count("key"))
@@ -338,7 +366,6 @@ final class InfoCommand {
         long confirmed = 0;
         long doubted = 0;
         long revised = 0;
-        long failed = 0;
         long relayed = 0;
         long relaysFailed = 0;
         for (DataLoop loop : node.dataLoops()) {
@@ -351,10 +378,10 @@ final class InfoCommand {
             confirmed += quorums.readsConfirmed();
             doubted += quorums.readsDoubted();
             revised += quorums.writesRevised();
-            failed += quorums.writesFailed();
             relayed += quorums.writesRelayed();
             relaysFailed += quorums.relaysFailed();
         }
+        Availability availability = view.availability();
         RepairCounters repairs = node.antiEntropy().counters();
         long bytesIn = 0;
         long bytesOut = 0;
@@ -375,6 +402,10 @@ final class InfoCommand {
                 .add("cluster_members_down", node.liveness().downCount())
                 .add("cluster_linearizable", node.leadership().isActive() ? 1 : 0)
                 .add("cluster_partitions_leaderless", node.leadership().leaderlessCount())
+                .add("cluster_partitions", topology.partitions())
+                .add("cluster_partitions_unreadable", availability.unreadable())
+                .add("cluster_partitions_unwritable", availability.unwritable())
+                .add("clock_ahead_millis", node.clockAheadMillis())
                 .add("cluster_members_suspected", node.liveness().suspectedCount())
                 .add("cluster_share_imbalance_percent",
                         isMember ? String.format(Locale.ROOT, "%.1f", Shares.of(node.ring()).imbalancePercent()) : "0.0")
@@ -410,7 +441,8 @@ final class InfoCommand {
                 .add("reads_hedged", hedged)
                 .add("reads_repaired", repaired)
                 .add("writes_revised", revised)
-                .add("writes_failed", failed)
+                .add("reads_failed", services.metrics().errors.failedReads())
+                .add("writes_failed", services.metrics().errors.failedWrites())
                 .add("writes_relayed", relayed)
                 .add("relays_failed", relaysFailed)
                 .add("siblings_refused", node.local().siblingsRefused())
@@ -470,6 +502,8 @@ final class InfoCommand {
         }
         lines.add("used_cpu_sys", String.format(Locale.ROOT, "%.6f", system))
                 .add("used_cpu_user", String.format(Locale.ROOT, "%.6f", user))
+                .add("used_cpu_sys_children", "0.000000")
+                .add("used_cpu_user_children", "0.000000")
                 .add("cpu_percent", percent(services.metrics().cpuPermille()))
                 .add("event_loop_busy_percent", percent(services.metrics().busyPermille()))
                 .add("threads", ManagementFactory.getThreadMXBean().getThreadCount());
@@ -497,7 +531,7 @@ final class InfoCommand {
     }
 
     private void errorStats(Lines lines, Call call) {
-        services.metrics().errors().forEach((prefix, count) -> lines.add("errorstat_" + prefix, "count=" + count));
+        services.metrics().errors.occurred().forEach((code, sum) -> lines.add("errorstat_" + code, "count=" + sum));
     }
 
     private void latencyStats(Lines lines, Call call) {

@@ -252,6 +252,11 @@ final class Runner {
 
     /** Counts a command that was answered, with an error or without. */
     void count(Command command, Request request, long nanosHere, @Nullable String error) {
+        count(call.session(), command, request, nanosHere, error);
+    }
+
+    /** The same where the command may have run in a deputy's session, for {@code client}. */
+    void count(Session client, Command command, Request request, long nanosHere, @Nullable String error) {
         long nanos = command.has(CommandFlag.SCRIPT) ? nanosHere + scripts.takeElsewhereNanos() : nanosHere;
         if (!call.session().isCounted()) {
             return;
@@ -259,7 +264,7 @@ final class Runner {
         threadMetrics.called(command.index(), nanos);
         usedKeys.note(command, request);
         if (error != null) {
-            services.metrics().error(error);
+            countError(client, command, error);
             threadMetrics.failed(command.index());
         }
         if (!command.has(CommandFlag.SKIP_SLOWLOG) && !call.session().isTrying()) {
@@ -299,15 +304,19 @@ final class Runner {
             session.endTransaction();
         }
         session.state().endSuspension();
-        countRejected(command, error);
+        countRejected(session, command, error);
         reply.error(error);
         return Outcome.ANSWERED;
     }
 
-    void countRejected(@Nullable Command command, String error) {
+    void countRejected(Session client, @Nullable Command command, String error) {
         if (command != null) {
             threadMetrics.rejected(command.index());
         }
-        services.metrics().error(error);
+        countError(client, command, error);
+    }
+
+    void countError(Session client, @Nullable Command command, String error) {
+        ErrorReplies.written(services.metrics().errors, client, command, error);
     }
 }

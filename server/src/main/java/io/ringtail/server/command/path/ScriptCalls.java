@@ -144,10 +144,10 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
         for (Called called : uncounted) {
             lastError = called.error;
             if (called.command != null && called.nanos >= 0) {
-                here.count(called.command, called.request, called.nanos, called.error);
+                here.count(client, called.command, called.request, called.nanos, called.error);
                 MonitorFeed.sendOfScript(services, called.database, called.request);
             } else {
-                here.countRejected(called.command, String.valueOf(called.error));
+                here.countRejected(client, called.command, String.valueOf(called.error));
             }
         }
         uncounted.clear();
@@ -159,7 +159,7 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
         if (error != null) {
             here.threadMetrics.failed(outer.index());
             if (lastError == null || !error.startsWith(lastError)) {
-                services.metrics().error(error);
+                here.countError(client, null, error);
             }
         }
     }

@@ -123,7 +123,10 @@ final class Series {
             }
             // A second run would make the change twice.
             execution.next();
-            reply.error(runner.errorOf(command, e));
+            String error = runner.errorOf(command, e);
+            runner.countError(session, command, error);
+            runner.threadMetrics.failed(command.index());
+            reply.error(error);
             return true;
         }
     }

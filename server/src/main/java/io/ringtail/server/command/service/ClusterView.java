@@ -1,5 +1,6 @@
 package io.ringtail.server.command.service;
 
+import io.ringtail.cluster.leader.Availability;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.server.peer.PeerFaults;
 import io.ringtail.server.peer.PeerMetrics;
@@ -11,6 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ClusterView {
     ClusterNode node();
+
+    /** Which keys this node's clients cannot use now. */
+    default Availability availability() {
+        ClusterNode node = node();
+        return Availability.of(node.leadership(), node.refusal() == null, id -> !node.liveness().isDown(id));
+    }
 
     /** Which links are cut on purpose. */
     PeerFaults faults();

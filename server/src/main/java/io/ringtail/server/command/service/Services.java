@@ -25,8 +25,7 @@ import java.util.stream.IntStream;
  *
  * @param runId 40 hexadecimal digits that tell this run of the server, and its node in the cluster, from others
  * @param maps what clients that know clusters are told of this one
- * @param ready whether every command can be served, or could at one time since the start: enough of the other members
- * have been there
+ * @param ready whether the start is over: enough of the other members have been there
  * @param shutdown asked to stop the server; the argument says whether to flush memtables to tables first
  */
 public record Services(
@@ -51,6 +50,12 @@ public record Services(
         metrics.reset();
         security.log().resetCounts();
         data.resetReads();
+    }
+
+    /** Whether the start is over, and every key can be read and written now. */
+    public boolean servesAll() {
+        ClusterView cluster = data.cluster();
+        return ready.get() && (cluster == null ? data.writeRefusal() == null : cluster.availability().isWhole());
     }
 
     /** Of the keys that have no keyspace of their own: what Redis' {@code maxmemory} settings tell. */
