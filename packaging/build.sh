@@ -16,7 +16,7 @@ build() {
   [[ $1 == all ]] && say "building everything ..." || say "building; the first time Maven downloads about 60 MB for that ..."
   # Maven ends before the JVM's second compiler pays. Maven runs in the JDK found above, because it compiles with the JDK that it runs in.
   (cd "$home" && JAVA_HOME=$java_home MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" \
-    mvn -B -DskipTests "${options[@]}" package 2>&1) | tell_progress "$target/build.log" \
+    mvn -B -DskipTests "${options[@]}" package 2>&1 < /dev/null) | tell_progress "$target/build.log" \
     || fail "$(why_build_failed "$target/build.log")"
   # Without these files, the next build with checks compiles everything again. With them, Maven would keep the classes that were not checked.
   [[ $1 == all ]] || rm -rf "$home"/*/target/maven-status

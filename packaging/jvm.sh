@@ -83,40 +83,49 @@ bytes() {
 about_memory='^[^#]*(memory-limit|maxmemory([^-]|$)|include)'
 
 # Finds the memory-limit that the words of a command line come to, in bytes; nothing when they do not speak of it.
-# A file with more than one plain line about it is read by the program itself, which costs a moment: it alone knows what the file means. What is given as standard input is in $standard_input.
+# Only a regular file with at most one plain line about it is read here. All else is read by the program itself, which costs a moment: it alone knows what a file means.
 given_memory_limit() {
-  local word previous='' file='' option='' ask=''
-  [[ ${1:-} != server || ${2:---} == --* ]] || file=$2
+  local word previous='' files=() option='' ask='' lines=''
+  [[ ${1:-} != server || ${2:---} == --* ]] || files=("$2")
   for word in "$@"; do
     case $previous in
       --memory-limit) option=$word ;;
-      --config) file=$word ;;
+      --config) files+=("$word") ;;
     esac
-    case $word in
+    previous=${word,,}
+    case $previous in
       --memory-limit=*) option=${word#*=} ;;
-      --config=*) file=${word#*=} ;;
-      --maxmemory | --maxmemory=* | --include | --include=*) ask=1 ;;
+      --config=*) files+=("${word#*=}") ;;
+      - | --maxmemory | --maxmemory[=\ ]* | --include | --include[=\ ]* | '--config '* | '--memory-limit '*) ask=1 ;;
     esac
-    previous=$word
   done
   reply=''
   if [[ -n $option ]]; then
     bytes "$option"
-  elif [[ ${1:-} == server && ( -n $ask || -n $file ) ]]; then
-    local lines=''
-    if [[ $file == - ]]; then
-      lines=$(grep -iaE "$about_memory" <<< "$standard_input") || true
-    elif [[ -r $file ]]; then
-      lines=$(grep -iaE "$about_memory" "$file") || true
+  elif [[ ${1:-} == server ]]; then
+    if ((${#files[@]} == 1)) && [[ -f ${files[0]} && -r ${files[0]} ]]; then
+      lines=$(grep -iaE "$about_memory" -- "${files[0]}") || true
+    elif ((${#files[@]} > 0)); then
+      ask=1
     fi
     if [[ -z $ask && $lines =~ ^[[:blank:]]*memory-limit[[:blank:]]+([0-9]+[a-zA-Z]*)[[:blank:]]*$ ]]; then
       bytes "${BASH_REMATCH[1]}"
     elif [[ -n $ask || -n $lines ]]; then
-      class_path
-      reply=$("$java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx64m -cp "$reply" io.ringtail.server.cli.MemoryQuestion \
-        "${@:2}" <<< "$standard_input") || true
+      ask_memory_limit "${@:2}"
     fi
   fi
+}
+
+# Has the program read the settings, and ends the launcher if they are wrong. A pipe can be read only once, so this sets handover to what pipes have given.
+ask_memory_limit() {
+  local answer
+  class_path
+  answer=$("$java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m -cp "$reply" io.ringtail.server.cli.MemoryQuestion "$@") \
+    || { [[ -z $answer ]] || printf '%s\n' "$answer" >&2; exit 1; }
+  # The JVM may print warnings of its own around the answer.
+  [[ $answer =~ (^|$'\n')answer\ ([0-9]*)\ ([^$'\n']*) ]] || { echo 'ringtail: the settings could not be read' >&2; exit 1; }
+  reply=${BASH_REMATCH[2]}
+  handover=${BASH_REMATCH[3]}
 }
 
 # Heap: the block cache, a quarter of memory-limit; a quarter for requests and replies; and a constant. The rest of the limit is off the heap.
@@ -142,16 +151,15 @@ use_cache() {
 
 # Replaces this shell by a JVM that runs the command line of Ringtail with these words.
 run() {
-  local flags=() standard_input='' options
-  # Read here, for it can be read only once.
-  [[ "${1:-} ${2:-}" != 'server -' ]] || standard_input=$(cat)
+  local flags=() handover='' options
   jvm_flags
   options=$reply
   heap_flags "$@"
   read -r -a flags <<< "$options $reply ${RINGTAIL_JAVA_OPTS:-}"
+  [[ -z $handover ]] || flags+=(-Dringtail.handover=true)
   use_cache
   class_path
   local command=("$java" "${flags[@]}" "${shared_flags[@]}" -cp "$reply" io.ringtail.server.cli.Main "$@")
-  if [[ -n $standard_input ]]; then exec "${command[@]}" <<< "$standard_input"; fi
+  if [[ -n $handover ]]; then exec "${command[@]}" <<< "$handover"; fi
   exec "${command[@]}"
 }

@@ -48,13 +48,13 @@ final class Background {
     /**
      * Starts the server in the background; returns when it serves, with 0, or has ended, with its exit code.
      *
-     * @param standardInput what this process has read there
+     * @param handover what this process has read from pipes
      */
-    static int start(byte[] standardInput, PrintStream out) throws InterruptedException {
+    static int start(String handover, PrintStream out) throws InterruptedException {
         try {
-            Process process = new ProcessBuilder(command()).redirectErrorStream(true).start();
+            Process process = new ProcessBuilder(command(!handover.isEmpty())).redirectErrorStream(true).start();
             try (OutputStream in = process.getOutputStream()) {
-                in.write(standardInput);
+                in.write(handover.getBytes(StandardCharsets.US_ASCII));
             }
             boolean serves = false;
             try (BufferedReader said = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
@@ -71,7 +71,7 @@ final class Background {
     }
 
     /** The command of this process, with the property. */
-    private static List<String> command() throws IOException {
+    private static List<String> command(boolean handsOver) throws IOException {
         if (!Files.isReadable(typedCommand())) {
             throw new IOException("'daemonize yes' needs Linux");
         }
@@ -82,6 +82,9 @@ final class Background {
         }
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("-D" + PROPERTY + "=" + ProcessHandle.current().pid());
+        if (handsOver) {
+            command.add("-D" + MemoryQuestion.HANDOVER_PROPERTY + "=true");
+        }
         // The last word ends with a zero byte, too.
         command.addAll(words.subList(1, words.size() - 1));
         return command;

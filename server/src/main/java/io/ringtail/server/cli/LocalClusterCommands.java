@@ -74,6 +74,9 @@ final class LocalClusterCommands {
 
         @Override
         void run(LocalCluster cluster) throws IOException {
+            if (ServerArguments.of(options).namesPipe()) {
+                throw new IOException("each node reads its settings at each start, so they cannot come from a pipe");
+            }
             cluster.up(nodes, port, racks, datacenters, delayMillis(), options);
         }
 

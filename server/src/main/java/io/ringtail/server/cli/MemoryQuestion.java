@@ -12,23 +12,34 @@ import java.util.List;
  * option of the JVM, so somebody has to read the file before. Reading it here is reading it as the server will.
  */
 final class MemoryQuestion {
+    /** Tells a server that its standard input has what another process has read from pipes. */
+    static final String HANDOVER_PROPERTY = "ringtail.handover";
+
     private MemoryQuestion() {}
 
     /**
-     * Prints the {@code memory-limit} in bytes that the words of {@code ringtail server} come to; nothing when they do
-     * not speak of it, or are wrong, which the server will say.
+     * Prints a line {@code answer BYTES HANDOVER} for the words of {@code ringtail server}: the {@code memory-limit}
+     * that they come to, and what was read from pipes. Either may be empty. If the settings are wrong, this process
+     * says so and fails, because the server could not read a pipe again.
      */
-    public static void main(String[] words) throws IOException {
-        ServerArguments arguments = ServerArguments.of(List.of(words));
+    public static void main(String[] words) {
+        ServerArguments arguments = ServerArguments.of(List.of(GivenWords.of(words)));
         Configuration configuration = new Configuration();
-        SettingsReader reader = new SettingsReader(configuration);
+        String limit = "";
+        List<String> problems = List.of();
         try {
-            arguments.read(reader, ServerArguments.STANDARD_INPUT.equals(arguments.file()) ? System.in.readAllBytes() : new byte[0]);
-        } catch (ConfigurationException e) {
-            return;
+            if (!arguments.asksForHelp()) {
+                SettingsReader reader = arguments.read(configuration);
+                problems = reader.problems();
+                limit = reader.saysMemoryLimit() ? configuration.text(Settings.MEMORY_LIMIT) : "";
+            }
+        } catch (IOException | ConfigurationException e) {
+            problems = List.of(String.valueOf(e.getMessage()));
         }
-        if (reader.saysMemoryLimit()) {
-            System.out.println(configuration.text(Settings.MEMORY_LIMIT));
+        if (!problems.isEmpty()) {
+            problems.forEach(problem -> System.err.println("ringtail: " + problem.replace('\n', ' ')));
+            System.exit(1);
         }
+        System.out.println("answer " + limit + " " + configuration.pipes().handover());
     }
 }

@@ -110,32 +110,39 @@ final class ServerCommand {
             return 0;
         }
         Configuration configuration = new Configuration();
-        SettingsReader reader = new SettingsReader(configuration);
-        byte[] standardInput = new byte[0];
+        String pidPath;
         try {
-            if (ServerArguments.STANDARD_INPUT.equals(arguments.file())) {
-                standardInput = System.in.readAllBytes();
+            if (Boolean.getBoolean(MemoryQuestion.HANDOVER_PROPERTY)) {
+                configuration.pipes().takeOver(System.in);
             }
-            arguments.read(reader, standardInput);
+            SettingsReader reader = arguments.read(configuration);
             if (!reader.problems().isEmpty()) {
                 reader.problems().forEach(this::fail);
                 return CommandLine.ExitCode.SOFTWARE;
             }
+            configuration.pipes().checkAllRead();
             boolean isSupervised = !configuration.text(Settings.SUPERVISED).equals("no");
             if (configuration.isYes(Settings.DAEMONIZE) && !isSupervised && !Background.isThisProcess()) {
-                return Background.start(standardInput, out);
+                return Background.start(configuration.pipes().handover(), out);
             }
-            if (arguments.file() != null && !arguments.file().equals(ServerArguments.STANDARD_INPUT)) {
-                configuration.file(new ConfigurationFile(Path.of(arguments.file())));
+            if (arguments.rewritable() instanceof Path file) {
+                configuration.file(new ConfigurationFile(file));
             }
-            logAsConfigured(configuration);
-            reader.remarks().forEach(remark -> LOG.warn("configuration: {}", remark));
+            pidPath = reader.outputFile(Settings.PIDFILE);
+            logAsConfigured(configuration, reader.outputFile(Settings.LOGFILE));
+            for (String remark : reader.remarks()) {
+                LOG.warn("configuration: {}", remark);
+                if (configuration.differs(Settings.LOGFILE) || !LOG.isWarnEnabled()) {
+                    // Whoever starts the server has to see a line that was not taken, wherever the log goes.
+                    out.println("configuration: " + remark);
+                }
+            }
             warnOfRedisData(Path.of(configuration.text(Settings.DATA_DIR)));
             FileDescriptors.reserve(configuration);
         } catch (IOException | ConfigurationException e) {
             return fail(oneLine(e));
         }
-        return serve(configuration);
+        return serve(configuration, pidPath);
     }
 
     /** Who starts with the configuration of Redis, and finds no data, wants to know why. */
@@ -147,7 +154,7 @@ final class ServerCommand {
         }
     }
 
-    private int serve(Configuration configuration) throws InterruptedException {
+    private int serve(Configuration configuration, String pidPath) throws InterruptedException {
         DataSource data;
         try {
             data = dataSources.open(configuration);
@@ -168,7 +175,6 @@ final class ServerCommand {
         } finally {
             opened.countDown();
         }
-        String pidPath = configuration.text(Settings.PIDFILE);
         PidFile pidFile = pidPath.isEmpty() ? null : PidFile.write(pidPath);
         banner(configuration, server, port);
         // From here on clients are answered, be it with an error. Whoever starts a cluster by scripts starts the other
@@ -253,11 +259,10 @@ final class ServerCommand {
         out.flush();
     }
 
-    private static void logAsConfigured(Configuration configuration) {
+    private static void logAsConfigured(Configuration configuration, String path) {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
             return;
         }
-        String path = configuration.text(Settings.LOGFILE);
         ch.qos.logback.classic.Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         if (path.isEmpty()) {
             // As Redis does: a terminal that closes does not end its server.

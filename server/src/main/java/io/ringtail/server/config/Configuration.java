@@ -28,6 +28,7 @@ public final class Configuration {
     private final Map<Setting, String> values = new ConcurrentHashMap<>();
     private final Map<Setting, Ceiling> ceilings = new ConcurrentHashMap<>();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final PipedFiles pipes = new PipedFiles();
     private @Nullable ConfigurationFile file;
     private volatile List<List<String>> users = List.of();
 
@@ -174,6 +175,11 @@ public final class Configuration {
 
     public @Nullable ConfigurationFile file() {
         return file;
+    }
+
+    /** Reads the files that the settings come from. */
+    public PipedFiles pipes() {
+        return pipes;
     }
 
     /** Whether the value is not the default one. */

@@ -39,10 +39,7 @@ public final class ConfigurationFile {
         // What a link names is written, not the link.
         Path real = Files.exists(path) ? path.toRealPath() : path;
         byte[] before = Files.exists(real) ? Files.readAllBytes(real) : new byte[0];
-        Configuration said = new Configuration();
-        SettingsReader reader = new SettingsReader(said);
-        reader.text(path.toString(), before);
-        reader.finish();
+        Configuration said = said(before, configuration.pipes());
 
         List<String> lines = new ArrayList<>();
         Set<Setting> written = new HashSet<>();
@@ -76,11 +73,26 @@ public final class ConfigurationFile {
             configuration.users().forEach(words -> lines.add(ConfigurationText.line(
                     words.stream().map(Directive::quoted).collect(Collectors.joining(" ", "user ", "")))));
         }
+        // An include behind a rewritten line may set the same again. Then the line has to come last.
+        Configuration next = said(ConfigurationText.bytes(lines, before), configuration.pipes());
+        for (Setting setting : written) {
+            if (setting.changeable() && !next.text(setting).equals(configuration.text(setting))) {
+                lines.add(line(setting.name(), configuration, setting));
+            }
+        }
         byte[] after = ConfigurationText.bytes(lines, before);
         if (after.length > ConfigurationText.SIZE_MAX) {
             throw new IOException("it would be too large to be read again; keep the users in an aclfile");
         }
         replace(real, after);
+    }
+
+    private Configuration said(byte[] text, PipedFiles pipes) {
+        Configuration said = new Configuration();
+        SettingsReader reader = new SettingsReader(said, pipes);
+        reader.text(path.toString(), text);
+        reader.finish();
+        return said;
     }
 
     /** Null for a line that says nothing, or nothing that can be understood. */
@@ -94,6 +106,9 @@ public final class ConfigurationFile {
 
     /** Replaces a file, or the file that a link names, in one step. It keeps its permissions. */
     public static void replace(Path named, byte[] bytes) throws IOException {
+        if (PipedFiles.isPipe(named)) {
+            throw new IOException(named + " is a pipe or a device, and cannot be written anew");
+        }
         Path file = Files.exists(named) ? named.toRealPath() : named;
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(temporary);

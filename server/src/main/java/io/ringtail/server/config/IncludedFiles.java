@@ -3,6 +3,7 @@ package io.ringtail.server.config;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,29 +16,34 @@ final class IncludedFiles {
 
     private IncludedFiles() {}
 
-    /** In the order of their names. */
-    static List<Path> of(String pattern) {
+    /**
+     * The files that exist, in the order of their names. A link that leads nowhere counts, and so does a file that
+     * cannot be looked at: reading them says what is wrong.
+     *
+     * @param base where a relative pattern begins
+     */
+    static List<Path> of(Path base, String pattern) {
         Path path = Path.of(pattern);
-        if (!hasWildcard(pattern)) {
-            return List.of(path);
-        }
         Path root = path.getRoot();
-        List<Path> found = List.of(root == null ? Path.of("") : root);
+        List<Path> found = List.of(root == null ? base : root);
         for (Path part : path) {
             List<Path> next = new ArrayList<>();
             for (Path directory : found) {
-                if (!hasWildcard(part.toString())) {
-                    next.add(directory.resolve(part));
-                } else if (Files.isDirectory(directory)) {
+                if (Files.notExists(directory) || Files.isRegularFile(directory)) {
+                    continue;
+                }
+                if (hasWildcard(part.toString())) {
                     next.addAll(matches(directory, part.toString()));
+                } else {
+                    next.add(directory.resolve(part));
                 }
             }
             found = next;
         }
-        return found.stream().filter(Files::exists).toList();
+        return found.stream().filter(file -> !Files.notExists(file, LinkOption.NOFOLLOW_LINKS)).toList();
     }
 
-    private static boolean hasWildcard(String text) {
+    static boolean hasWildcard(String text) {
         return text.indexOf('*') >= 0 || text.indexOf('?') >= 0 || text.indexOf('[') >= 0;
     }
 

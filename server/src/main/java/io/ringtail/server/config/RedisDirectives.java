@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +22,12 @@ final class RedisDirectives {
     private static final Map<String, String> RENAMED = Map.of(
             "dir", "data-dir",
             "cluster-announce-ip", "announce-address",
+            "cluster-port", "node-port",
             "commandlog-execution-slower-than", "slowlog-log-slower-than",
             "commandlog-slow-execution-max-len", "slowlog-max-len");
+
+    /** The values by which Redis leaves a renamed setting to the server. Here they mean something else, or nothing. */
+    private static final Map<String, String> UNSET = Map.of("cluster-announce-ip", "", "cluster-port", "0");
 
     private static final String NO_MASTER = "no node has a master here; 'join HOST:NODE-PORT' makes it a member of a cluster";
     private static final String NO_MASTER_PASSWORD = "no node has a master here; nodes prove with 'cluster-secret' that they belong together";
@@ -44,6 +49,7 @@ final class RedisDirectives {
             active-defrag-max-scan-fields active-defrag-threshold-lower active-defrag-threshold-upper
             aof-disable-auto-gc aof-load-truncated aof-load-corrupt-tail-max-size aof-rewrite-cpulist aof_rewrite_cpulist
             aof-rewrite-incremental-fsync aof-timestamp-enabled aof-use-rdb-preamble appenddirname appendfilename
+            array-slice-size array-sparse-kmax array-sparse-kmin
             auto-aof-rewrite-min-size auto-aof-rewrite-percentage availability-zone bgsave-cpulist bgsave_cpulist
             bind-source-addr bio-cpulist bio_cpulist
             cluster-allow-pubsubshard-when-down cluster-allow-reads-when-down cluster-allow-replica-migration
@@ -51,6 +57,7 @@ final class RedisDirectives {
             cluster-announce-client-port cluster-announce-client-tls-port cluster-announce-hostname
             cluster-announce-human-nodename cluster-announce-port cluster-announce-tls-port cluster-blacklist-ttl
             cluster-compatibility-sample-ratio cluster-config-file cluster-databases cluster-link-sendbuf-limit
+            cluster-config-save-behavior cluster-message-gossip-perc cluster-slot-migration-sync-buffer-drain-timeout
             cluster-manual-failover-timeout cluster-migration-barrier cluster-node-timeout cluster-ping-interval
             cluster-preferred-endpoint-type cluster-replica-no-failover cluster-replica-validity-factor
             cluster-require-full-coverage cluster-slave-no-failover cluster-slave-validity-factor
@@ -58,6 +65,9 @@ final class RedisDirectives {
             cluster-slot-migration-max-archived-tasks cluster-slot-migration-write-pause-timeout cluster-slot-stats-enabled
             commandlog-large-reply-max-len commandlog-large-request-max-len commandlog-reply-larger-than
             commandlog-request-larger-than crash-log-enabled crash-memcheck-enabled
+            debug-context enable-debug-assert hash-seed io-threads-always-active key-load-delay
+            loading-process-events-interval-bytes min-io-threads-avoid-copy-reply min-string-size-avoid-copy-reply
+            min-string-size-avoid-copy-reply-threaded rdb-key-save-delay use-exit-on-panic watchdog-period
             dbfilename disable-thp dual-channel-replication-enabled dynamic-hz
             enable-debug-command enable-module-command enable-protected-configs extended-redis-compatibility
             gopher-enabled hash-max-listpack-entries hash-max-listpack-value hash-max-ziplist-entries hash-max-ziplist-value
@@ -85,10 +95,11 @@ final class RedisDirectives {
             shutdown-on-sigint shutdown-on-sigterm
             slave-announce-ip slave-announce-port slave-ignore-maxmemory slave-lazy-flush slave-priority slave-read-only
             slave-serve-stale-data slot-migration-max-failover-repl-bytes slowlog-entry-max-argc socket-mark-id
-            stop-writes-on-bgsave-error stream-node-max-bytes
+            slowlog-entry-max-string-len
+            stop-writes-on-bgsave-error stream-idmp-duration stream-idmp-maxsize stream-node-max-bytes
             syslog-enabled syslog-facility syslog-ident tcp-keepalive-probes
             tls-auth-clients-user tls-dh-params-file tls-session-cache-size tls-session-cache-timeout
-            tls-session-caching
+            tls-auto-reload-interval tls-session-caching
             unixsocket unixsocketgroup unixsocketperm vset-force-single-threaded-execution
             zset-max-listpack-entries zset-max-listpack-value zset-max-ziplist-entries zset-max-ziplist-value
             """
@@ -104,6 +115,16 @@ final class RedisDirectives {
     static String settingName(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         return RENAMED.getOrDefault(lower, lower);
+    }
+
+    /** The names that set something here or stop a start, besides those of {@link Settings}. */
+    static Stream<String> effectiveNames() {
+        return Stream.concat(RENAMED.keySet().stream(), PROMISES.keySet().stream());
+    }
+
+    /** Whether a directive, named in lower case, only spells out that it is not used. */
+    static boolean isUnset(String name, String value) {
+        return value.equals(UNSET.get(name));
     }
 
     /** Why a directive must not be passed over; null when it may be, or is none of these. */

@@ -1,15 +1,13 @@
 package io.ringtail.server.config;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brings what an operator has given, files and options, into a {@link Configuration}, the later over the earlier. It
@@ -25,6 +23,7 @@ public final class SettingsReader {
     private static final long MEMORY_LIMIT_MIN_BYTES = 64L << 20;
 
     private final Configuration configuration;
+    private final PipedFiles pipes;
     private final List<String> problems = new ArrayList<>();
     private final Set<String> withoutEffect = new LinkedHashSet<>();
     private final List<String> remarks = new ArrayList<>();
@@ -32,10 +31,17 @@ public final class SettingsReader {
     private long maxmemoryBytes;
     private boolean hasUnixSocket;
     private boolean hasMemoryLimit;
+    /** Whether the data directory was given as {@code dir}, which Redis makes its working directory. */
+    private boolean hasDir;
     private int files;
 
     public SettingsReader(Configuration configuration) {
+        this(configuration, configuration.pipes());
+    }
+
+    SettingsReader(Configuration configuration, PipedFiles pipes) {
         this.configuration = configuration;
+        this.pipes = pipes;
     }
 
     /**
@@ -69,38 +75,44 @@ public final class SettingsReader {
         if (++files > FILES_MAX) {
             throw new ConfigurationException("more than " + FILES_MAX + " files are included");
         }
-        try (InputStream in = Files.newInputStream(path)) {
-            text(path.toString(), in, depth);
+        try {
+            text(path.toString(), pipes.read(path, ConfigurationText.SIZE_MAX), depth);
         } catch (IOException e) {
             throw new ConfigurationException("cannot read configuration file " + path + ": " + FileFailure.reason(e));
         }
     }
 
-    /** Reads lines that are in no file; {@code place} is what messages call them. */
-    public void text(String place, byte[] bytes) {
-        try {
-            text(place, new ByteArrayInputStream(bytes), 0);
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
+    /** Reads standard input to its end. */
+    public void standardInput() throws IOException {
+        text("standard input", pipes.standardInput());
     }
 
-    private void text(String place, InputStream in, int depth) throws IOException {
+    /** Reads lines that are in no file; {@code place} is what messages call them. */
+    public void text(String place, byte[] bytes) {
+        text(place, bytes, 0);
+    }
+
+    private void text(String place, byte[] bytes, int depth) {
         List<String> lines;
         try {
-            lines = ConfigurationText.lines(in.readNBytes(ConfigurationText.SIZE_MAX + 1));
+            lines = ConfigurationText.lines(bytes);
         } catch (ConfigurationException e) {
             problems.add(place + " " + e.getMessage());
             return;
         }
+        if (lines.stream().allMatch(String::isBlank)) {
+            // The program that was to print a password into a pipe may have failed.
+            remarks.add(place + " is empty");
+        }
         for (int i = 0; i < lines.size(); i++) {
+            String line = place + ", line " + (i + 1);
             try {
                 Directive directive = Directive.parse(lines.get(i));
                 if (directive != null) {
-                    take(directive, depth);
+                    take(directive, depth, line);
                 }
             } catch (ConfigurationException e) {
-                problems.add(place + ", line " + (i + 1) + ": " + e.getMessage());
+                problems.add(line + ": " + e.getMessage());
             }
         }
     }
@@ -117,13 +129,18 @@ public final class SettingsReader {
 
     private void take(Directive directive) {
         try {
-            take(directive, 0);
+            take(directive, 0, null);
         } catch (ConfigurationException e) {
             problems.add(String.valueOf(e.getMessage()));
         }
     }
 
-    private void take(Directive directive, int depth) {
+    /**
+     * Takes one directive. Only a file may have been written for another server, so only its lines are adapted.
+     *
+     * @param line where the directive stands; null if it is in no file
+     */
+    private void take(Directive directive, int depth, @Nullable String line) {
         String name = directive.name().toLowerCase(Locale.ROOT);
         if (name.equals("include")) {
             include(directive, depth);
@@ -139,15 +156,19 @@ public final class SettingsReader {
         if (refusal != null) {
             throw new ConfigurationException("'" + name + "' cannot be ignored: " + refusal);
         }
+        if (RedisDirectives.isUnset(name, value)) {
+            return;
+        }
         if (RedisDirectives.isWithoutEffect(name)) {
+            checkSwallowsNothing(directive);
             hasUnixSocket |= name.equals("unixsocket") && !value.isEmpty();
             withoutEffect.add(name);
             return;
         }
         Setting setting = Settings.find(RedisDirectives.settingName(name));
         if (setting == null) {
-            String kind = directive.isOption() ? "unknown option '--" : "unknown setting '";
-            throw new ConfigurationException(kind + directive.name() + "'" + advice(directive));
+            takeUnknown(directive, line);
+            return;
         }
         if (directive.values().isEmpty()) {
             throw new ConfigurationException("'" + directive.name() + "' has no value");
@@ -155,9 +176,34 @@ public final class SettingsReader {
         checkCount(directive, setting);
         if (setting.isSettable()) {
             hasMemoryLimit |= setting == Settings.MEMORY_LIMIT;
-            configuration.start(setting.name(), value);
+            hasDir |= name.equals(Settings.DIR.name());
+            String taken = line == null ? value : RedisValues.nearest(setting, value);
+            if (!taken.equals(value)) {
+                remarks.add(line + ": '" + name + "' is taken as '" + taken + "', the most that there is here");
+            }
+            configuration.start(setting.name(), taken);
         } else {
+            checkSwallowsNothing(directive);
             takeFixed(setting, value);
+        }
+    }
+
+    private void takeUnknown(Directive directive, @Nullable String line) {
+        String unknown = (directive.isOption() ? "unknown option '--" : "unknown setting '") + directive.name() + "'";
+        if (line == null || !advice(directive).isEmpty()) {
+            throw new ConfigurationException(unknown + advice(directive));
+        }
+        String danger = IgnoredLines.dangerOfUnknown(directive);
+        if (danger != null) {
+            throw new ConfigurationException(unknown + ": " + danger);
+        }
+        remarks.add(line + ": " + unknown + " is passed over");
+    }
+
+    private static void checkSwallowsNothing(Directive directive) {
+        String swallowed = IgnoredLines.swallowed(directive);
+        if (swallowed != null) {
+            throw new ConfigurationException("'" + directive.name() + "' has no effect, and " + swallowed);
         }
     }
 
@@ -211,12 +257,21 @@ public final class SettingsReader {
         for (String pattern : directive.values()) {
             List<Path> included;
             try {
-                included = IncludedFiles.of(pattern);
+                included = relativePaths().included(pattern, remarks::add);
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException("'" + pattern + "' names no file: " + e.getMessage());
             }
             included.forEach(path -> file(path, depth + 1));
         }
+    }
+
+    /** Where {@code logfile} or {@code pidfile} is written; empty for none. */
+    public String outputFile(Setting setting) {
+        return relativePaths().output(configuration.text(setting));
+    }
+
+    private RelativePaths relativePaths() {
+        return new RelativePaths(Path.of(configuration.text(Settings.DATA_DIR)), hasDir);
     }
 
     /** Sees to what only the whole of it tells. */

@@ -13,15 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** The commands of a {@link Selector}, and the rules that have led to them. Not changed once its user is made. */
 final class CommandRules {
-    /** Rules that were written for Redis name commands that Ringtail may lack. */
-    private static final Pattern OF_REDIS = Pattern.compile("failover|migrate|p?sync|replconf|replicaof|slaveof"
-            + "|restore-asking|pfdebug|pfselftest|script\\|debug|(cluster|debug|module)\\|[a-z-]+");
-    private static final String UNKNOWN = "Unknown command or category name in ACL";
-
     private boolean beginsWithAll;
 
     /** By {@link Command#index}: where the rules differ from what they begin with. */
@@ -31,17 +25,18 @@ final class CommandRules {
     private final Map<Command, Set<String>> firstArguments = new HashMap<>();
     private final Map<String, Boolean> rules = new LinkedHashMap<>();
 
-    /** @param isLenient whether unknown names are accepted: a later version may have written them */
-    void apply(boolean allows, String name, CommandTable table, boolean isLenient) {
+    /** Returns whether the name means anything here. A rule is kept either way: see {@link AbsentCommands}. */
+    boolean apply(boolean allows, String name, CommandTable table, RuleSource source) {
         if (name.equals("@all")) {
             beginsWithAll = allows;
             exceptions.clear();
             firstArguments.clear();
             rules.clear();
-            return;
+            return true;
         }
-        if (!mark(allows, name, table) && !isLenient && !OF_REDIS.matcher(name).matches()) {
-            throw new IllegalArgumentException(UNKNOWN);
+        boolean isKnown = mark(allows, name, table);
+        if (!isKnown) {
+            AbsentCommands.check(name, table, source);
         }
         rules.remove(name);
         if (name.indexOf('|') < 0) {
@@ -51,6 +46,7 @@ final class CommandRules {
         if (!rules.isEmpty() || allows != beginsWithAll) {
             rules.put(name, allows);
         }
+        return isKnown;
     }
 
     /** Returns whether the name is known. */

@@ -10,8 +10,6 @@ import io.ringtail.server.config.Settings;
 import io.ringtail.server.session.Principal;
 import io.ringtail.server.session.Topic;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -65,8 +63,8 @@ record ConfiguredUsers(Configuration configuration, CommandTable table) {
 
     private void readFile(Map<String, String> users, Path path) throws IOException {
         byte[] bytes;
-        try (InputStream in = Files.newInputStream(path)) {
-            bytes = in.readNBytes(Users.BYTES_MAX + 1);
+        try {
+            bytes = configuration.pipes().read(path, Users.BYTES_MAX);
         } catch (IOException e) {
             throw new IOException("cannot read aclfile " + path + ": " + FileFailure.reason(e), e);
         }
@@ -88,7 +86,12 @@ record ConfiguredUsers(Configuration configuration, CommandTable table) {
     private void add(Map<String, String> users, List<String> words, String place) throws IOException {
         try {
             UserRules.checkName(words.getFirst());
-            User user = UserRules.of(table, configuration).with(words.subList(1, words.size())).user();
+            UserRules rules = UserRules.of(table, configuration).withLine(words.subList(1, words.size()));
+            User user = rules.user();
+            if (!rules.withoutEffect().isEmpty()) {
+                LOG.warn("{}: these rules name nothing that exists here: {}", place,
+                        String.join(" ", rules.withoutEffect()));
+            }
             if (users.put(words.getFirst(), user.text()) != null) {
                 throw new IOException(place + ": Duplicate user '" + words.getFirst() + "' found");
             }

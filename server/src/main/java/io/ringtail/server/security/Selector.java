@@ -7,6 +7,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.CommandTraits;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.config.Misspelling;
 import io.ringtail.server.session.Topic;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class Selector {
     private final Map<String, Keys> keys = new LinkedHashMap<>();
     private final Map<String, GlobPattern> channels = new LinkedHashMap<>();
     private int accessToAll;
+    private @Nullable String databaseRule;
 
     Selector(boolean hasAllChannels) {
         if (hasAllChannels) {
@@ -41,8 +43,12 @@ public final class Selector {
         }
     }
 
-    /** @throws IllegalArgumentException with the reason */
-    void apply(String rule, CommandTable table, boolean isLenient) {
+    /**
+     * Returns whether the rule means anything here.
+     *
+     * @throws IllegalArgumentException with the reason
+     */
+    boolean apply(String rule, CommandTable table, RuleSource source) {
         if (!UserRules.isWord(rule)) {
             throw new IllegalArgumentException(SYNTAX);
         }
@@ -55,10 +61,21 @@ public final class Selector {
             }
             case "allchannels" -> addChannels(ALL);
             case "resetchannels" -> channels.clear();
-            case "allcommands", "nocommands" -> commands.apply(lower.startsWith("all"), "@all", table, isLenient);
+            case "allcommands", "nocommands" -> commands.apply(lower.startsWith("all"), "@all", table, source);
+            // Every user has all databases. The word stays out of the text, which older nodes have to read.
+            case "alldbs" -> databaseRule = null;
             default -> {
+                if (lower.equals("resetdbs") || lower.matches("db=[0-9,]+")) {
+                    databaseRule = rule;
+                    return true;
+                }
+                if (source == RuleSource.SETTINGS && isUnknownGrant(lower)) {
+                    return false;
+                }
                 switch (rule.charAt(0)) {
-                    case '+', '-' -> commands.apply(rule.charAt(0) == '+', lower.substring(1), table, isLenient);
+                    case '+', '-' -> {
+                        return commands.apply(rule.charAt(0) == '+', lower.substring(1), table, source);
+                    }
                     case '&' -> addChannels(rule.substring(1));
                     default -> {
                         int end = rule.indexOf('~') + 1;
@@ -67,6 +84,18 @@ public final class Selector {
                 }
             }
         }
+        return true;
+    }
+
+    /** A later server may write a word like {@code alldbs} for all of something new. Such a word restricts nothing. */
+    private static boolean isUnknownGrant(String lower) {
+        return lower.matches("all(?!ow)[a-z-]{2,32}")
+                && Misspelling.of(lower, Stream.of("allkeys", "allchannels", "allcommands", "alldbs"), 2) == null;
+    }
+
+    /** The rule that keeps this selector out of some databases, which Ringtail cannot do; null if there is none. */
+    @Nullable String databaseRule() {
+        return databaseRule;
     }
 
     private static int access(String prefix) {

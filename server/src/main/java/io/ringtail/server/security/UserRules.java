@@ -28,6 +28,7 @@ final class UserRules {
     private final boolean hasAllChannels;
     private final Set<String> hashes = new LinkedHashSet<>();
     private final List<Selector> selectors = new ArrayList<>();
+    private final Set<String> withoutEffect = new LinkedHashSet<>();
     private boolean isEnabled;
     private boolean needsPassword = true;
     private String payloadFlag = "";
@@ -67,12 +68,23 @@ final class UserRules {
 
     /** Begins with a {@link User#text}, which another version may have written. */
     UserRules from(String text) {
-        return applyAll(words(text), true);
+        return applyAll(words(text), RuleSource.STORED);
     }
 
     UserRules with(List<String> rules) {
         checkSize(rules.stream().mapToLong(rule -> rule.length() + 1L).sum());
-        return applyAll(rules, false);
+        return applyAll(rules, RuleSource.COMMAND);
+    }
+
+    /** Takes the rules of a {@code user} line, which a later Redis may have written. */
+    UserRules withLine(List<String> rules) {
+        checkSize(rules.stream().mapToLong(rule -> rule.length() + 1L).sum());
+        return applyAll(rules, RuleSource.SETTINGS);
+    }
+
+    /** The rules so far that name nothing which exists here. */
+    List<String> withoutEffect() {
+        return List.copyOf(withoutEffect);
     }
 
     /** Replaces the passwords as {@code requirepass} does. */
@@ -86,7 +98,7 @@ final class UserRules {
         }
     }
 
-    private UserRules applyAll(List<String> rules, boolean isLenient) {
+    private UserRules applyAll(List<String> rules, RuleSource source) {
         int at = 0;
         while (at < rules.size()) {
             int first = at;
@@ -98,7 +110,7 @@ final class UserRules {
             }
             String rule = String.join(" ", rules.subList(first, ++at));
             try {
-                apply(rule, isLenient);
+                apply(rule, source);
             } catch (IllegalArgumentException e) {
                 throw new CommandException(
                         "ERR Error in ACL SETUSER modifier '" + shown(rule) + "': " + e.getMessage());
@@ -112,7 +124,7 @@ final class UserRules {
                 .replaceFirst("([<>]).*", "$1(redacted)");
     }
 
-    private void apply(String rule, boolean isLenient) {
+    private void apply(String rule, RuleSource source) {
         String lower = rule.toLowerCase(Locale.ROOT);
         switch (lower) {
             case "" -> {}
@@ -124,14 +136,14 @@ final class UserRules {
             }
             case "clearselectors" -> selectors.subList(1, selectors.size()).clear();
             case "reset" -> {
-                applyAll(List.of("off", "resetpass", "sanitize-payload", "clearselectors"), false);
+                applyAll(List.of("off", "resetpass", "sanitize-payload", "clearselectors"), source);
                 selectors.set(0, new Selector(hasAllChannels));
             }
-            default -> applyByPrefix(rule, isLenient);
+            default -> applyByPrefix(rule, source);
         }
     }
 
-    private void applyByPrefix(String rule, boolean isLenient) {
+    private void applyByPrefix(String rule, RuleSource source) {
         switch (rule.charAt(0)) {
             case '>', '#' -> {
                 hashes.add(hashIn(rule));
@@ -150,11 +162,17 @@ final class UserRules {
                         // Read again, it would end the selector, and give the rules behind it to the user.
                         throw new IllegalArgumentException(Selector.SYNTAX);
                     }
-                    selector.apply(inner, table, isLenient);
+                    applyTo(selector, inner, source);
                 }
                 selectors.add(selector);
             }
-            default -> selectors.getFirst().apply(rule, table, isLenient);
+            default -> applyTo(selectors.getFirst(), rule, source);
+        }
+    }
+
+    private void applyTo(Selector selector, String rule, RuleSource source) {
+        if (!selector.apply(rule, table, source)) {
+            withoutEffect.add(rule);
         }
     }
 
@@ -170,6 +188,12 @@ final class UserRules {
     }
 
     User user() {
+        for (Selector selector : selectors) {
+            if (selector.databaseRule() instanceof String rule) {
+                throw new CommandException("ERR Error in ACL SETUSER modifier '" + shown(rule) + "': a user cannot be"
+                        + " restricted to some databases here; restrict it to key patterns");
+            }
+        }
         List<String> flags = words((isEnabled ? "on " : "off ") + (needsPassword ? "" : "nopass ") + payloadFlag);
         String permissions = selectors.getFirst().text()
                 + selectors.stream().skip(1).map(each -> " (" + each.text() + ")").collect(Collectors.joining());

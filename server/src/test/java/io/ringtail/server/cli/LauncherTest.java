@@ -97,9 +97,11 @@ class LauncherTest {
         write("more.conf", "MEMORY-limit \"1gb\"");
         write("plain.conf", "# maxmemory 1gb\nport 1");
         String question = "class_path() { reply='" + System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")) + "'; }\n";
-        assertThat(found(question + "standard_input=''; given_memory_limit server my.conf --port 7000")).isEqualTo(Long.toString(1L << 30));
-        assertThat(found(question + "standard_input='maxmemory 2gb'; given_memory_limit server -")).isEqualTo(Long.toString(2L << 30));
-        String unasked = "class_path() { echo asked; exit 1; }\nstandard_input=''; ";
+        assertThat(found(question + "given_memory_limit server my.conf --port 7000"))
+                .isEqualTo(Long.toString(1L << 30));
+        assertThat(found(question + "given_memory_limit server - <<< 'maxmemory 2gb'"))
+                .isEqualTo(Long.toString(2L << 30));
+        String unasked = "class_path() { echo asked; exit 1; }\n";
         assertThat(found(unasked + "given_memory_limit server plain.conf")).isEmpty();
         write("one.conf", "port 1\n maxmemory-policy noeviction\n  memory-limit 1GB ");
         assertThat(found(unasked + "given_memory_limit server one.conf")).isEqualTo(Long.toString(1L << 30));

@@ -69,7 +69,7 @@ class PackagingTest {
             reader.text("ringtail.conf", text.getBytes(StandardCharsets.UTF_8));
             reader.finish();
             assertThat(reader.problems()).isEmpty();
-            assertThat(reader.remarks()).isEmpty();
+            assertThat(reader.remarks()).allMatch(remark -> remark.endsWith("*.conf matches no file"));
             assertThat(configuration.text(Settings.REQUIREPASS)).isEqualTo(text.equals(sample) ? "" : "a long password");
         }
     }

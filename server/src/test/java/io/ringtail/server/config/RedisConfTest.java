@@ -255,13 +255,13 @@ class RedisConfTest {
     void includedFilesAreReadInTheirPlace() throws IOException {
         Path parts = Files.createDirectory(directory.resolve("parts"));
         Files.writeString(parts.resolve("b.conf"), "timeout 2\n");
-        Files.writeString(parts.resolve("a.conf"), "timeout 1\nbogus 1\n");
+        Files.writeString(parts.resolve("a.conf"), "timeout 1\ntimeuot 1\n");
         Files.writeString(parts.resolve("none.txt"), "timeout 9\n");
         read("timeout 5\ninclude " + parts + "/*.conf\ninclude " + parts + "/*.nothing\ninclude " + parts + "/missing\n");
         assertThat(configuration.integer(Settings.TIMEOUT)).isEqualTo(2);
         assertThat(reader.problems())
                 .containsExactly(
-                        parts + "/a.conf, line 2: unknown setting 'bogus'",
+                        parts + "/a.conf, line 2: unknown setting 'timeuot': did you mean 'timeout'?",
                         "redis.conf, line 4: cannot read configuration file " + parts + "/missing: no such file or directory");
 
         Path circle = directory.resolve("circle.conf");
