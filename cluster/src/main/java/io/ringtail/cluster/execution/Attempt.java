@@ -43,6 +43,12 @@ public final class Attempt {
     /** Whether its changes have to get their versions from this node. */
     public boolean writesHere;
 
+    /** Whether it has messages that somebody hears, so that it waits for the client's earlier writes. */
+    public boolean isHeard;
+
+    /** Whether it takes the locks of the keys that it writes unseen, for the order of their events. */
+    public boolean needsLocks;
+
     /** Whether a read has to run under locks: it has not found its records at one moment, or a key has expired. */
     boolean locksReads;
 
@@ -73,6 +79,8 @@ public final class Attempt {
     public void nextCommand() {
         needsReplica = false;
         readsNothing = false;
+        isHeard = false;
+        needsLocks = false;
         locksReads = false;
         hasLackedLocks = false;
         leaderDueNanos = 0;

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -296,6 +297,14 @@ final class Changes {
             }
         }
         return false;
+    }
+
+    void eachKey(Consumer<Key> consumer) {
+        for (int i = 0; i < count; i++) {
+            if (changes.get(i).kind != Kind.CLEAR) {
+                consumer.accept(changes.get(i).key);
+            }
+        }
     }
 
     boolean clears() {

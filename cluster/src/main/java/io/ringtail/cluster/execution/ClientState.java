@@ -176,6 +176,12 @@ public final class ClientState {
 
     /** The writes of this turn. */
     WriteGroup writes() {
+        unsettled.mayHaveChanges = true;
+        return group();
+    }
+
+    /** The same group, for messages to join. */
+    WriteGroup group() {
         if (unsettled.group == null) {
             unsettled.group = new WriteGroup(copies.own);
             unsettled.group.trace(trace);

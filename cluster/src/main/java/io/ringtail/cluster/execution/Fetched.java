@@ -84,7 +84,9 @@ final class Fetched {
     final List<Key> ended = new ArrayList<>(0);
 
     BorrowedLocks.@Nullable Held borrowed;
-    /** Whether this node's store shows all that the command has written. */
+    /** Of a command whose messages are heard. */
+    @Nullable Publication publication;
+    /** Whether the next holder of the lock may go on at once: this node's store shows all that it has to follow. */
     boolean isHeldHere = true;
     @Nullable Entry toCompare;
     @Nullable Copy copy;
@@ -178,6 +180,7 @@ final class Fetched {
         ahead = 0;
         timesCopied = 0;
         isHeldHere = true;
+        publication = null;
         number++;
     }
 }

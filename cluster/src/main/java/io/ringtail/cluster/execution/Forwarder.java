@@ -12,7 +12,9 @@ import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.record.Key;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
@@ -59,6 +61,35 @@ public final class Forwarder {
     long leader(Shard shard) {
         Claim claim = peers.leaders().leader(peers.leaders().node.routes(), shard);
         return claim == null ? NOBODY : claim.memberId() == peers.selfId() ? 0 : claim.memberId();
+    }
+
+    /**
+     * Calls back when the commands that have the lock of a key now have ended, or when that cannot be found out. The
+     * call may come at once.
+     */
+    public void afterLockHolders(Key key, Runnable then) {
+        Leadership leadership = peers.leaders().node;
+        ClientState nobody = new ClientState();
+        nobody.attempt.isLed = leadership.isActive() && leadership.shards().isStrict(key, null, true);
+        long lender;
+        try {
+            lender = place(nobody, key);
+        } catch (QuorumException e) {
+            lender = NOBODY;
+        }
+        if (lender == NOBODY) {
+            then.run();
+            return;
+        }
+        Loan.Wish wish = new Loan.Wish(key.slot(), nobody.attempt.isLed ? leadership.shards().of(key) : null);
+        List<Loan> loans = new ArrayList<>(1);
+        loans.add(peers.forwarding().borrow(lender == 0 ? peers.selfId() : lender, List.of(wish), true, _ -> {
+            // A loan whose answer could not be read is told twice.
+            if (!loans.isEmpty()) {
+                loans.removeLast().end(true);
+                then.run();
+            }
+        }));
     }
 
     /** Counts a command of one of this node's own clients, unless it is being tried again. */

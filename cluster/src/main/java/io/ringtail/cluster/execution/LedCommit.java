@@ -265,7 +265,7 @@ final class LedCommit implements ChangeSink {
         execution.client.unsettled.barrier = execution.client.writes();
     }
 
-    /** Keeps a command's locks, and its reply, until its entry has ended. */
+    /** Keeps a command's locks, and its reply, until its entry has ended and its messages have arrived. */
     private final class Ending implements EntryListener {
         final WriteGroup group;
         boolean hasWritten;
@@ -274,6 +274,7 @@ final class LedCommit implements ChangeSink {
         private final @Nullable Shard shard;
         private final long term;
         private final BorrowedLocks.@Nullable Held borrowed;
+        private final @Nullable Publication publication;
 
         Ending(ClientState client) {
             group = client.writes();
@@ -282,6 +283,7 @@ final class LedCommit implements ChangeSink {
             shard = client.fetched.shard;
             term = client.fetched.term;
             borrowed = client.fetched.borrowed;
+            publication = client.fetched.publication;
         }
 
         boolean isOver() {
@@ -313,16 +315,27 @@ final class LedCommit implements ChangeSink {
 
         @Override
         public void ended(Fate fate, String error) {
-            if (shard != null) {
-                leadership.release(shard.id, term, slot, hasWritten && fate.isDone() ? Fate.STORED : fate);
+            if (publication != null) {
+                publication.isVoid = fate == Fate.VOID && !hasWritten;
             }
-            if (borrowed != null) {
-                borrowed.end(fate.isDone());
+            if (publication != null && publication.keepsLocks && fate.isDone()) {
+                group.whenDone(() -> release(fate));
+            } else {
+                release(fate);
             }
             if (fate.isDone()) {
                 group.ended();
             } else {
                 group.failed(replyIndex, hasWritten ? Submission.LOST : error);
+            }
+        }
+
+        private void release(Fate fate) {
+            if (shard != null) {
+                leadership.release(shard.id, term, slot, hasWritten && fate.isDone() ? Fate.STORED : fate);
+            }
+            if (borrowed != null) {
+                borrowed.end(fate.isDone());
             }
         }
     }

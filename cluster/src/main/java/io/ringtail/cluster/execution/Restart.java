@@ -20,6 +20,8 @@ public final class Restart extends RuntimeException {
         LOCK,
         /** It has the lock of one slot and would need that of another. */
         PARTS,
+        /** Somebody hears its messages: it needs locks, or its client's earlier writes have to end first. */
+        ORDER,
         /** The ring is changing, or what it has read has changed: a moment later will do. */
         LATER,
         /** It waits for something that will call it back. */

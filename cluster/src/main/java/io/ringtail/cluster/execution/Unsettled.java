@@ -16,8 +16,13 @@ public final class Unsettled {
 
     /** The writes of this turn. */
     @Nullable WriteGroup group;
-    /** The last writes with a clearing among them, or with a blind write that waits for {@link SteppedWrites}. */
+    /**
+     * The last writes with a clearing among them, with a blind write that waits for {@link SteppedWrites}, or with a
+     * {@link Publication} that keeps locks.
+     */
     @Nullable WriteGroup barrier;
+    /** False while the groups hold nothing but messages that have left this loop. */
+    boolean mayHaveChanges;
 
     private boolean awaitsAll;
     /** Those of earlier turns, oldest first; as many as the connection may hold replies. */
@@ -35,6 +40,12 @@ public final class Unsettled {
     public boolean hasBarrier() {
         awaitsAll = awaitsAll && hasWrites();
         return awaitsAll || (barrier != null && !barrier.isDone());
+    }
+
+    /** Whether a message that leaves this loop now comes after all that the client has written and published. */
+    public boolean mayPublish() {
+        mayHaveChanges = mayHaveChanges && hasWrites();
+        return !mayHaveChanges;
     }
 
     /** Has the next write wait for all earlier ones. */

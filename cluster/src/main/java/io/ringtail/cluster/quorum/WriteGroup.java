@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The writes of one client's turn, for which its replies wait. Each write reports once: enough replicas have accepted
- * it, or it has failed. Confined to the loop.
+ * it, or it has failed. Messages that are on their way to other nodes count as writes. Confined to the loop.
  */
 public final class WriteGroup {
     /** A write that failed, and the reply that has to say so. */
@@ -19,6 +19,7 @@ public final class WriteGroup {
     private boolean isStep;
     private boolean isCommitted;
     private int pending;
+    private @Nullable List<Runnable> beforeDone;
     private @Nullable Runnable whenDone;
     private @Nullable Runnable alsoWhenDone;
     private @Nullable List<Failure> failures;
@@ -92,6 +93,17 @@ public final class WriteGroup {
         if (pending > 0) {
             return;
         }
+        List<Runnable> steps = beforeDone;
+        if (steps != null) {
+            beforeDone = null;
+            began();
+            try {
+                steps.forEach(Runnable::run);
+            } finally {
+                ended();
+            }
+            return;
+        }
         Runnable first = whenDone;
         Runnable second = alsoWhenDone;
         whenDone = null;
@@ -116,6 +128,16 @@ public final class WriteGroup {
 
     public boolean isDone() {
         return pending == 0;
+    }
+
+    /** Runs a step when all have ended, or now if they have. What the step begins keeps the group from being done. */
+    public void beforeDone(Runnable step) {
+        if (beforeDone == null) {
+            beforeDone = new ArrayList<>(2);
+        }
+        beforeDone.add(step);
+        began();
+        ended();
     }
 
     /** Has {@code listener} told when all have ended; not called when that is so already. */

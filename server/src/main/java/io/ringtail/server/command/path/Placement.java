@@ -72,7 +72,8 @@ final class Placement {
             case LATER -> session.state().attempt.retries()
                     ? Outcome.POSTPONED
                     : runner.fail(command, session, reply, RING_CHANGES);
-            case FETCH, LOCK, PARTS, LONG_WORK -> throw new IllegalStateException(command.fullName() + ": " + reason);
+            case FETCH, LOCK, PARTS, ORDER, LONG_WORK ->
+                    throw new IllegalStateException(command.fullName() + ": " + reason);
         };
     }
 
@@ -126,6 +127,9 @@ final class Placement {
             attempt.showsReads = false;
         }
         Unsettled unsettled = session.state().unsettled;
+        if (attempt.isHeard && !unsettled.mayPublish()) {
+            return Outcome.BEHIND;
+        }
         if (!attempt.writes || (transaction != null && transaction.failed())) {
             // Until they have ended, no store shows a clearing, and nobody counts the copies of a write.
             boolean needsAll = command.firstKey() == 0 && command.name().startsWith("wait");
@@ -143,7 +147,8 @@ final class Placement {
                 return Outcome.BEHIND;
             }
         }
-        boolean isPlanned = transaction != null || attempt.needsReplica || Plan.readsThenWrites(command);
+        boolean isPlanned =
+                transaction != null || attempt.needsReplica || attempt.needsLocks || Plan.readsThenWrites(command);
         attempt.wanted = attempt.needsReplica ? ValuePart.ALL : Plan.wanted(command);
         return isPlanned ? place(command, session, request, reply) : null;
     }
@@ -184,6 +189,7 @@ final class Placement {
             case LOCK -> attempt.writes
                     ? placeAtReplica(command, session, request, reply)
                     : begin(command, session, request, reply);
+            case ORDER -> begin(command, session, request, reply);
             case PARTS -> delegation.runInParts(command, session, request, reply);
             case WORKER, CALLBACK, LATER, LONG_WORK, BUSY, SUSPENDED -> await(reason, command, session, reply);
         };
@@ -235,7 +241,8 @@ final class Placement {
         }
         boolean locks = attempt.writes
                 && plan.count() > 0
-                && (!command.has(CommandFlag.KEYWISE) || attempt.needsReplica || plan.withSiblings() != null);
+                && (!command.has(CommandFlag.KEYWISE) || attempt.needsReplica || attempt.needsLocks
+                        || plan.withSiblings() != null);
         if (!locks) {
             return fetch(session, -1);
         }

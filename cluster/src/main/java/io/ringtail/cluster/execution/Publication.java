@@ -1,0 +1,100 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.engine.record.Key;
+import java.util.function.Consumer;
+
+/**
+ * Gives the messages of one command their place among the writes of a cluster. Made before the commit of a command that
+ * has messages. Confined to the command's event loop.
+ *
+ * <p>A message counts as the last write of its command: it joins the client's {@link WriteGroup} until the nodes of its
+ * subscribers have it. The order follows from three rules:
+ *
+ * <ol>
+ *   <li>The reply waits for the group. So does a later command of the client that goes to another node.
+ *   <li>A command whose messages are heard commits only when the client's earlier writes have ended.
+ *   <li>If it changes keys, it has their locks alone, and keeps them until the group is done. The client's later
+ *       commands wait meanwhile, so the group holds nothing that could be waiting for these locks.
+ * </ol>
+ *
+ * <p>Sorting messages by time at the subscriber would not do. Two pipelines may commit on two keys in opposite orders,
+ * and then no order of their events is right for both the keys and the clients.
+ */
+public final class Publication {
+    private final Execution execution;
+    private final ClientState client;
+
+    /** Whether the command is committed, and rule 3 holds for it. */
+    boolean keepsLocks;
+
+    /** Whether the command's entry will never take effect. */
+    boolean isVoid;
+
+    private boolean isOrdered;
+
+    public Publication(Execution execution) {
+        this.execution = execution;
+        this.client = execution.client;
+    }
+
+    /**
+     * Restarts the command unless it may commit by rules 2 and 3.
+     *
+     * @param mayLock false while a member is up that would run a forwarded command without its events
+     */
+    public void order(boolean mayLock) {
+        Attempt attempt = client.attempt;
+        boolean lacksLocks =
+                mayLock && !attempt.needsLocks && execution.overlay.changes.count() > 0 && !client.fetched.isLocked();
+        if (lacksLocks) {
+            attempt.needsLocks = true;
+            attempt.readsNothing |= !attempt.isPlaced;
+        }
+        if (lacksLocks || !client.unsettled.mayPublish()) {
+            attempt.isHeard = true;
+            throw Restart.Reason.ORDER.restart();
+        }
+        isOrdered = true;
+        client.fetched.publication = this;
+    }
+
+    /** Before the commit. A key may come several times, may be an element, and is valid during the call. */
+    public void eachChangedKey(Consumer<Key> consumer) {
+        execution.overlay.changes.eachKey(consumer);
+    }
+
+    /** Before the commit: whether the command clears a database. */
+    public boolean clears() {
+        return execution.overlay.changes.clears();
+    }
+
+    /**
+     * After the commit: calls back when the command's writes have ended, which may be at once.
+     *
+     * @param send given the group that its messages are to join
+     */
+    public void whenWritten(Consumer<WriteGroup> send) {
+        WriteGroup group = client.group();
+        if (isOrdered && (client.attempt.isLed || client.fetched.isLocked())) {
+            keepsLocks = true;
+            client.fetched.isHeldHere = false;
+            client.unsettled.barrier = group;
+        }
+        if (waits()) {
+            group.beforeDone(() -> send.accept(group));
+        } else {
+            send.accept(group);
+        }
+    }
+
+    /** After the commit: whether writes of the client are under way. */
+    public boolean waits() {
+        return !client.unsettled.mayPublish();
+    }
+
+    /** Whether it is certain that the command has changed nothing, and is answered with an error. */
+    public boolean isVoid() {
+        return isVoid;
+    }
+}

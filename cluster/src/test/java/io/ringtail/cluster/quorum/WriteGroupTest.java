@@ -1,0 +1,36 @@
+package io.ringtail.cluster.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WriteGroupTest {
+    private final WriteGroup group = new WriteGroup();
+    private final List<String> happened = new ArrayList<>();
+
+    @Test
+    void whatAStepBeginsKeepsTheGroupFromBeingDone() {
+        group.began();
+        group.whenDone(() -> happened.add("done"));
+        group.beforeDone(() -> {
+            happened.add("first");
+            group.began();
+            group.beforeDone(() -> happened.add("second"));
+        });
+        assertThat(happened).isEmpty();
+        group.ended();
+        assertThat(happened).containsExactly("first");
+        assertThat(group.isDone()).isFalse();
+        group.ended();
+        assertThat(happened).containsExactly("first", "second", "done");
+    }
+
+    @Test
+    void aStepOfAGroupThatIsDoneRunsAtOnce() {
+        group.beforeDone(() -> happened.add("step"));
+        assertThat(happened).containsExactly("step");
+        assertThat(group.isDone()).isTrue();
+    }
+}
