@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The table {@code redis}, through which a script reaches its {@link Host}. Confined to one thread. */
 final class RedisLibrary {
-    private static final String VERSION = "7.2.4";
-    private static final double VERSION_NUMBER = 0x07_02_04;
+    private static final String VERSION = "7.4.0";
+    private static final double VERSION_NUMBER = 0x07_04_00;
     private static final int COMMAND_STEPS = 64;
 
     private final Budget budget;

@@ -10,6 +10,9 @@ import java.util.function.LongSupplier;
 
 /** The read-only libraries of one machine. */
 public final class StandardLibraries {
+    /** Where {@code os.clock} is 0. It is one for all threads, so that two runs can compare their readings. */
+    private static final long START_NANOS = System.nanoTime();
+
     private final Budget budget;
     private final MathLibrary math;
     private final JsonLibrary json;
@@ -27,6 +30,7 @@ public final class StandardLibraries {
         tables.put("struct", StructLibrary.create(budget));
         tables.put("cmsgpack", MessagePackLibrary.create(budget));
         tables.put("bit", BitLibrary.create(budget));
+        tables.put("os", new Table(budget).define("clock", _ -> (System.nanoTime() - START_NANOS) / 1000 / 1e6));
         tables.values().forEach(Table::freeze);
         machine.operators().stringMetatable(Table.of(budget, "__index", tables.get("string")).freeze());
     }

@@ -167,7 +167,8 @@ public final class OpenStream extends OpenTree {
         tree.add(id.writeTo(key.clear().addByte(ENTRY)).addInt(writer), fields.array(), 0, fields.size());
         fields.clear();
         tree.summary(LENGTH, size() + 1);
-        entriesAdded(entriesAdded() + 1);
+        // XSETID may have set the count to its maximum.
+        entriesAdded(Math.max(entriesAdded(), entriesAdded() + 1));
         lastId(id);
     }
 
@@ -188,7 +189,23 @@ public final class OpenStream extends OpenTree {
 
     /** Makes a group that does not exist. */
     public ConsumerGroup createGroup(byte[] name, StreamId deliveredId, long entriesRead) {
-        return ConsumerGroup.create(tree, name, deliveredId, entriesRead);
+        // A large stream is imported groups first, then its entries, then its counts.
+        long read = entriesAdded() == 0 ? Math.max(UNKNOWN, entriesRead) : capped(entriesRead);
+        return ConsumerGroup.create(tree, name, deliveredId, read);
+    }
+
+    /** A group cannot have read more entries than were ever added, whatever a client or a dump says. */
+    public long capped(long entriesRead) {
+        return Math.max(UNKNOWN, Math.min(entriesRead, entriesAdded()));
+    }
+
+    /** Lowers the count of each group that has read more entries than were ever added. */
+    public void capGroups() {
+        for (ConsumerGroup group : groups()) {
+            if (group.entriesRead() > entriesAdded()) {
+                group.moveTo(group.deliveredId(), entriesAdded());
+            }
+        }
     }
 
     /** In the order of their names. */

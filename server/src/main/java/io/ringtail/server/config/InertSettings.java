@@ -30,6 +30,8 @@ public final class InertSettings {
             Map.entry("lazyfree-lazy-user-flush", "no"),
             Map.entry("list-compress-depth", "0"),
             Map.entry("list-max-listpack-size", "-2"),
+            Map.entry("max-new-connections-per-cycle", "10"),
+            Map.entry("max-new-tls-connections-per-cycle", "1"),
             Map.entry("maxmemory-samples", "5"),
             Map.entry("set-max-intset-entries", "512"),
             Map.entry("set-max-listpack-entries", "128"),

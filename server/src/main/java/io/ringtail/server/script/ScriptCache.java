@@ -27,6 +27,7 @@ public final class ScriptCache {
     private long flushVersion;
     private long latestVersion;
     private long bytes;
+    private long evictedCount;
 
     /** @param changed told the names that other nodes should learn */
     ScriptCache(long bytesMax, Consumer<String> changed) {
@@ -56,6 +57,7 @@ public final class ScriptCache {
         long needed = known == null ? OVERHEAD_BYTES + script.size() : 0;
         while (bytes + needed > bytesMax && !evaluated.isEmpty()) {
             remove(evaluated.getFirst());
+            evictedCount++;
         }
         if (bytes + needed > bytesMax) {
             return false;
@@ -117,6 +119,11 @@ public final class ScriptCache {
 
     public int count() {
         return byDigest.size();
+    }
+
+    /** How many scripts of {@code EVAL} have given way since the start. */
+    public synchronized long evictedCount() {
+        return evictedCount;
     }
 
     public synchronized long bytes() {

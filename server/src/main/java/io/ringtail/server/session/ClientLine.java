@@ -29,7 +29,8 @@ public final class ClientLine {
                 + " psub=" + session.subscriptionCount(Topic.Kind.PATTERN)
                 + " ssub=" + session.subscriptionCount(Topic.Kind.SHARD_CHANNEL)
                 + " multi="
-                + (transaction == null ? -1 : transaction.queue().size()) + " qbuf=" + queried + " qbuf-free="
+                + (transaction == null ? -1 : transaction.queue().size()) + " watch=" + session.watched().size()
+                + " qbuf=" + queried + " qbuf-free="
                 + Math.max(0, capacity - queried) + " argv-mem=0 multi-mem=" + multiBytes
                 + " rbs=0 rbp=0 obl=0 oll=0 omem="
                 + output + " tot-mem=" + (capacity + output + multiBytes) + " events=r cmd=" + session.lastCommand()

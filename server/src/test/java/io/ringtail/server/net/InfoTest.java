@@ -37,7 +37,7 @@ class InfoTest {
             client.ask("INCR", "k1");
             Map<String, String> info = info(client, "everything");
             assertThat(info)
-                    .containsEntry("redis_version", "7.2.4")
+                    .containsEntry("redis_version", "7.4.0")
                     .containsEntry("tcp_port", "" + server.port)
                     .containsEntry("connected_clients", "1")
                     .containsEntry("role", "master")

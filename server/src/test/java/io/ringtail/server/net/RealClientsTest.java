@@ -50,7 +50,7 @@ class RealClientsTest {
                 assertThat(jedis.set("k", "v")).isEqualTo("OK");
                 assertThat(jedis.get("k")).isEqualTo("v");
                 assertThat(jedis.configGet("maxmemory*")).containsEntry("maxmemory-policy", "noeviction");
-                assertThat(jedis.info("server")).contains("redis_version:7.2.4");
+                assertThat(jedis.info("server")).contains("redis_version:7.4.0");
                 assertThat(jedis.clusterSlots()).hasSize(1);
                 var pipeline = jedis.pipelined();
                 Response<Long> last = pipeline.incr("n");

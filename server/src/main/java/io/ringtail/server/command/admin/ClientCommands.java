@@ -179,6 +179,19 @@ final class ClientCommands {
         throw new CommandException(error);
     }
 
+    private static long maxAge(Call call, int index) {
+        long seconds;
+        try {
+            seconds = call.integer(index);
+        } catch (CommandException e) {
+            throw new CommandException("ERR maxage is not an integer or out of range");
+        }
+        if (seconds <= 0) {
+            throw new CommandException("ERR maxage should be greater than 0");
+        }
+        return seconds;
+    }
+
     private static Predicate<Session> ofType(Call call, int index) {
         if (call.is(index, "NORMAL") || call.is(index, "PUBSUB")) {
             boolean isSubscribed = call.is(index, "PUBSUB");
@@ -227,7 +240,7 @@ final class ClientCommands {
                 }
                 wanted = wanted.and(session -> account.equals(session.principal()));
             } else if (call.is(i, "MAXAGE")) {
-                long seconds = clientId(call, value, "ERR maxage is not an integer or out of range");
+                long seconds = maxAge(call, value);
                 long now = System.currentTimeMillis();
                 wanted = wanted.and(session -> (now - session.createdMillis()) / 1000 >= seconds);
             } else if (call.is(i, "SKIPME")) {

@@ -22,7 +22,7 @@ final class CommandSyntax {
     private static final Set<String> INTEGERS = Set.of(
             "seconds", "milliseconds", "count", "offset", "index", "start", "end", "decrement", "bit", "timeout",
             "numreplicas", "numlocal", "protover", "destination-db", "db", "slot", "client-id", "maxage", "ttl", "length",
-            "min-match-len", "frequency");
+            "min-match-len", "frequency", "numfields");
 
     private final List<String> words;
     private int at;
@@ -132,12 +132,30 @@ final class CommandSyntax {
         while (more() && !"[<|...".contains(words.get(at)) && !isToken(words.get(at))) {
             behind.add(plain(words.get(at++)));
         }
+        for (int from = 1; from < behind.size(); from++) {
+            // In "FIELDS numfields field [field ...]" only the last words repeat.
+            List<CommandArgument> tail = behind.subList(from, behind.size());
+            if (skipsRepetitionOf(tail)) {
+                CommandArgument repeated = block(List.copyOf(tail)).repeated();
+                tail.clear();
+                behind.add(repeated);
+            }
+        }
         if (behind.isEmpty()) {
             return new CommandArgument(word.toLowerCase(Locale.ROOT), "pure-token", word, false, false, List.of());
         }
         return behind.size() == 1
                 ? behind.getFirst().withToken(word)
                 : block(behind).withToken(word);
+    }
+
+    private boolean skipsRepetitionOf(List<CommandArgument> arguments) {
+        List<String> repetition = new ArrayList<>(List.of("["));
+        arguments.forEach(argument -> repetition.add(argument.name()));
+        repetition.addAll(List.of("...", "]"));
+        boolean follows = words.subList(at, Math.min(words.size(), at + repetition.size())).equals(repetition);
+        at += follows ? repetition.size() : 0;
+        return follows;
     }
 
     private static CommandArgument block(List<CommandArgument> arguments) {

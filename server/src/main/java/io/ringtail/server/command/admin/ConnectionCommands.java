@@ -24,7 +24,7 @@ import io.ringtail.server.session.Topic;
 /** The commands about the connection itself: who is there, which database, which protocol. Safe for concurrent use. */
 final class ConnectionCommands {
     /** The Redis whose commands and replies these are. */
-    static final String REDIS_VERSION = "7.2.4";
+    static final String REDIS_VERSION = "7.4.0";
 
     private static final String GROUP = "connection";
     private static final CommandException WRONG_PASSWORD =

@@ -305,6 +305,7 @@ final class InfoCommand {
                 .add("rejected_connections", metrics.connectionsRejected.sum())
                 .add("evicted_keys", metrics.evictedKeys.sum())
                 .add("evicted_clients", metrics.evictedClients.sum())
+                .add("evicted_scripts", services.scripts().cache().evictedCount())
                 .add("total_forks", 0)
                 .add("latest_fork_usec", 0)
                 .add("keyspace_hits", data.readHits())

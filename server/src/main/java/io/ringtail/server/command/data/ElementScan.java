@@ -75,7 +75,10 @@ final class ElementScan {
 
     private void readOptions(CollectionType type) {
         for (int i = 3; i < call.count(); i++) {
-            if (type == CollectionType.HASH && call.is(i, "NOVALUES")) {
+            if (call.is(i, "NOVALUES")) {
+                if (type != CollectionType.HASH) {
+                    throw ScanCommands.NOVALUES_OF_NO_HASH;
+                }
                 withValues = false;
                 continue;
             }

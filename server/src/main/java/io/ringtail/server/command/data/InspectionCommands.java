@@ -158,8 +158,12 @@ public final class InspectionCommands {
             return "hashtable";
         }
         boolean[] areIntegers = {type == CollectionType.SET};
-        call.collection().forEach((name, offset, size, value, valueOffset, valueSize) -> areIntegers[0] &= Numbers.isLong(name, offset, size));
-        return areIntegers[0] ? "intset" : "listpack";
+        boolean[] hasExpiry = {false};
+        call.collection().forEach((name, offset, size, _, _, _) -> {
+            areIntegers[0] &= Numbers.isLong(name, offset, size);
+            hasExpiry[0] |= call.collection().endMillis() != 0;
+        });
+        return areIntegers[0] ? "intset" : hasExpiry[0] ? "listpackex" : "listpack";
     }
 
     private static void freq(Call call) {

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * more, and may answer none.
  */
 final class ScanCommands {
+    static final CommandException NOVALUES_OF_NO_HASH =
+            new CommandException("ERR NOVALUES option can only be used in HSCAN");
     private static final CommandException INVALID_CURSOR = new CommandException("ERR invalid cursor");
     private static final int DEFAULT_COUNT = 10;
     /** Keys that one SCAN looks at, whatever COUNT asks for. */
@@ -90,7 +92,9 @@ final class ScanCommands {
         GlobPattern pattern = new GlobPattern(new byte[] {'*'});
         String type = null;
         for (int i = 2; i < call.count(); i += 2) {
-            if (i + 1 == call.count()) {
+            if (call.is(i, "NOVALUES")) {
+                throw NOVALUES_OF_NO_HASH;
+            } else if (i + 1 == call.count()) {
                 throw CommandException.SYNTAX;
             } else if (call.is(i, "COUNT")) {
                 count = call.integer(i + 1);

@@ -113,6 +113,7 @@ final class GroupCommands {
             }
         }
         OpenStream stream = open(call, makesStream);
+        read = stream.capped(read);
         if (creates) {
             StreamId id = call.is(4, "$") ? stream.lastId() : StreamIds.exact(call, 4);
             if (stream.group(call.bytes(GROUP)) != null) {

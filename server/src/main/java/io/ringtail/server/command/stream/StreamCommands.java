@@ -222,7 +222,10 @@ public final class StreamCommands {
         refuseSmaller(stream.countThrough(id) < stream.size(), "ID", "the target stream top item");
         refuseSmaller(added >= 0 && added < stream.size(), "entries_added", "the target stream length");
         stream.lastId(id);
-        stream.entriesAdded(added >= 0 ? added : stream.entriesAdded());
+        if (added >= 0) {
+            stream.entriesAdded(added);
+            stream.capGroups();
+        }
         stream.deletedId(deleted.equals(StreamId.ZERO) ? stream.deletedId() : deleted);
         stream.commit();
         call.changed(KeyEvent.XSETID, 1);

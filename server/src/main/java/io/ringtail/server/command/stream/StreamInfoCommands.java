@@ -128,13 +128,14 @@ final class StreamInfoCommands {
     }
 
     private void progress(ConsumerGroup group) {
-        boolean isCounted = group.entriesRead() != OpenStream.UNKNOWN;
+        long counted = stream.capped(group.entriesRead());
+        boolean isCounted = counted != OpenStream.UNKNOWN;
         boolean mayHaveMissed = stream.size() == 0 || group.deliveredId().isBefore(stream.firstId());
         long read = isCounted && !mayHaveMissed && !stream.hasHoleFrom(group.deliveredId())
-                ? group.entriesRead()
+                ? counted
                 : stream.addedThrough(stream.size() == 0 ? stream.lastId() : group.deliveredId());
         field("last-delivered-id").bulk(group.deliveredId().toString());
-        numberIf(isCounted, "entries-read", group.entriesRead());
+        numberIf(isCounted, "entries-read", counted);
         numberIf(read != OpenStream.UNKNOWN, "lag", stream.entriesAdded() - read);
     }
 

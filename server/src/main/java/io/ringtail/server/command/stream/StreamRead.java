@@ -84,10 +84,6 @@ final class StreamRead {
         for (int i = 1; firstKey == 0; i++) {
             int left = call.count() - i - 1;
             if (left > 0 && call.is(i, "BLOCK")) {
-                if (call.inScript()) {
-                    throw new CommandException(
-                            "ERR " + call.text(0) + " command is not allowed with BLOCK option from scripts");
-                }
                 blocks = Timeouts.ofMillis(call.request(), ++i) >= 0;
             } else if (left > 0 && call.is(i, "COUNT")) {
                 most = call.integer(++i) > 0 ? call.integer(i) : -1;
@@ -198,10 +194,11 @@ final class StreamRead {
         if (group == null) {
             throw GroupCommands.noKeyOrGroup(call, key, groupName, " in XREADGROUP with GROUP option");
         }
-        if (call.is(key + keyCount, "$")) {
-            throw new CommandException("ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the"
-                    + " history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $"
-                    + " ID would just return an empty result set.");
+        if (call.is(key + keyCount, "$") || call.is(key + keyCount, "+")) {
+            String id = call.text(key + keyCount);
+            throw new CommandException("ERR The " + id + " ID is meaningless in the context of XREADGROUP: you want to"
+                    + " read the history of this consumer by specifying a proper ID, or use the > ID to get new"
+                    + " messages. The " + id + " ID would just return an empty result set.");
         }
         StreamId from = call.is(key + keyCount, ">") ? StreamId.MAX : StreamIds.exact(call, key + keyCount);
         byte[] consumer = GroupCommands.name(call, groupName + 1);
@@ -220,13 +217,13 @@ final class StreamRead {
         if (!replyEntries(key, indexes)) {
             return false;
         }
-        long read = group.entriesRead();
+        long read = stream.capped(group.entriesRead());
         List<StreamId> ids = LongStream.range(indexes.from(), indexes.to()).mapToObj(stream::idAt).toList();
         StreamId first = stream.firstId();
         StreamId before = group.deliveredId();
         for (StreamId id : ids) {
             boolean mayHaveMissed = before.isBefore(first) || stream.hasHoleFrom(before);
-            read = read == OpenStream.UNKNOWN || mayHaveMissed ? stream.addedThrough(id) : read + 1;
+            read = read == OpenStream.UNKNOWN || mayHaveMissed ? stream.addedThrough(id) : oneMore(read);
             before = id;
             if (staysPending) {
                 group.putPending(new Pending(id, consumer, call.data().nowMillis(), 1));
@@ -234,6 +231,10 @@ final class StreamRead {
         }
         group.moveTo(ids.getLast(), read);
         return true;
+    }
+
+    private long oneMore(long read) {
+        return read < stream.entriesAdded() ? read + 1 : read;
     }
 
     private boolean deliverAgain(int key, ConsumerGroup group, byte[] consumer, StreamId first) {

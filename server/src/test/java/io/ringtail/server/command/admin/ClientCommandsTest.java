@@ -37,7 +37,7 @@ class ClientCommandsTest {
         try (RawClient client = client()) {
             String id = client.ask("CLIENT", "ID");
             assertThat(client.ask("HELLO"))
-                    .isEqualTo("[$server, $redis, $version, $7.2.4, $proto, :2, $id, " + id
+                    .isEqualTo("[$server, $redis, $version, $7.4.0, $proto, :2, $id, " + id
                             + ", $mode, $standalone, $role, $master, $modules, []]");
             assertThat(client.ask("HELLO", "3", "SETNAME", "me")).startsWith("{$server, $redis").contains("$proto, :3");
             assertThat(client.ask("CLIENT", "GETNAME")).isEqualTo("$me");
