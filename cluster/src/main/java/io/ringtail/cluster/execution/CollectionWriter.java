@@ -217,6 +217,11 @@ final class CollectionWriter {
         return headerBeforeHlc;
     }
 
+    /** The header as the last change has left it. */
+    Record header() {
+        return header;
+    }
+
     /** The greatest time in the header since the last change. */
     long headerHlc() {
         return header.maxHlc();

@@ -32,6 +32,8 @@ public final class DataView {
     long hits;
     long misses;
 
+    final CountedFields fields;
+
     private final LocalCoordinator node;
     private final Section section;
     private final Overlay overlay;
@@ -50,6 +52,7 @@ public final class DataView {
         this.store = store;
         this.siblings = node.siblingWriter();
         this.elements = new ElementView(node, section, overlay);
+        this.fields = new CountedFields(node.fieldCounts, section, overlay);
         this.actor = node.store().actor();
     }
 
@@ -67,10 +70,26 @@ public final class DataView {
 
     /** The same of a part of the value: {@code into} has at least that. */
     public boolean read(Key key, Record into, ValuePart part) {
-        boolean isLive = readRecord(key, into, part);
-        return (isLive && into.showsCollection() && !into.isSurelyFilled())
-                ? !gather(key, into, ThreadLocalRandom.current().nextLong(), 1, false).isEmpty()
-                : isLive;
+        return readRecord(key, into, part) && !isEmptied(key, into);
+    }
+
+    /**
+     * Whether a live record is the header of a collection whose last element has expired or was removed. The key does
+     * not exist then, and a command may give it any type.
+     */
+    public boolean isEmptied(Key key, Record live) {
+        if (!live.showsCollection() || live.isSurelyFilled()) {
+            return false;
+        }
+        FieldCount.Tally known = fields.known(key, live);
+        if (known != null) {
+            return known.count() == 0;
+        }
+        boolean isEmpty = gather(key, live, ThreadLocalRandom.current().nextLong(), 1, false).isEmpty();
+        if (isEmpty) {
+            fields.foundEmpty(key, live);
+        }
+        return isEmpty;
     }
 
     public boolean exists(Key key) {
@@ -216,7 +235,10 @@ public final class DataView {
         if (keepsSiblings(key) || (probe.isLive(nowMillis()) && probe.showsCollection())) {
             readState(key);
             long before = siblings.state().maxHlc();
-            writeState(key, siblings.expire(nowMillis(), expireAtMillis));
+            FieldCount counted = fields.beginExpire(key, siblings.state());
+            Record made = siblings.expire(nowMillis(), expireAtMillis);
+            writeState(key, made);
+            CountedFields.end(counted, made);
             node.knownMembers().keep(key, before, siblings.state().maxHlc());
         } else {
             overlay.write(key, outgoing.setExpiry(version(key), actor, expireAtMillis), false);
@@ -336,6 +358,11 @@ public final class DataView {
      */
     public void changeElements(Key key, @Nullable Record read, ElementChanges changes, boolean begins) {
         elements.change(key, read, changes, begins);
+    }
+
+    /** The header as {@link #changeElements} has left it. */
+    Record changedHeader() {
+        return elements.changedHeader();
     }
 
     // ---- all keys; only on a worker

@@ -104,6 +104,11 @@ final class ElementView implements CollectionWriter.Place {
         }
     }
 
+    /** The header as the last change has left it. */
+    Record changedHeader() {
+        return writer.header();
+    }
+
     @Override
     public Record readHeader(Key key, Context seen, Record spare) {
         if (knownHeader == null) {

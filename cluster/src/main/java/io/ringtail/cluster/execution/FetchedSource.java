@@ -148,6 +148,11 @@ final class FetchedSource implements Source {
 
     @Override
     public boolean gathersAll(Key key) {
+        return readsMeetWrites(execution, key);
+    }
+
+    /** Whether the client's reads of a key find every acknowledged write. */
+    static boolean readsMeetWrites(Execution execution, Key key) {
         Ring ring = execution.ring();
         Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
         int replicas = ring.replicas(keyspace, key.token()).count();

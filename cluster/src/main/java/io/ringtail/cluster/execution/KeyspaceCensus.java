@@ -95,17 +95,17 @@ final class KeyspaceCensus {
     @Nullable Key someKey(int database, long nowMillis) {
         try (StoreSession session = store.session()) {
             SlotResults.Scan scan = scan(session, nowMillis);
-            Key found = tryFilledSlots(database, scan, SLOTS_TRIED);
+            Key found = tryFilledSlots(database, nowMillis, scan, SLOTS_TRIED);
             if (found == null) {
                 int ignored = slots.refresh(nowMillis, scan, new Counting());
-                found = tryFilledSlots(database, scan, HashSlot.COUNT);
+                found = tryFilledSlots(database, nowMillis, scan, HashSlot.COUNT);
             }
             return found;
         }
     }
 
     /** Walks slots that are known to have keys of a database, from a random one on, until a key is met. */
-    private @Nullable Key tryFilledSlots(int database, SlotResults.Scan scan, int most) {
+    private @Nullable Key tryFilledSlots(int database, long nowMillis, SlotResults.Scan scan, int most) {
         int first = ThreadLocalRandom.current().nextInt(HashSlot.COUNT);
         int tried = 0;
         for (int i = 0; i < HashSlot.COUNT && tried < most; i++) {
@@ -114,7 +114,7 @@ final class KeyspaceCensus {
                 tried++;
                 Counting counting = new Counting();
                 counting.chooseOf(database);
-                slots.walk(slot, slot + 1, scan, counting);
+                slots.walk(slot, slot + 1, nowMillis, scan, counting);
                 if (counting.chosen != null) {
                     return counting.chosen;
                 }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only for a node that is alone. An entry is right for as long as the set has the header that it was made by: every
  * change of members, deletion or end writes the header under a later version. So nothing has to be told of what becomes
- * of a set, and what is kept here can be lost at any time.
+ * of a set, and what is kept here can be lost at any time. Fields of a hash also go when they expire, which writes
+ * nothing. So an entry ends when the first of its members expires.
  *
  * <p>A set may change while it is walked. A {@link Learning} notes what changes meanwhile, and corrects what the walk
  * has found.
@@ -50,9 +51,10 @@ final class KnownMembers {
      * @param members in the order of sets; not to be changed
      * @param areAll whether the set has no others
      * @param bytes what the entry takes
+     * @param untilMillis no member expires earlier
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Entry(long headerHlc, byte[][] members, boolean areAll, int bytes) {}
+    private record Entry(long headerHlc, byte[][] members, boolean areAll, int bytes, long untilMillis) {}
 
     private final Map<ByteBuffer, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
     private final List<Learning> learnings = new ArrayList<>();
@@ -73,17 +75,21 @@ final class KnownMembers {
      * Members of the set at a key, in their order: all, or at least as many as wanted; null when so many are not known.
      * Not to be changed.
      */
-    byte @Nullable [][] some(Key key, Record header, int wanted) {
-        Entry entry = entry(key, header);
+    byte @Nullable [][] some(Key key, Record header, int wanted, long nowMillis) {
+        Entry entry = entry(key, header, nowMillis);
         return entry == null || !entry.areAll && entry.members.length < wanted ? null : entry.members;
     }
 
-    private @Nullable Entry entry(Key key, Record header) {
+    private @Nullable Entry entry(Key key, Record header, long nowMillis) {
         if (isIdle) {
             return null;
         }
         synchronized (this) {
             Entry entry = entries.get(name(key));
+            if (entry != null && entry.untilMillis <= nowMillis) {
+                remove(name(key));
+                return null;
+            }
             return entry == null || entry.headerHlc != header.maxHlc() ? null : entry;
         }
     }
@@ -91,11 +97,9 @@ final class KnownMembers {
     /**
      * Notes all members that a set has. The caller is in the exclusive section, and knows that the header is still the
      * one by which they were found.
-     *
-     * @param members in any order
      */
-    synchronized void learn(Key key, Record header, List<byte[]> members) {
-        put(copyOfName(key), header.maxHlc(), sorted(members), true);
+    synchronized void learn(Key key, Record header, MemberCursor.Members members) {
+        put(copyOfName(key), header.maxHlc(), sorted(members.list), true, members.firstEndMillis);
     }
 
     /**
@@ -114,15 +118,13 @@ final class KnownMembers {
     /**
      * Notes what a walk has found, for whoever asks next. Called outside of the exclusive section, or by who holds it.
      * What changes is noted until {@link #forget} is called.
-     *
-     * @param found members, in any order
-     * @param areAll whether there were no others
      */
-    void found(Learning learning, List<byte[]> found, boolean areAll) {
-        byte[][] members = sorted(found);
+    void found(Learning learning, MemberCursor.Members found) {
+        byte[][] members = sorted(found.list);
         synchronized (this) {
             learning.found = members;
-            learning.areAll = areAll;
+            learning.areAll = !found.isEnough();
+            learning.untilMillis = Math.min(learning.untilMillis, found.firstEndMillis);
         }
         settle(learning);
         synchronized (this) {
@@ -135,7 +137,7 @@ final class KnownMembers {
                     || before == null
                     || before.headerHlc != learning.headerHlc
                     || !before.areAll && before.members.length < learning.found.length) {
-                put(learning.name, learning.headerHlc, learning.found, learning.areAll);
+                put(learning.name, learning.headerHlc, learning.found, learning.areAll, learning.untilMillis);
             }
         }
     }
@@ -159,8 +161,10 @@ final class KnownMembers {
     }
 
     /** Whether {@link #now} is likely to know as many members as wanted. */
-    synchronized boolean isOfUse(Learning learning, int wanted) {
-        return !learning.isLost && (learning.areAll || learning.found.length >= wanted);
+    synchronized boolean isOfUse(Learning learning, int wanted, long nowMillis) {
+        return !learning.isLost
+                && nowMillis < learning.untilMillis
+                && (learning.areAll || learning.found.length >= wanted);
     }
 
     /**
@@ -170,8 +174,8 @@ final class KnownMembers {
      * @param header as it is now
      * @return in the order of sets, not to be changed; null when so many are not known
      */
-    synchronized byte @Nullable [][] now(Learning learning, Record header, int wanted) {
-        if (learning.isLost || learning.headerHlc != header.maxHlc()) {
+    synchronized byte @Nullable [][] now(Learning learning, Record header, int wanted, long nowMillis) {
+        if (learning.isLost || learning.headerHlc != header.maxHlc() || learning.untilMillis <= nowMillis) {
             return null;
         }
         learning.correct(learning.takeChanges());
@@ -211,12 +215,14 @@ final class KnownMembers {
                 return;
             }
             Map<ByteBuffer, Boolean> changes = new HashMap<>();
+            long untilMillis = Long.MAX_VALUE;
             for (int i = 0; i < count; i++) {
                 changes.put(ByteBuffer.wrap(made.name(i)), made.kind(i) != ElementChanges.Kind.REMOVE);
+                untilMillis = made.endMillis(i) == 0 ? untilMillis : Math.min(untilMillis, made.endMillis(i));
             }
             for (int i = 0; isLearned && i < learnings.size(); i++) {
                 if (learnings.get(i).name.equals(name)) {
-                    learnings.get(i).changed(before, after, changes, begins);
+                    learnings.get(i).changed(before, after, changes, begins, untilMillis);
                 }
             }
             if (entry == null) {
@@ -233,7 +239,7 @@ final class KnownMembers {
             if (!changes.isEmpty()) {
                 held = with(held, changes);
             }
-            put(copyOfName(key), after, held, areAll);
+            put(copyOfName(key), after, held, areAll, begins ? untilMillis : Math.min(untilMillis, entry.untilMillis));
         }
     }
 
@@ -270,6 +276,8 @@ final class KnownMembers {
         /** Whether the set had no others. */
         private boolean areAll;
         private long headerHlc;
+        /** No member that was found or added expires earlier. */
+        private long untilMillis = Long.MAX_VALUE;
         private int changesBytes;
         /** Whether the set has no members but those in {@link #changes}. */
         private boolean hasBegunAnew;
@@ -281,7 +289,8 @@ final class KnownMembers {
             this.headerHlc = headerHlc;
         }
 
-        private void changed(long before, long after, Map<ByteBuffer, Boolean> made, boolean begins) {
+        private void changed(long before, long after, Map<ByteBuffer, Boolean> made, boolean begins, long endMillis) {
+            untilMillis = Math.min(untilMillis, endMillis);
             if (begins) {
                 changes.clear();
                 changesBytes = 0;
@@ -347,7 +356,7 @@ final class KnownMembers {
     }
 
     /** Keeps what fits in: of a set with more, some. The caller holds the monitor. */
-    private void put(ByteBuffer name, long headerHlc, byte[][] members, boolean areAll) {
+    private void put(ByteBuffer name, long headerHlc, byte[][] members, boolean areAll, long untilMillis) {
         remove(name);
         int bytes = name.remaining() + MEMBER_OVERHEAD;
         int count = 0;
@@ -356,7 +365,8 @@ final class KnownMembers {
         }
         boolean areAllKept = areAll && count == members.length;
         if (count > 0 || areAllKept) {
-            entries.put(name, new Entry(headerHlc, count == members.length ? members : Arrays.copyOf(members, count), areAllKept, bytes));
+            byte[][] kept = count == members.length ? members : Arrays.copyOf(members, count);
+            entries.put(name, new Entry(headerHlc, kept, areAllKept, bytes, untilMillis));
             allBytes += bytes;
         }
         while (entries.size() > SETS_MAX || allBytes > ALL_BYTES_MAX) {

@@ -42,6 +42,7 @@ public final class LocalCoordinator {
     }
 
     final Claims claims = new Claims();
+    final FieldCounts fieldCounts = new FieldCounts();
 
     private final Store store;
     private final WallClock wallClock;

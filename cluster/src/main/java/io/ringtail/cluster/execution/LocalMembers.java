@@ -74,7 +74,7 @@ final class LocalMembers {
                 : gather(key, header, fromHash, gathered, Integer.MAX_VALUE, KnownMembers.PASSED_MIN);
         if (passed >= 0) {
             if (within && !gathered.isEnough() && KnownMembers.isWorthwhile(passed, gathered.list.size())) {
-                known.learn(key, header, gathered.list);
+                known.learn(key, header, gathered);
             }
             return gathered.list;
         }
@@ -88,8 +88,8 @@ final class LocalMembers {
     /** All members of a set, or at least as many as wanted, if they have been found already; null when not. */
     private byte @Nullable [][] known(Key key, Record header, int wanted) {
         KnownMembers.Learning found = exclusive.isHeldByCurrentThread() ? foundAhead(key) : null;
-        byte[][] members = found == null ? null : known.now(found, header, wanted);
-        return members != null ? members : known.some(key, header, wanted);
+        byte[][] members = found == null ? null : known.now(found, header, wanted, section.nowMillis());
+        return members != null ? members : known.some(key, header, wanted, section.nowMillis());
     }
 
     private KnownMembers.@Nullable Learning foundAhead(Key key) {
@@ -105,7 +105,7 @@ final class LocalMembers {
     /** See {@link Execution#gatherAhead}. */
     void gatherAhead(Key key, Record header, int wanted) {
         KnownMembers.Learning before = foundAhead(key);
-        if (before != null && known.isOfUse(before, wanted)) {
+        if (before != null && known.isOfUse(before, wanted, section.nowMillis())) {
             known.settle(before);
             return;
         }
@@ -183,7 +183,7 @@ final class LocalMembers {
     private void walk(
             KnownMembers.Learning learning, Key key, Record header, long fromHash, MemberCursor.Members into) {
         int ignored = gather(key, header, fromHash, into, Integer.MAX_VALUE, Integer.MAX_VALUE);
-        known.found(learning, into.list, !into.isEnough());
+        known.found(learning, into);
     }
 
     /**
@@ -210,6 +210,7 @@ final class LocalMembers {
                         cursor.pauseAfter(KnownMembers.PASSED_MIN);
                     } else {
                         into.add(cursor.key());
+                        into.firstEndMillis = Math.min(into.firstEndMillis, cursor.endMillis());
                     }
                     int passedNow = passed + cursor.passed();
                     int met = into.list.size();

@@ -2,6 +2,7 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.StoreCursor;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -133,6 +134,16 @@ final class MemberCursor extends PausingWalk {
         return isAtHeld ? held.record() : all.record();
     }
 
+    /** The element at which this stands does not end earlier; {@link Long#MAX_VALUE} when it never does. */
+    long endMillis() {
+        Record record = record();
+        if (!record.isLive(nowMillis)) {
+            // Only a read by its name could tell.
+            return type == CollectionType.HASH.id() ? nowMillis : Long.MAX_VALUE;
+        }
+        return record.expireAtMillis() == 0 ? Long.MAX_VALUE : record.expireAtMillis();
+    }
+
     @Override
     public void close() {
         all.close();
@@ -159,6 +170,9 @@ final class MemberCursor extends PausingWalk {
 
         final int wanted;
         final List<byte[]> list = new ArrayList<>();
+        /** When the first of them ends, if a walk has said so. */
+        long firstEndMillis = Long.MAX_VALUE;
+
         private final int maxBytes;
         private long bytes;
 

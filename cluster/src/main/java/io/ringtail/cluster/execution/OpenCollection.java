@@ -17,6 +17,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class OpenCollection {
     private static final byte[] EMPTY = {};
+    private static final int NEAR_MILLIS = 60_000;
 
     private final DataView data;
     private final KeptHeader kept;
@@ -62,7 +63,7 @@ public final class OpenCollection {
         if (isThere) {
             held.of(header, data.nowMillis());
         }
-        return isThere ? Found.COLLECTION : isLive ? Found.ANOTHER_TYPE : Found.NOTHING;
+        return isThere ? Found.COLLECTION : isLive && !data.isEmptied(of, header) ? Found.ANOTHER_TYPE : Found.NOTHING;
     }
 
     /** The header that was read; not to be changed. */
@@ -144,7 +145,24 @@ public final class OpenCollection {
             return 0;
         }
         long outside = held.outside();
-        return outside < 0 ? data.countMembers(key, header) : outside + held.count();
+        if (outside >= 0) {
+            return outside + held.count();
+        }
+        return held.outsideEndMillis() == 0 ? data.countMembers(key, header) : data.fields.tally(key, this).count();
+    }
+
+    /** No element ends before this time; {@link Long#MAX_VALUE} when none ends. May have to count them. */
+    public long nextEndMillis() {
+        if (!isThere) {
+            return Long.MAX_VALUE;
+        }
+        long outsideMillis = held.outsideEndMillis();
+        // The header's time may be that of a field which has got a later one since. That matters only if it is near.
+        if (outsideMillis != 0 && outsideMillis - data.nowMillis() < NEAR_MILLIS) {
+            return data.fields.tally(key, this).nextExpiryMillis();
+        }
+        long heldMillis = held.of(header, data.nowMillis()).nextEndMillis();
+        return outsideMillis == 0 ? heldMillis : Math.min(heldMillis, outsideMillis);
     }
 
     /**
@@ -245,7 +263,10 @@ public final class OpenCollection {
             data.delete(key, null);
         } else {
             kept.forget();
-            data.changeElements(key, header, changes, begins());
+            boolean begins = begins();
+            FieldCount counted = hasOutside && !begins ? data.fields.beginChange(key, this, changes) : null;
+            data.changeElements(key, header, changes, begins);
+            CountedFields.end(counted, data.changedHeader());
         }
     }
 
@@ -264,6 +285,6 @@ public final class OpenCollection {
                         && !header.isSurelyFilled()
                         // Who cannot be sure keeps what may be there.
                         && data.gathersAll(key)
-                        && some(1, false).isEmpty());
+                        && data.isEmptied(key, header));
     }
 }

@@ -93,6 +93,7 @@ public abstract class OpenTree {
         tree.begin(hlc, actor);
         if (!isThere) {
             tree.clear();
+            isLive = isLive && !execution.view().isEmptied(key, header);
             boolean isOther = isLive && purpose != Purpose.REPLACE;
             return isOther ? OpenCollection.Found.ANOTHER_TYPE : OpenCollection.Found.NOTHING;
         }

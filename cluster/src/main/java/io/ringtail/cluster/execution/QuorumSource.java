@@ -70,6 +70,11 @@ final class QuorumSource implements Source {
     }
 
     @Override
+    public boolean gathersAll(Key key) {
+        return FetchedSource.readsMeetWrites(execution, key);
+    }
+
+    @Override
     public ClusterWalk scan(int database, long fromToken, long throughToken) {
         execution.node.checkMayWait();
         return new ClusterWalk(peers.quorums(), peers.loop(), database, fromToken, throughToken,

@@ -1,15 +1,18 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.engine.SlotChanges;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.ShownElements;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps what a walk over the live keys of each hash slot has found. A slot is walked again only if it has changed
- * since, or if one of its keys has expired.
+ * since, or if one of its keys, or a field of one, has expired.
  *
  * <p>So a second walk over all keys is cheap. A result can also be exact: refresh it outside of the exclusive section,
  * and again within, where nothing changes any more.
@@ -78,7 +81,7 @@ final class SlotResults<T> {
                 slot++;
             }
             if (slot > first) {
-                walk(first, slot, scan, gatherer);
+                walk(first, slot, nowMillis, scan, gatherer);
                 walked += slot - first;
             } else {
                 slot++;
@@ -88,7 +91,7 @@ final class SlotResults<T> {
     }
 
     /** Walks slots, the last exclusive, as one stretch. */
-    void walk(int first, int end, Scan scan, Gatherer<T> gatherer) {
+    void walk(int first, int end, long nowMillis, Scan scan, Gatherer<T> gatherer) {
         slotsWalked.addAndGet(end - first);
         long before = changes.count();
         int slot = first;
@@ -99,10 +102,7 @@ final class SlotResults<T> {
                     results.set(slot, new Result<>(before, endMillis, gatherer.result()));
                     endMillis = Long.MAX_VALUE;
                 }
-                long expireAtMillis = cursor.record().expireAtMillis();
-                if (expireAtMillis != 0) {
-                    endMillis = Math.min(endMillis, expireAtMillis);
-                }
+                endMillis = Math.min(endMillis, mayGoMillis(cursor.record(), nowMillis));
                 gatherer.take(cursor);
             }
         }
@@ -110,5 +110,16 @@ final class SlotResults<T> {
             results.set(slot, new Result<>(before, endMillis, gatherer.result()));
             endMillis = Long.MAX_VALUE;
         }
+    }
+
+    /** A live key stays until then unless it is written. A hash also goes with its last field. */
+    private static long mayGoMillis(Record live, long nowMillis) {
+        long first = live.expireAtMillis() == 0 ? Long.MAX_VALUE : live.expireAtMillis();
+        if (live.collectionType() != CollectionType.HASH || !live.hasEnds()) {
+            return first;
+        }
+        ShownElements fields = new ShownElements().of(live, nowMillis);
+        long outsideMillis = fields.outsideEndMillis();
+        return Math.min(Math.min(first, fields.nextEndMillis()), outsideMillis == 0 ? first : outsideMillis);
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *       replica that has the header ignores the member, too. A removal must wait like a tombstone, because a read of a
  *       member by name may get the header from replicas that know of no deletion, and the member from this replica and
  *       another one that missed the removal. So must a member that is not void but invisible, because its header has
- *       been dropped.
+ *       been dropped. A field that has expired goes as an expired value does.
  *   <li>The header of a collection is dropped like a tombstone when it voids all changes of members that it knows of.
  *       Old members may be left in other tables. They stay invisible: the next change by the same actor voids all
  *       earlier changes of that actor, unless a header counts one of them. When a collection has expired, the header
@@ -125,6 +125,9 @@ final class Purge {
             owesHeader = headers.isUnwritten();
             headers.written();
             return null;
+        }
+        if (!isRemoval && hasExpiredForGood(key, record)) {
+            return goesLikeTombstone(key, record, true) ? null : buried(record);
         }
         boolean hidesOnly = isRemoval || !header.hasMember(record, Long.MIN_VALUE) && !headers.isInMemtables();
         return goesLikeTombstone(key, record, hidesOnly) ? null : record;

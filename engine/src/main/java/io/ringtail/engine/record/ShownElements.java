@@ -170,6 +170,19 @@ public final class ShownElements {
         return isPacked ? 0 : header().elements().outsideEndMillis();
     }
 
+    /**
+     * When the next of the elements that the header holds ends; {@link Long#MAX_VALUE} when none does. A walk has to
+     * begin anew with {@link #of} then.
+     */
+    public long nextEndMillis() {
+        long first = Long.MAX_VALUE;
+        boolean mayEnd = !isPacked && header().elements().haveEnds();
+        while (mayEnd && next()) {
+            first = endMillis == 0 ? first : Math.min(first, endMillis);
+        }
+        return first;
+    }
+
     private void show(int first) {
         Elements elements = header().elements();
         Element shown = elements.get(first);

@@ -254,6 +254,20 @@ class SetPurgeTest {
     }
 
     @Test
+    void anElementThatHasExpiredGoesAndTheOthersStay() throws IOException {
+        memtable.put(header(), withMembers(new Record(), 10, 1, true));
+        memtable.put(member(1), added(10, 1));
+        Sstable both = flush(member(2), new Record().addSibling(10, 1, null, new byte[] {'v'}, 0, 1, 500));
+        merge(TombstoneRule.ALONE, 400, both);
+        assertThat(tables.read(header()).hasMember(tables.read(member(2)), 400)).isTrue();
+        mergeAll(TombstoneRule.KEEP);
+        assertThat(entries()).as("another replica may hold an earlier value").isEqualTo(3);
+        mergeAll(TombstoneRule.ALONE);
+        assertThat(tables.read(member(2)).isEmpty()).isTrue();
+        assertThat(tables.read(header()).hasMember(tables.read(member(1)), 1000)).isTrue();
+    }
+
+    @Test
     void membersUnderAStringGoAndTheStringStays() throws IOException {
         memtable.put(header(), withMembers(new Record(), 10, 1, true));
         Sstable members = flushMembers(10, 1);

@@ -1,16 +1,36 @@
 package io.ringtail.server.session;
 
 import io.ringtail.cluster.execution.DataView;
+import io.ringtail.cluster.execution.OpenCollection;
 import io.ringtail.cluster.message.Digest;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 
-/** A key that a client watches, with the version that it had then. Immutable. */
+/**
+ * A key that a client watches, with the version that it had then. Immutable.
+ *
+ * @param untilMillis when the next field of a hash expires, which changes the hash and not its version
+ */
 @SuppressWarnings("ArrayRecordComponent") // equal only to what is made of the same array
-public record WatchedKey(int database, byte[] key, boolean live, long hlc, long actor, long expiryHlc) {
-    /** The key as it is now. {@code spare} is overwritten. */
-    public static WatchedKey read(DataView data, int database, byte[] key, Record spare) {
+public record WatchedKey(
+        int database, byte[] key, boolean live, long hlc, long actor, long expiryHlc, long untilMillis) {
+    public WatchedKey(int database, byte[] key, boolean live, long hlc, long actor, long expiryHlc) {
+        this(database, key, live, hlc, actor, expiryHlc, Long.MAX_VALUE);
+    }
+
+    /** The key as it is now. {@code spare} and {@code hash} are overwritten. */
+    public static WatchedKey read(DataView data, int database, byte[] key, Record spare, OpenCollection hash) {
+        WatchedKey seen = readVersion(data, database, key, spare);
+        if (!seen.live || spare.collectionType() != CollectionType.HASH || !spare.hasEnds()) {
+            return seen;
+        }
+        OpenCollection.Found ignored = hash.open(new Key().set(database, key), CollectionType.HASH);
+        return new WatchedKey(database, key, true, seen.hlc, seen.actor, seen.expiryHlc, hash.nextEndMillis());
+    }
+
+    private static WatchedKey readVersion(DataView data, int database, byte[] key, Record spare) {
         if (!data.read(new Key().set(database, key), spare, ValuePart.NONE)) {
             return new WatchedKey(database, key, false, 0, 0, 0);
         }
@@ -19,7 +39,12 @@ public record WatchedKey(int database, byte[] key, boolean live, long hlc, long 
         return new WatchedKey(database, key, true, version, spare.actor(), spare.expiryHlc());
     }
 
+    /** What another node is to compare. Once a field has expired, that is a version which no key has. */
+    public WatchedKey asOf(long nowMillis) {
+        return new WatchedKey(database, key, live && nowMillis < untilMillis, hlc, actor, expiryHlc);
+    }
+
     public boolean isUnchanged(DataView data, Record spare) {
-        return equals(read(data, database, key, spare));
+        return asOf(data.nowMillis()).equals(readVersion(data, database, key, spare));
     }
 }

@@ -113,6 +113,9 @@ final class SetWalkCommands {
     private static boolean readSet(Call call, Key key, Record header) {
         boolean found = call.data().readRecord(key, header);
         if (found && header.collectionType() != SET) {
+            if (call.data().isEmptied(key, header)) {
+                return false;
+            }
             throw CommandException.WRONG_TYPE;
         }
         return found;

@@ -45,7 +45,7 @@ final class Delegation {
         }
         Command command = table.require(request);
         Request kept = command.has(CommandFlag.FIRST_KEY) ? request.copy() : request;
-        ForwardedRequest.write(outgoing, session, request, reply);
+        ForwardedRequest.write(outgoing, session, request, reply, call.data().nowMillis());
         ByteBuffer body = ByteBuffer.wrap(outgoing.bytes(), 0, outgoing.size()).position(ForwardedRequest.BODY_OFFSET);
         call.execution().forwarder().forward(session.state(), key, primary, body, (array, offset, size) -> {
             Forwarder forwarder = call.execution().forwarder();

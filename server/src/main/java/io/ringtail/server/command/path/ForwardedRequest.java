@@ -45,7 +45,7 @@ public record ForwardedRequest(
     private static final int FLAG_CALLER = 2;
 
     /** Writes what {@code session} has asked for, ready to be sent behind a message's header. */
-    static void write(MessageWriter out, Session session, Request request, ReplyWriter reply) {
+    static void write(MessageWriter out, Session session, Request request, ReplyWriter reply, long nowMillis) {
         Transaction transaction = session.transaction();
         ClientState context = session.state();
         List<Request> requests = transaction == null ? List.of(request) : transaction.queue();
@@ -63,7 +63,8 @@ public record ForwardedRequest(
         }
         List<WatchedKey> watched = transaction == null ? List.of() : session.watched();
         out.writeVarint(watched.size());
-        for (WatchedKey key : watched) {
+        for (WatchedKey each : watched) {
+            WatchedKey key = each.asOf(nowMillis);
             out.writeByte(key.database())
                     .writeBytes(key.key(), 0, key.key().length)
                     .writeBoolean(key.live())
