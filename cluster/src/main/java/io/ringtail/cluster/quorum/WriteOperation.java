@@ -119,8 +119,6 @@ final class WriteOperation {
      * that turn, so the acceptance counts only when the log has the record.
      */
     boolean late;
-    /** Whether a replica may have accepted the record although its answer was lost. */
-    boolean uncertain;
 
     long deadlineNanos;
     long hiddenByHlc;
@@ -426,7 +424,6 @@ final class WriteOperation {
         reason = null;
         ended = false;
         late = false;
-        uncertain = false;
         sloppy = false;
         computed = false;
         committed = false;

@@ -312,7 +312,6 @@ final class Writes {
     /** Ends a write that some replicas may have been sent. */
     private void giveUp(WriteOperation operation) {
         operation.restart();
-        operation.uncertain = true;
         operation.reason = NO_MEMORY;
         end(operation, false);
         finishIfResolved(operation);
@@ -603,7 +602,6 @@ final class Writes {
                     }
                 }
                 if (standIn == 0) {
-                    operation.uncertain = true;
                     hint(operation, memberId, written, version);
                     continue;
                 }
@@ -1136,7 +1134,7 @@ final class Writes {
 
         void refusedAsAWhole(Refusal refusal) {
             if (!refusal.isOfTopology()) {
-                fail(false, refusal.status() == ReplyStatus.CLOCK ? "this node's clock is too far ahead" : refusal.why());
+                fail(refusal.status() == ReplyStatus.CLOCK ? "this node's clock is too far ahead" : refusal.why());
                 return;
             }
             for (int i = 0; i < operations.length; i++) {
@@ -1150,22 +1148,21 @@ final class Writes {
         @Override
         public void failed(long from, boolean timedOut) {
             outboxes.beginTurn();
-            fail(true, null);
+            fail(null);
         }
 
         void notSent() {
             outboxes.beginTurn();
-            fail(false, null);
+            fail(null);
         }
 
-        void fail(boolean uncertain, @Nullable String why) {
+        void fail(@Nullable String why) {
             for (int i = handled; i < operations.length; i++) {
                 int target = awaited(i);
                 if (target < 0) {
                     continue;
                 }
                 WriteOperation operation = operations[i];
-                operation.uncertain |= uncertain;
                 if (why != null) {
                     operation.reason = why;
                 }
@@ -1191,7 +1188,7 @@ final class Writes {
         @Override
         void refusedAsAWhole(Refusal refusal) {
             if (refusal.status() == ReplyStatus.UNREACHED) {
-                sendDirectly(true);
+                sendDirectly();
             } else {
                 super.refusedAsAWhole(refusal);
             }
@@ -1200,21 +1197,21 @@ final class Writes {
         @Override
         public void failed(long from, boolean timedOut) {
             outboxes.beginTurn();
-            sendDirectly(true);
+            sendDirectly();
         }
 
         @Override
         void notSent() {
             outboxes.beginTurn();
-            sendDirectly(false);
+            sendDirectly();
         }
 
         /** Sends what still waits, to end within the time that it would have had without the relay. */
-        private void sendDirectly(boolean uncertain) {
+        private void sendDirectly() {
             long passedMillis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sentNanos);
             long leftMillis = options.writeTimeoutMillis() - passedMillis;
             if (leftMillis <= 0 || !isReachable(memberId)) {
-                fail(uncertain, null);
+                fail(null);
                 return;
             }
             Outbox alone = new Outbox(memberId);
@@ -1223,7 +1220,6 @@ final class Writes {
                 int target = awaited(i);
                 if (target >= 0) {
                     WriteOperation operation = operations[i];
-                    operation.uncertain |= uncertain;
                     WriteOperation.Chunk chunk = chunkOf(operation);
                     alone.addWrite(operation, target)
                             .writeByte(newFlag(operation))
@@ -1245,7 +1241,6 @@ final class Writes {
         if (operation.repairOf != null) {
             return;
         }
-        operation.uncertain = true;
         if (operation.isPatch) {
             hintHeld(operation, operation.targets[target]);
             return;
@@ -1342,7 +1337,6 @@ final class Writes {
             check(written, operation.level);
             checkPolicy(operation, written);
         } catch (QuorumException e) {
-            operation.uncertain = true;
             operation.reason = String.valueOf(e.getMessage());
             end(operation, false);
             finishIfResolved(operation);
@@ -1368,7 +1362,6 @@ final class Writes {
                 becomeWhole(operation, written, held);
                 begin(operation);
             } else {
-                operation.uncertain = true;
                 operation.reason = "this node cannot read its data";
                 end(operation, false);
                 finishIfResolved(operation);
@@ -1502,10 +1495,9 @@ final class Writes {
 
     private static String error(WriteOperation operation) {
         String why = operation.reason == null ? "" : ": " + operation.reason;
-        String counts = operation.counts();
-        return operation.uncertain || operation.accepted > 0 || operation.refused > 0
-                ? "TIMEOUT the outcome of this write is unknown: " + counts + why
-                : "NOREPLICAS the write was not taken: " + counts + why;
+        String counts = operation.needed == 0 ? "it was not sent to its replicas in time" : operation.counts();
+        // Even a write that no replica has accepted may appear later: a hint or this node's own store may have it.
+        return "TIMEOUT the outcome of this write is unknown: " + counts + why;
     }
 
     private void finishIfResolved(WriteOperation operation) {

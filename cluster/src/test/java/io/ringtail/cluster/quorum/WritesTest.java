@@ -330,6 +330,14 @@ class WritesTest {
     }
 
     @Test
+    void aWriteThatNoReplicaHasAcceptedInTimeIsNotSaidToBeUndone() {
+        world.node(1).frozen = true;
+        Result result = world.node(1).write(key("a"), hlc(0), "v", ConsistencyLevel.ALL);
+        world.pass(3000);
+        assertThat(result.text()).startsWith("TIMEOUT the outcome of this write is unknown: it was not sent");
+    }
+
+    @Test
     void aFrozenCoordinatorTakesNothingItselfEither() {
         world.node(1).frozen = true;
         Result result = world.node(1).write(key("a"), hlc(0), "v", ConsistencyLevel.ALL);

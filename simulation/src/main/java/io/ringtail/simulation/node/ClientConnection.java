@@ -145,8 +145,7 @@ final class ClientConnection implements Entrance {
             throw new IllegalStateException("the server has a bug: its log says which");
         }
         boolean isUndone = switch (failure.prefix()) {
-            // This node may have it, though nobody counts that.
-            case "NOREPLICAS" -> ofOneKey && !failure.text().contains("was not taken");
+            case "NOREPLICAS" -> ofOneKey;
             case "CLUSTERDOWN" -> true;
             default -> false;
         };
