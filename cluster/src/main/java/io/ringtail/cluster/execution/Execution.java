@@ -1,11 +1,14 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.leader.Shards;
+import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.message.VersionGate.Verdict;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.ArrayList;
@@ -154,7 +157,7 @@ public final class Execution implements AutoCloseable {
         }
         Ring now = peers.ringView().ring();
         if (now != ring) {
-            boolean isAlone = now.isAlone();
+            boolean isAlone = now.hasOnly(peers.selfId());
             ring = now;
             isDistributed = !isAlone;
             overlay.use(isAlone ? aloneSource : clusterSource, isAlone ? aloneCommit : clusterCommit, isAlone);
@@ -277,6 +280,20 @@ public final class Execution implements AutoCloseable {
         gone.endWait();
         if (fetcher != null) {
             fetcher.release(gone);
+        }
+    }
+
+    /** Throws unless all nodes can read collections of a type. Only on an event loop of a cluster. */
+    public void checkVersion(CollectionType type) {
+        int version = type.isTree() ? ProtocolVersion.TREES
+                : type == CollectionType.SET ? ProtocolVersion.SIBLINGS : ProtocolVersion.ELEMENTS;
+        switch (Objects.requireNonNull(peers).versions().reach(version)) {
+            case Verdict.Reached _ -> {}
+            case Verdict.TooOld(String reason) ->
+                    throw new QuorumException("ERR a " + type.title() + " cannot be written: " + reason);
+            case Verdict.Unknown(String reason) -> throw forwarder().isPatient(client)
+                    ? Restart.Reason.LATER.restart()
+                    : new QuorumException("CLUSTERDOWN a " + type.title() + " cannot be written: " + reason);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.leader.Leaders;
+import io.ringtail.cluster.message.VersionGate;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.Reachability;
 import io.ringtail.cluster.ring.ReplicaSet;
@@ -9,7 +10,6 @@ import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
-import java.util.function.IntFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * {@code forwarding} are confined to {@code loop}.
  *
  * @param refusal why this node serves no data, as an error reply; null when it does
- * @param needs why records of a version of the node protocol cannot be written yet; null when they can
  */
 public record Peers(
         long selfId,
@@ -30,7 +29,7 @@ public record Peers(
         Leaders leaders,
         Forwarding forwarding,
         Supplier<@Nullable String> refusal,
-        IntFunction<@Nullable String> needs) {
+        VersionGate versions) {
 
     /** Whether the id of some replica of a key is as wanted. */
     boolean anyReplica(Ring ring, Key key, LongPredicate wanted) {

@@ -84,12 +84,8 @@ final class ReplicaCommit implements Commit {
 
     @Override
     public boolean mayHoldElements(CollectionType type) {
-        String cannotHold = peers.needs().apply(type.isTree() ? ProtocolVersion.TREES : ProtocolVersion.ELEMENTS);
-        String refusal = type == CollectionType.SET ? peers.needs().apply(ProtocolVersion.SIBLINGS) : cannotHold;
-        if (refusal != null) {
-            throw new QuorumException("ERR a " + type.title() + " cannot be written: " + refusal);
-        }
-        return cannotHold == null;
+        execution.checkVersion(type);
+        return peers.versions().hasReached(ProtocolVersion.ELEMENTS);
     }
 
     @Override

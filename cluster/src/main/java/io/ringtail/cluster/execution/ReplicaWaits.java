@@ -55,7 +55,7 @@ final class ReplicaWaits {
 
     /** {@link Execution#awaitReplicas}, for a client. */
     int awaitReplicas(ClientState of, long wanted, long timeoutMillis, Runnable resume) {
-        if (ringView.ring().isAlone()) {
+        if (ringView.ring().hasOnly(selfId)) {
             of.endWait();
             return 0;
         }

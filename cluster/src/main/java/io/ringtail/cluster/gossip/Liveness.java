@@ -30,6 +30,16 @@ public final class Liveness {
         return Arrays.binarySearch(suspected, memberId) >= 0;
     }
 
+    /** The newest version of the protocol that a member has said it speaks; 0 when that has not been heard. */
+    public int protocolVersionOf(long memberId) {
+        for (MemberState state : states) {
+            if (state.id() == memberId) {
+                return (int) Math.min(state.report().load().protocolVersion(), Integer.MAX_VALUE);
+            }
+        }
+        return 0;
+    }
+
     public int downCount() {
         return down.length;
     }

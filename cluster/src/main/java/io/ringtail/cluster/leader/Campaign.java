@@ -195,7 +195,7 @@ final class Campaign {
         node.isActive = areAllNew();
         node.unapplied.ignore(!node.isActive || node.has(Flaw.READ_PASSES_ENTRY));
         own = status(List.of());
-        if (node.ringView.ring().isAlone() && offices.isEmpty() && node.log.isEmpty) {
+        if (node.ringView.ring().hasOnly(node.selfId) && offices.isEmpty() && node.log.isEmpty) {
             recheckMillis = 0;
             return;
         }

@@ -120,7 +120,7 @@ public final class Leadership {
 
     /** On the control loop, so that no event loop has to work the shards out. */
     public void ringChanged() {
-        if (!ringView.ring().isAlone()) {
+        if (!ringView.ring().hasOnly(selfId)) {
             Shards ignored = shards();
         }
         reconsider();
@@ -249,7 +249,7 @@ public final class Leadership {
 
     /** Whether no election is to be expected: each shard is led by its preferred replica. */
     public boolean isAtRest() {
-        return !isActive || ringView.ring().isAlone() || shards().seats.stream().allMatch(seat -> {
+        return !isActive || ringView.ring().hasOnly(selfId) || shards().seats.stream().allMatch(seat -> {
             Claim claim = routes.of(seat.shard());
             return seat.candidates().isEmpty()
                     || (claim != null && claim.isServing() && claim.memberId() == seat.candidates().getFirst());
@@ -264,7 +264,7 @@ public final class Leadership {
     /** How many shards of strict keyspaces have no leader that this node reaches. */
     public long leaderlessCount() {
         Routes now = routes;
-        return !isActive || ringView.ring().isAlone()
+        return !isActive || ringView.ring().hasOnly(selfId)
                 ? 0
                 : shards().allStrict().stream().filter(shard -> now.of(shard) == null).count();
     }

@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
 final class Admission {
     private final PendingJoins joins;
     private final MembershipListener listener;
+    private final SpokenVersions versions;
     private final Runnable joinAdded;
     private final MessageWriter writer = new MessageWriter();
 
     /** @param joinAdded called when somebody has been added to {@code joins} */
-    Admission(PendingJoins joins, MembershipListener listener, Runnable joinAdded) {
+    Admission(PendingJoins joins, MembershipListener listener, SpokenVersions versions, Runnable joinAdded) {
         this.joins = joins;
         this.listener = listener;
+        this.versions = versions;
         this.joinAdded = joinAdded;
     }
 
@@ -37,11 +39,6 @@ final class Admission {
         long id = body.readLong();
         JoinMessage message = JoinMessage.read(body);
         if (topology == null) {
-            answer(from, id, new JoinMessage.Answer.Later());
-            return;
-        }
-        if (TopologyCodec.versionOf(topology) > from.version() && topology.indexOf(message.member().id()) < 0) {
-            // It could not follow what is under way.
             answer(from, id, new JoinMessage.Answer.Later());
             return;
         }
@@ -62,9 +59,14 @@ final class Admission {
         }
     }
 
-    private static @Nullable String objection(ReplyPath from, JoinMessage message, Topology topology) {
+    private @Nullable String objection(ReplyPath from, JoinMessage message, Topology topology) {
         if (message.protocolVersion() < ProtocolVersion.OLDEST || message.protocolVersion() > ProtocolVersion.NEWEST) {
             return "protocol version " + message.protocolVersion() + ", this cluster speaks " + ProtocolVersion.OLDEST + " to " + ProtocolVersion.NEWEST;
+        }
+        int oldest = Math.max(versions.reached(), TopologyCodec.versionOf(topology));
+        if (from.version() < oldest) {
+            return "this cluster has reached version " + oldest + " of the protocol between nodes, and the node speaks "
+                    + from.version() + ": upgrade it first";
         }
         if (!message.clusterName().equals(topology.clusterName())) {
             return "this is the cluster '" + topology.clusterName() + "', not '" + message.clusterName() + "'";

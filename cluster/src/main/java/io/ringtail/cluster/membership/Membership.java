@@ -106,7 +106,7 @@ public final class Membership {
         this.listener = listener;
         this.self = settings.self().id();
         this.joinedBy = settings;
-        this.admission = new Admission(joins, listener, this::joinAdded);
+        this.admission = new Admission(joins, listener, surroundings.versions(), this::joinAdded);
         this.shareWish = new ShareWish(self, surroundings);
         this.exchange = new EpochExchange(surroundings, new EpochExchange.Listener() {
             @Override
@@ -168,7 +168,7 @@ public final class Membership {
         if (loaded == null && settings.seeds().isEmpty()) {
             loaded = TopologyAcceptor.begin(self, file, surroundings.holdsNoData(), createTopology());
         }
-        if (loaded == null || (isAlone(loaded.decided()) && !settings.seeds().isEmpty())) {
+        if (loaded == null || (loaded.decided().hasOnly(self) && !settings.seeds().isEmpty())) {
             if (loaded != null && !surroundings.holdsNoData().getAsBoolean()) {
                 isStopped = true;
                 listener.refused("this node is a cluster of its own and holds data: it cannot join another");
@@ -188,10 +188,6 @@ public final class Membership {
         } while (clusterId == 0);
         return Topology.alone(
                 clusterId, settings.clusterName(), settings.self(), settings.partitions(), settings.keyspaces());
-    }
-
-    private static boolean isAlone(Topology topology) {
-        return topology.members().size() == 1;
     }
 
     /** Sends nothing and changes nothing any more; the ring stays as it is. */
@@ -292,7 +288,7 @@ public final class Membership {
      */
     private @Nullable String beginsToJoin(long epoch) {
         TopologyAcceptor current = acceptor;
-        if (current == null || isStopped || !isAlone(current.decided()) || current.decided().indexOf(self) < 0) {
+        if (current == null || isStopped || !current.decided().hasOnly(self)) {
             return "it is not the only node of a cluster";
         }
         if (joining != null || proposals.isRunning() || !joins.isEmpty() || !changes.isEmpty()) {
@@ -551,7 +547,7 @@ public final class Membership {
     private void keepIfFirstOfOthers() {
         Ring before = ring;
         TopologyAcceptor current = acceptor;
-        if (before == null || !before.isAlone() || current == null) {
+        if (before == null || !before.hasOnly(self) || current == null) {
             return;
         }
         try {

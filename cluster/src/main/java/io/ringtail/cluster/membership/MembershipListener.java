@@ -17,6 +17,9 @@ public interface MembershipListener {
     /** An epoch is in force here that was not before. */
     default void epochBegan(Topology topology) {}
 
+    /** The cluster has several members, and its {@link ClusterVersion} is known. Told again when that rises. */
+    default void versionReached(Topology topology, int version) {}
+
     /** The newest topology is without this node. */
     default void forgotten(Topology topology) {}
 

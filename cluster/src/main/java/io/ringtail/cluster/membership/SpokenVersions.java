@@ -1,6 +1,7 @@
 package io.ringtail.cluster.membership;
 
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.message.VersionGate.Verdict;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.TopologyCodec;
@@ -10,25 +11,71 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What must wait until all members speak a newer version of the protocol: a topology that some of them could not read
- * is not proposed.
+ * is not proposed, and a record is not written. Members are asked only for versions beyond the {@link ClusterVersion}.
  *
  * <p>Members that are down do not count, or a dead one of an older program could never be removed. Should it come back
- * it is told nothing that it could not read, keeps to the epoch it knows, and takes no part until it is upgraded.
- * Confined to the control loop.
+ * after the cluster has gone on, it is refused until it is upgraded. One for each loop; confined to it.
  */
 public final class SpokenVersions {
     private final long self;
+    private final ClusterVersion cluster;
     private final LongPredicate isDown;
-    private final LongToIntFunction spokenWith;
+    private final LongToIntFunction spokenBy;
 
     /**
      * @param isDown whether a member is known to be down
-     * @param spokenWith the version that this node and a member speak with each other; 0 when that is not known
+     * @param spokenBy the newest version of a member; 0 when that is not known
      */
-    public SpokenVersions(long self, LongPredicate isDown, LongToIntFunction spokenWith) {
+    public SpokenVersions(long self, ClusterVersion cluster, LongPredicate isDown, LongToIntFunction spokenBy) {
         this.self = self;
+        this.cluster = cluster;
         this.isDown = isDown;
-        this.spokenWith = spokenWith;
+        this.spokenBy = spokenBy;
+    }
+
+    /** See {@link ClusterVersion}. */
+    public int reached() {
+        return cluster.reached();
+    }
+
+    /** The newest version that all members are known to speak, whether they are up or down; 0 if one is unknown. */
+    public int spokenByAll(Topology topology) {
+        int version = ProtocolVersion.NEWEST;
+        for (Member member : topology.members()) {
+            version = Math.min(version, versionOf(member));
+        }
+        return version;
+    }
+
+    /** Raises the cluster's version to what all members speak, and to what it takes to read the topology in force. */
+    public void follow(Topology topology) {
+        cluster.raise(Math.max(spokenByAll(topology), TopologyCodec.versionOf(topology)));
+    }
+
+    /** See {@link io.ringtail.cluster.message.VersionGate#hasReached}. */
+    public boolean hasReached(Topology topology, int version) {
+        if (cluster.reached() < version) {
+            follow(topology);
+        }
+        return cluster.reached() >= version;
+    }
+
+    /** See {@link io.ringtail.cluster.message.VersionGate#reach}. */
+    public Verdict reach(Topology topology, int version) {
+        if (hasReached(topology, version)) {
+            return Verdict.REACHED;
+        }
+        Verdict verdict = askMembersThatAreUp(topology, version);
+        if (!(verdict instanceof Verdict.Reached)) {
+            return verdict;
+        }
+        long speaking = topology.members().stream().filter(member -> versionOf(member) >= version).count();
+        if (2 * speaking < topology.members().size()) {
+            // The first nodes of an upgrade must not lock out all others when they are cut off for a moment.
+            return new Verdict.Unknown(needs(version) + "most members are down and are not known to speak it");
+        }
+        cluster.raise(version);
+        return Verdict.REACHED;
     }
 
     /** Whether a topology can be the next one, as far as that goes. */
@@ -39,22 +86,34 @@ public final class SpokenVersions {
     /** Why a topology cannot be the next one yet; null when everybody who is there can read it. */
     @Nullable String objection(Topology next) {
         int needed = TopologyCodec.versionOf(next);
+        return switch (needed <= cluster.reached() ? Verdict.REACHED : askMembersThatAreUp(next, needed)) {
+            case Verdict.Reached _ -> null;
+            case Verdict.Unknown(String reason) -> reason;
+            case Verdict.TooOld(String reason) -> reason;
+        };
+    }
+
+    private Verdict askMembersThatAreUp(Topology topology, int needed) {
         if (needed > ProtocolVersion.NEWEST) {
-            return needs(needed) + "this node speaks " + ProtocolVersion.NEWEST;
+            return new Verdict.TooOld(needs(needed) + "this node speaks " + ProtocolVersion.NEWEST);
         }
-        for (Member member : next.members()) {
-            if (needed == ProtocolVersion.OLDEST || member.id() == self || isDown.test(member.id())) {
+        Verdict verdict = Verdict.REACHED;
+        for (Member member : topology.members()) {
+            int version = versionOf(member);
+            if (version >= needed || isDown.test(member.id())) {
                 continue;
             }
-            int version = spokenWith.applyAsInt(member.id());
-            if (version == 0) {
-                return needs(needed) + "what node " + member.name() + " speaks is not known yet";
+            if (version != 0) {
+                return new Verdict.TooOld(
+                        needs(needed) + "node " + member.name() + " speaks " + version + ": upgrade it first");
             }
-            if (version < needed) {
-                return needs(needed) + "node " + member.name() + " speaks " + version + ": upgrade it first";
-            }
+            verdict = new Verdict.Unknown(needs(needed) + "what node " + member.name() + " speaks is not known yet");
         }
-        return null;
+        return verdict;
+    }
+
+    private int versionOf(Member member) {
+        return member.id() == self ? ProtocolVersion.NEWEST : spokenBy.applyAsInt(member.id());
     }
 
     private static String needs(int version) {

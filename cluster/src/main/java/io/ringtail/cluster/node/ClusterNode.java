@@ -13,6 +13,7 @@ import io.ringtail.cluster.hint.HintDelivery;
 import io.ringtail.cluster.hint.HintStore;
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.membership.ChangeOutcome;
+import io.ringtail.cluster.membership.ClusterVersion;
 import io.ringtail.cluster.membership.Membership;
 import io.ringtail.cluster.membership.MembershipListener;
 import io.ringtail.cluster.membership.MembershipSettings;
@@ -21,6 +22,7 @@ import io.ringtail.cluster.membership.Surroundings;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.cluster.replica.NodeClock;
@@ -125,7 +127,10 @@ public final class ClusterNode implements RingView {
     private boolean stopped;
     private final Gossiper gossiper;
     private final Calls calls;
+    private final ClusterVersion clusterVersion;
     private final SpokenVersions versions;
+    /** What the listener was told last; 0 while this node is alone. */
+    private int toldVersion;
     private final HintDelivery hintDelivery;
     private final SettledTimes times;
     private final Settlement settlement;
@@ -177,7 +182,8 @@ public final class ClusterNode implements RingView {
                 ClusterNode.this.heardOfEpoch(memberId, epoch);
             }
         });
-        versions = new SpokenVersions(selfId, gossiper::isDown, calls::version);
+        clusterVersion = new ClusterVersion(() -> place.loop().execute(this::followVersions));
+        versions = spokenVersions(calls);
         place.hints().ageOnlyWhile(() -> clock.refusal() == null);
         hintDelivery = new HintDelivery(
                 place.hints(),
@@ -313,6 +319,62 @@ public final class ClusterNode implements RingView {
         }
     }
 
+    private void beforeRing(Ring ring) {
+        if (ring.topology().indexOf(selfId) < 0) {
+            // Commands go by a ring before the disk has it, and the disk may never take it.
+            standing = Standing.REMOVED;
+        }
+        settlement.ringChanged(ring);
+    }
+
+    /** What one loop knows of the members' versions. Gossip also tells of members to which there is no link. */
+    SpokenVersions spokenVersions(Calls ofLoop) {
+        return new SpokenVersions(
+                selfId,
+                clusterVersion,
+                id -> liveness().isDown(id),
+                id -> Math.max(ofLoop.version(id), liveness().protocolVersionOf(id)));
+    }
+
+    private void followVersions() {
+        Topology topology = ring().topology();
+        if (stopped || topology.indexOf(selfId) < 0) {
+            return;
+        }
+        if (topology.hasOnly(selfId)) {
+            clusterVersion.ofOnlyMember(isMember() && !place.store().isEmpty());
+            toldVersion = 0;
+            return;
+        }
+        if (clusterVersion.reached() < ProtocolVersion.NEWEST) {
+            versions.follow(topology);
+        }
+        int reached = clusterVersion.reached();
+        if (reached == toldVersion) {
+            return;
+        }
+        if (toldVersion != 0 && versions.spokenByAll(topology) < reached) {
+            // The cluster has left a member behind. The others cannot see that, so a new handshake tells them.
+            topology.members().stream()
+                    .filter(member -> member.id() != selfId && !gossiper.isDown(member.id()))
+                    .forEach(member -> place.links().contact(member.host(), member.nodePort()));
+        }
+        toldVersion = reached;
+        place.membershipListener().versionReached(topology, reached);
+    }
+
+    /** A node has said in a handshake which version is the oldest that its cluster takes. From any thread. */
+    public void heardOfVersion(long clusterId, long memberId, int oldest) {
+        Topology topology = ring().topology();
+        if (topology.clusterId() == clusterId && topology.indexOf(memberId) >= 0) {
+            clusterVersion.raise(oldest);
+        }
+    }
+
+    public ClusterVersion clusterVersion() {
+        return clusterVersion;
+    }
+
     private void ringChanged(Ring ring) {
         List<Member> members = ring.topology().members();
         standing = standing(ring);
@@ -322,7 +384,8 @@ public final class ClusterNode implements RingView {
         transfers.ringChanged(ring);
         cleanup.ringChanged(ring);
         leadership.ringChanged();
-        place.store().tombstoneRule(ring.isAlone() ? TombstoneRule.ALONE : times);
+        place.store().tombstoneRule(ring.hasOnly(selfId) ? TombstoneRule.ALONE : times);
+        followVersions();
     }
 
     private Standing standing(Ring ring) {
@@ -330,7 +393,7 @@ public final class ClusterNode implements RingView {
             return Standing.REMOVED;
         }
         boolean isNew = standing == Standing.STRANGER && started;
-        return standing == Standing.LET_IN || (isNew && !ring.isAlone()) ? Standing.LET_IN : Standing.MEMBER;
+        return standing == Standing.LET_IN || (isNew && !ring.hasOnly(selfId)) ? Standing.LET_IN : Standing.MEMBER;
     }
 
     /**
@@ -346,7 +409,7 @@ public final class ClusterNode implements RingView {
                 place.topologyFile(),
                 place.membershipListener());
         // Before copies can come by it: what this node is given it is not whole of.
-        begun.beforeRingChanges(settlement::ringChanged);
+        begun.beforeRingChanges(this::beforeRing);
         begun.whenRingChanged(this::ringChanged);
         membership = begun;
         begun.start();
@@ -357,7 +420,7 @@ public final class ClusterNode implements RingView {
         transfers.start();
         cleanup.start();
         rebalancer.start();
-        if (isMember() && !ring().isAlone()) {
+        if (isMember() && !isAlone()) {
             clock.awaitComparison();
         }
         leadership.start(this::isMember);
@@ -369,6 +432,7 @@ public final class ClusterNode implements RingView {
         if (stopped) {
             return;
         }
+        followVersions();
         if (isUnsureOfClock() && !gossiper.hasComparedClocks() && vainLooks < VAIN_LOOKS_MAX) {
             vainLooks++;
             place.loop().schedule(this::compareClocks, FIRST_COMPARISON_PERIOD_MILLIS);
@@ -385,7 +449,7 @@ public final class ClusterNode implements RingView {
 
     /** Whether others are there to be heard before this node makes versions by its clock. */
     private boolean isUnsureOfClock() {
-        return standing == Standing.LET_IN || (clock.refusal() != null && isMember() && !ring().isAlone());
+        return standing == Standing.LET_IN || (clock.refusal() != null && isMember() && !isAlone());
     }
 
     /**
@@ -475,6 +539,9 @@ public final class ClusterNode implements RingView {
                     transfers.request(from, reader);
                     return;
                 }
+                if (type == MessageType.JOIN) {
+                    followVersions();
+                }
                 Membership begun = membership;
                 if (begun != null && !begun.request(from, type, reader)) {
                     throw new MalformedMessageException(type + " on a control link");
@@ -517,6 +584,11 @@ public final class ClusterNode implements RingView {
     /** Whether this node is a member of a cluster, including a cluster of one. */
     public boolean isMember() {
         return standing == Standing.MEMBER;
+    }
+
+    /** Whether the ring has no other node than this one. That is also so before the node has been let in. */
+    public boolean isAlone() {
+        return ring().hasOnly(selfId);
     }
 
     /**

@@ -8,11 +8,12 @@ import io.ringtail.cluster.execution.Forwarding;
 import io.ringtail.cluster.execution.Loan;
 import io.ringtail.cluster.execution.Peers;
 import io.ringtail.cluster.leader.Leaders;
+import io.ringtail.cluster.membership.SpokenVersions;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.message.VersionGate;
 import io.ringtail.cluster.quorum.Acceptances;
 import io.ringtail.cluster.quorum.MemberSet;
 import io.ringtail.cluster.quorum.QuorumOptions;
@@ -23,7 +24,6 @@ import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.cluster.replica.Relay;
 import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.replica.ReplicaData;
-import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
@@ -73,11 +73,6 @@ public final class DataLoop implements TransportListener, Forwarding {
     private final MessageWriter answer = new MessageWriter();
     private final MessageWriter question = new MessageWriter();
     private final int forwardTimeoutMillis;
-    /** The ring all of whose members were found to speak a version of the protocol, and which. */
-    private @Nullable Ring ringAsked;
-
-    private int spokenByAll;
-
     private final int askTimeoutMillis;
     private final Runnable beginTurn;
     /** Who has what was carried out here for clients of other nodes, the last {@value #CLIENTS_MAX} of them. */
@@ -114,7 +109,7 @@ public final class DataLoop implements TransportListener, Forwarding {
                 node.leadership(),
                         new Leaders.Around(loop, calls, quorums, data, reachability, hints, this::acceptances));
         peers = new Peers(
-                node.selfId(), loop, quorums, node, reachability, leaders, this, node::refusal, this::needs);
+                node.selfId(), loop, quorums, node, reachability, leaders, this, node::refusal, versionGate());
         execution = Execution.onLoop(node.local(), peers);
         lentLocks = new LentLocks(this, node, forwardTimeoutMillis);
     }
@@ -149,38 +144,19 @@ public final class DataLoop implements TransportListener, Forwarding {
         linkListeners.add(listener);
     }
 
-    /**
-     * Why records that some version of the protocol has brought cannot be written: not before all members can read them.
-     * Those that are down do not count, as with a topology that they could not read.
-     */
-    private @Nullable String needs(int wanted) {
-        Ring ring = node.ring();
-        if (ring == ringAsked && wanted <= spokenByAll) {
-            return null;
-        }
-        String needed = "that needs version " + wanted + " of the protocol between nodes, and ";
-        if (ProtocolVersion.NEWEST < wanted) {
-            return needed + "this node speaks " + ProtocolVersion.NEWEST;
-        }
-        boolean allKnown = true;
-        for (Member member : ring.topology().members()) {
-            if (member.id() == node.selfId()) {
-                continue;
+    private VersionGate versionGate() {
+        SpokenVersions spoken = node.spokenVersions(calls);
+        return new VersionGate() {
+            @Override
+            public boolean hasReached(int version) {
+                return spoken.hasReached(node.ring().topology(), version);
             }
-            int version = calls.version(member.id());
-            allKnown &= version != 0;
-            if (node.liveness().isDown(member.id()) || version >= wanted) {
-                continue;
+
+            @Override
+            public Verdict reach(int version) {
+                return spoken.reach(node.ring().topology(), version);
             }
-            return needed + (version == 0
-                    ? "what node " + member.name() + " speaks is not known yet"
-                    : "node " + member.name() + " speaks " + version + ": upgrade it first");
-        }
-        if (allKnown) {
-            ringAsked = ring;
-            spokenByAll = wanted;
-        }
-        return null;
+        };
     }
 
     public Loop loop() {

@@ -134,7 +134,7 @@ public final class TopologyAcceptor {
      * @return whether it takes data again
      */
     public boolean thawIfAlone() throws IOException {
-        if (isFrozen && state.decided().members().size() == 1 && state.accepted() == null) {
+        if (isFrozen && state.decided().hasOnly(self) && state.accepted() == null) {
             save(state.withPromise(state.promised(), false));
         }
         return !isFrozen;

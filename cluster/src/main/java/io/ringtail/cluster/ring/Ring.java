@@ -107,9 +107,9 @@ public final class Ring {
         return topology.epoch();
     }
 
-    /** Whether there is only one member. */
-    public boolean isAlone() {
-        return topology.members().size() == 1;
+    /** See {@link Topology#hasOnly}. */
+    public boolean hasOnly(long memberId) {
+        return topology.hasOnly(memberId);
     }
 
     /**

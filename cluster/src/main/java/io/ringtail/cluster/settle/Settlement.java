@@ -269,7 +269,7 @@ public final class Settlement implements Books {
             return;
         }
         Ring now = ring;
-        if (now == null || now.isAlone() || now.topology().indexOf(selfId) < 0) {
+        if (now == null || now.hasOnly(selfId) || now.topology().indexOf(selfId) < 0) {
             // Nobody else has anything, or nobody to compare the clock with.
             beginClosing();
             return;
@@ -341,7 +341,7 @@ public final class Settlement implements Books {
 
     private void hear() {
         Ring now = ring;
-        if (now == null || now.isAlone()) {
+        if (now == null || now.hasOnly(selfId)) {
             return;
         }
         Heard heard = heard(now);

@@ -172,6 +172,14 @@ public final class Topology {
         return members;
     }
 
+    /**
+     * Whether a node is the only member, and so has all data. Counting the members does not tell that: a node that has
+     * left a cluster of two also sees one member.
+     */
+    public boolean hasOnly(long memberId) {
+        return members.size() == 1 && members.getFirst().id() == memberId;
+    }
+
     /** The place of a member in {@link #members}; -1 when it is none. */
     public int indexOf(long memberId) {
         int low = 0;

@@ -24,7 +24,7 @@ class SpokenVersionsTest {
     }
 
     private static SpokenVersions versions(Set<Long> down, Map<Long, Integer> spoken) {
-        return new SpokenVersions(1, down::contains, id -> spoken.getOrDefault(id, 0));
+        return new SpokenVersions(1, new ClusterVersion(() -> {}), down::contains, id -> spoken.getOrDefault(id, 0));
     }
 
     @Test

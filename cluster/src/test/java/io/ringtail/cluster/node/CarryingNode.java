@@ -54,7 +54,7 @@ final class CarryingNode implements AutoCloseable {
     final DataLoop data;
     /** Whether there is no memory for a message that is sent. */
     boolean hasNoMemory;
-    private final SimulatedFileSystem files = new SimulatedFileSystem();
+    final SimulatedFileSystem files = new SimulatedFileSystem();
 
     CarryingNode() {
         try {

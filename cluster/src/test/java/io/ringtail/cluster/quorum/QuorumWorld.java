@@ -21,6 +21,7 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.message.VersionGate;
 import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.replica.Relay;
@@ -385,7 +386,19 @@ public final class QuorumWorld implements AutoCloseable {
             execution = Execution.onLoop(
                     new LocalCoordinator(store, this::wallMillis, clock, each -> ring().keepsSiblings(each.bytes(), each.userKeyOffset(), each.userKeySize()), Set.of(), 128),
                     new Peers(id, this, quorums, this, reachability, leaders, new TestForwarding(), () -> null,
-                            needed -> needed <= spokenByAll ? null : "not all can read that"));
+                            new TestVersions()));
+        }
+
+        private final class TestVersions implements VersionGate {
+            @Override
+            public boolean hasReached(int version) {
+                return version <= spokenByAll;
+            }
+
+            @Override
+            public Verdict reach(int version) {
+                return hasReached(version) ? Verdict.REACHED : new Verdict.TooOld("not all can read that");
+            }
         }
 
         private final class TestForwarding implements Forwarding {

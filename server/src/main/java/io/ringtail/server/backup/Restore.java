@@ -160,7 +160,7 @@ public final class Restore implements Closeable {
             Path directory = scratch.resolve(NodeIds.name(copy.nodeId()));
             PastNode.layOut(from, copy, directory);
             Store past = open(directory);
-            PastNode.replay(from, copy, before.isAlone(), HybridLogicalClock.lastOf(millis), past);
+            PastNode.replay(from, copy, before.hasOnly(copy.nodeId()), HybridLogicalClock.lastOf(millis), past);
             try (StoreSession session = past.session()) {
                 cursors.add(new PastNode.Records(session.scan(0, -1), copy, before));
                 nodes.forEach(node -> copyFloors(session, node));

@@ -24,19 +24,19 @@ final class Leaving {
      */
     static boolean leave(ClusterView cluster, Duration atMost) throws InterruptedException {
         ClusterNode node = cluster.node();
-        if (!node.isMember() || node.ring().isAlone()) {
+        if (!node.isMember() || node.isAlone()) {
             return true;
         }
         CountDownLatch gone = new CountDownLatch(1);
         node.membership().whenRingChanged(ring -> {
-            if (ring.topology().indexOf(node.selfId()) < 0 || ring.isAlone()) {
+            if (ring.topology().indexOf(node.selfId()) < 0 || ring.hasOnly(node.selfId())) {
                 gone.countDown();
             }
         });
         long until = System.nanoTime() + atMost.toNanos();
         // Without a majority the change cannot be made now, and may be a moment later.
         while (node.isMember() && System.nanoTime() - until < 0) {
-            if (node.ring().isAlone()) {
+            if (node.isAlone()) {
                 // All others have left, and it stays with what there is.
                 return true;
             }

@@ -41,7 +41,7 @@ final class FirstLinks {
      * @return whether every other member is reached, and clients are served by them
      */
     static boolean await(ClusterNode node) {
-        if (!node.isMember() || node.ring().isAlone()) {
+        if (!node.isMember() || node.isAlone()) {
             return false;
         }
         LOG.info("clients wait until enough of the other {} members are reached, at most {} s", node.ring().topology().members().size() - 1,

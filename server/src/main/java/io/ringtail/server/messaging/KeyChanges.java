@@ -153,7 +153,7 @@ final class KeyChanges implements KeyWatch.Listener {
     }
 
     private void send(Message change) {
-        if (node.ring().isAlone() && messaging.audiences.knownMembers().isEmpty()) {
+        if (node.isAlone() && messaging.audiences.knownMembers().isEmpty()) {
             return;
         }
         if (unsentBytes.get() > UNSENT_BYTES_MAX) {

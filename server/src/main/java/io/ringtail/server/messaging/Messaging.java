@@ -171,7 +171,7 @@ public final class Messaging {
     }
 
     void whenAnnounced(Runnable then) {
-        if (others == null || others.node.ring().isAlone()) {
+        if (others == null || others.node.isAlone()) {
             then.run();
         } else {
             others.announcer.whenTold(_ -> then.run());
@@ -180,7 +180,7 @@ public final class Messaging {
 
     /** Has the reply to a command wait until the other nodes know what it has changed. */
     public void replyWhenAnnounced(Call call) {
-        if (others != null && !others.node.ring().isAlone() && !call.execution().mayBlock()) {
+        if (others != null && !others.node.isAlone() && !call.execution().mayBlock()) {
             whenAnnounced(call.session().connection().holdOutput());
         }
     }

@@ -63,7 +63,7 @@ final class ScriptExchange implements Announcer.Table<ScriptExchange.Name> {
 
     /** Whether this node has started or joined a moment ago, and others have yet to tell it what they have. */
     boolean isLearning() {
-        if (hasLearnt || links.node().ring().isAlone()) {
+        if (hasLearnt || links.node().isAlone()) {
             return false;
         }
         firstAskedNanos.compareAndSet(0, System.nanoTime());

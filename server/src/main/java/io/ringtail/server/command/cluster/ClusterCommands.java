@@ -65,10 +65,10 @@ public final class ClusterCommands {
             throw new CommandException("ERR a node is not reset: use RT.LEAVE, and start it with an empty data-dir");
         }, "Is refused: a node leaves with RT.LEAVE.", "[HARD|SOFT]").flags(ADMIN, NOSCRIPT);
         add(cluster, "count-failure-reports", 3, commands::failureReports, "Counts the nodes that suspect a node.", "node-id");
-        add(cluster, "countkeysinslot", 3, ClusterCommands::countKeys, "Counts the keys of a slot.", "slot").flags(WORKER);
+        add(cluster, "countkeysinslot", 3, commands::countKeys, "Counts the keys of a slot.", "slot").flags(WORKER);
         add(cluster, "forget", 3, commands::forget, "Removes a node that owns nothing from the cluster.", "node-id")
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, WORKER);
-        add(cluster, "getkeysinslot", 4, ClusterCommands::keys, "Answers keys of a slot.", "slot count").flags(WORKER);
+        add(cluster, "getkeysinslot", 4, commands::keys, "Answers keys of a slot.", "slot count").flags(WORKER);
         add(cluster, "info", 2, commands::info, "Describes the cluster.", "");
         add(cluster, "keyslot", 3, ClusterCommands::keyslot, "Answers a key's slot.", "key");
         add(cluster, "links", 2, commands::links, "Lists links to other nodes.", "");
@@ -93,7 +93,7 @@ public final class ClusterCommands {
     /** The cluster, when there are others or this node is none of its members; null when it is alone. */
     private @Nullable ClusterView others() {
         ClusterView cluster = services.data().cluster();
-        return cluster == null || (cluster.node().isMember() && cluster.node().ring().isAlone()) ? null : cluster;
+        return cluster == null || (cluster.node().isMember() && cluster.node().isAlone()) ? null : cluster;
     }
 
     private ClusterMap map(ClusterView cluster) {
@@ -117,12 +117,18 @@ public final class ClusterCommands {
         return (int) slot;
     }
 
-    private static RecordCursor scan(Call call, int slot) {
+    private RecordCursor scan(Call call, int slot) {
+        ClusterView cluster = services.data().cluster();
+        String refusal = cluster == null ? null : cluster.node().refusal();
+        if (refusal != null) {
+            // A node that is no member would answer from its own store.
+            throw new CommandException(refusal);
+        }
         long from = (long) slot << SLOT_SHIFT;
         return call.data().scan(call.database(), from, from + (1L << SLOT_SHIFT) - 1);
     }
 
-    private static void countKeys(Call call) {
+    private void countKeys(Call call) {
         long count = 0;
         try (RecordCursor cursor = scan(call, slot(call, 2))) {
             while (cursor.next()) {
@@ -132,7 +138,7 @@ public final class ClusterCommands {
         call.reply().integer(count);
     }
 
-    private static void keys(Call call) {
+    private void keys(Call call) {
         int slot = slot(call, 2);
         long max = call.integer(3);
         if (max < 0) {

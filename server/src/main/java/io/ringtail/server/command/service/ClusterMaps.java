@@ -48,6 +48,8 @@ public final class ClusterMaps {
      */
     public @Nullable TokenRanges ownTokens() {
         ClusterView cluster = data.cluster();
-        return cluster == null || !cluster.node().isMember() || cluster.node().ring().isAlone() ? null : now(cluster).ownTokens();
+        return cluster == null || !cluster.node().isMember() || cluster.node().isAlone()
+                ? null
+                : now(cluster).ownTokens();
     }
 }

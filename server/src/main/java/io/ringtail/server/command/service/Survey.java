@@ -68,7 +68,7 @@ public final class Survey {
 
     /** The answers that come in time, by member. The future always completes. */
     public CompletableFuture<Map<Long, byte[]>> ask(Subject subject, byte[] question) {
-        if (node.ring().isAlone()) {
+        if (node.isAlone()) {
             return CompletableFuture.completedFuture(Map.of());
         }
         Answers answers = new Answers();
