@@ -50,6 +50,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <formatter.version>2.103.0</formatter.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -62,6 +63,10 @@
 
     <!-- What a JVM that runs Ringtail needs; the launcher passes the same. -->
     <ringtail.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</ringtail.jvm.flags>
+    <!-- The checks of main code and of tests. Main code also gets NullAway. -->
+    <ringtail.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepOpt:NullAway:OnlyNullMarked=true -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR</ringtail.errorprone>
+    <!-- The formatter names the files that it would change, and fails. ./ringtail format has it change them. -->
+    <ringtail.formatter.options>--dry-run --set-exit-if-changed</ringtail.formatter.options>
     <!-- JVMs that share a module's tests. One where tests keep both cores busy by themselves. -->
     <ringtail.test.forks>1</ringtail.test.forks>
     <!-- What tests and their servers print goes to target/surefire-reports, a file for each class; false shows it as it comes. -->
@@ -158,7 +163,6 @@
           <executions>
             <execution>
               <id>runtime-libraries</id>
-              <phase>prepare-package</phase>
               <goals><goal>run</goal></goals>
               <configuration>
                 <target>
@@ -222,7 +226,6 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(generated-|src/test/).* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR</arg>
               <!-- A compiler that runs for seconds ends before the JVM's second one pays: this takes two fifths less of the processor. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
@@ -250,6 +253,24 @@
               </path>
             </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-compile</id>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>${ringtail.errorprone} -Xep:NullAway:ERROR -XepExcludedPaths:.*/generated-.*</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>${ringtail.errorprone} -Xep:NullAway:OFF -XepExcludedPaths:.*/(generated-.*|${ringtail.older.tests})</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -279,6 +300,28 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Tells Error Prone which tests to leave out. The parent finds no such file, and has no tests. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>older-tests</id>
+            <phase>generate-test-sources</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <loadfile property="ringtail.older.tests" srcFile="${project.basedir}/../checks/older-files.txt" quiet="true">
+                  <filterchain>
+                    <linecontains><contains value="/src/test/"/></linecontains>
+                    <tokenfilter delimOutput="|"/>
+                  </filterchain>
+                </loadfile>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><artifactId>maven-source-plugin</artifactId></plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -300,6 +343,56 @@
   </build>
 
   <profiles>
+    <!-- ./ringtail test and ./ringtail format run the formatter, on all files that checks/older-files.txt does not name. -->
+    <profile>
+      <id>format</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <dependencies>
+              <dependency><groupId>com.palantir.javaformat</groupId><artifactId>palantir-java-format</artifactId><version>${formatter.version}</version></dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>format</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <pathconvert property="libraries" refid="maven.plugin.classpath"/>
+                    <apply executable="${java.home}/bin/java" parallel="true" skipemptyfilesets="true" resultproperty="status">
+                      <arg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
+                      <arg value="--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED"/>
+                      <arg value="--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED"/>
+                      <arg value="--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED"/>
+                      <arg value="--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED"/>
+                      <arg value="--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED"/>
+                      <arg value="--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED"/>
+                      <arg value="--class-path"/>
+                      <arg value="${libraries}"/>
+                      <arg line="com.palantir.javaformat.java.Main --palantir ${ringtail.formatter.options}"/>
+                      <fileset dir="${project.basedir}" includes="**/src/**/*.java" excludes="**/target/**" excludesfile="checks/older-files.txt"/>
+                    </apply>
+                    <fail message="not formatted; run ./ringtail format">
+                      <condition><isfailure code="${status}"/></condition>
+                    </fail>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- ./ringtail test with the option quick: all but the tests that checks/slow-tests.txt names. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <surefire.excludesFile>${project.basedir}/../checks/slow-tests.txt</surefire.excludesFile>
+      </properties>
+    </profile>
     <!-- ./ringtail builds with this profile what it is to run: without tests, without checks of the source, and without the downloads that only these need. -->
     <profile>
       <id>run</id>
@@ -308,10 +401,14 @@
           <plugin><artifactId>maven-toolchains-plugin</artifactId><executions><execution><id>default</id><phase>none</phase></execution></executions></plugin>
           <plugin><artifactId>maven-enforcer-plugin</artifactId><executions><execution><id>sane-build</id><phase>none</phase></execution></executions></plugin>
           <plugin><artifactId>maven-resources-plugin</artifactId><executions><execution><id>default-testResources</id><phase>none</phase></execution></executions></plugin>
+          <plugin><artifactId>maven-antrun-plugin</artifactId><executions><execution><id>older-tests</id><phase>none</phase></execution></executions></plugin>
           <plugin><artifactId>maven-surefire-plugin</artifactId><executions><execution><id>default-test</id><phase>none</phase></execution></executions></plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
-            <executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
+            <executions>
+              <execution><id>default-compile</id><configuration><compilerArgs combine.self="override"/></configuration></execution>
+              <execution><id>default-testCompile</id><phase>none</phase></execution>
+            </executions>
             <configuration>
               <fork>false</fork>
               <showWarnings>false</showWarnings>

@@ -43,7 +43,7 @@
       <!-- What benchmarks run with: bench/target/ringtail-bench-*.jar with bench/target/lib, the server's jars included. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
-        <executions><execution><id>runtime-libraries</id></execution></executions>
+        <executions><execution><id>runtime-libraries</id><phase>prepare-package</phase></execution></executions>
       </plugin>
     </plugins>
   </build>

@@ -55,7 +55,7 @@
       <!-- What ./ringtail runs: server/target/ringtail-server-*.jar with server/target/lib. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
-        <executions><execution><id>runtime-libraries</id></execution></executions>
+        <executions><execution><id>runtime-libraries</id><phase>prepare-package</phase></execution></executions>
       </plugin>
     </plugins>
   </build>
