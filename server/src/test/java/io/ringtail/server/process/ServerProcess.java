@@ -92,6 +92,17 @@ public final class ServerProcess implements AutoCloseable {
         return launchAt(port, image, image.jvmOptions(), environment, prefix, dataDirectory, options);
     }
 
+    /** Starts the program of another checkout, which is built already, without waiting for it. */
+    public static ServerProcess launchFrom(Path checkout, int port, Path dataDirectory, String... options)
+            throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                checkout.resolve("ringtail").toString(), "server",
+                "--port", Integer.toString(port),
+                "--data-dir", dataDirectory.toString()));
+        command.addAll(Arrays.asList(options));
+        return new ServerProcess(new ProcessBuilder(command).redirectErrorStream(true).start(), port);
+    }
+
     /** Starts a server with further options of the JVM, without waiting for it. */
     static ServerProcess launch(ServerImage image, List<String> jvmOptions, Path dataDirectory) throws IOException {
         return launchAt(freePort(), image, jvmOptions, Map.of(), List.of(), dataDirectory, "--memory-limit", "64mb");
