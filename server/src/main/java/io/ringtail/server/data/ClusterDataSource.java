@@ -105,6 +105,7 @@ public final class ClusterDataSource implements DataSource {
     private final LoadReport load;
     private final NodeFile functions;
     private final NodeFile users;
+    private final NodeFile peers;
 
     private ClusterDataSource(
             Configuration configuration,
@@ -127,6 +128,7 @@ public final class ClusterDataSource implements DataSource {
         load = new LoadReport(options.directory());
         functions = NodeFile.functions(options.fileSystem(), options.directory(), store.nodeId());
         users = NodeFile.users(options.fileSystem(), options.directory(), store.nodeId());
+        peers = NodeFile.peers(options.fileSystem(), options.directory(), store.nodeId());
         memory = MemoryBudget.of(
                 Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory(), options.blockCacheBytes());
         Sockets sockets = Sockets.best();
@@ -450,8 +452,9 @@ public final class ClusterDataSource implements DataSource {
     }
 
     @Override
-    public void secure(Security security) {
+    public void secure(Security security) throws IOException {
         network.secure(security::clusterSecrets, security.tls());
+        network.protect(new NodeProtection(security.nodePasswords()), NodeProtection.knownMembers(peers, pool));
     }
 
     @Override

@@ -16,8 +16,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@code functions} or {@code users} of a data directory: see {@code docs/formats}. One thread at a time uses
- * it.
+ * The file {@code functions}, {@code users} or {@code peers} of a data directory: see {@code docs/formats}. One thread
+ * at a time uses it.
  *
  * @param isSecret whether only its owner may read it
  */
@@ -32,6 +32,10 @@ public record NodeFile(FileSystem files, Path directory, long nodeId, String nam
 
     public static NodeFile users(FileSystem files, Path directory, long nodeId) {
         return new NodeFile(files, directory, nodeId, "users", "RUSR", true);
+    }
+
+    static NodeFile peers(FileSystem files, Path directory, long nodeId) {
+        return new NodeFile(files, directory, nodeId, "peers", "RPEE", true);
     }
 
     @Override

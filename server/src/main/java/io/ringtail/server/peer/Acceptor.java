@@ -79,7 +79,7 @@ final class Acceptor {
                 listening.add(bound.channel());
                 port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
                 InetAddress at = ((InetSocketAddress) bound.channel().localAddress()).getAddress();
-                if (!network.secrets().isRequired() && !at.isLoopbackAddress()) {
+                if (!network.secrets().isRequired() && !network.guard().isOn() && !at.isLoopbackAddress()) {
                     LOG.warn("any node that reaches {} and knows the cluster's name is let in: set cluster-secret", host);
                 }
             } else if (!optional) {

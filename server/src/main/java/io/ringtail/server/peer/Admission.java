@@ -13,9 +13,14 @@ import org.jspecify.annotations.Nullable;
  * else, so nothing is under way while the connection is on no loop.
  */
 final class Admission implements PeerSocket.User {
+    /** How long a member without a key waits while this node looks for it at its address. */
+    private static final long CALL_BACK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private enum State {
         HELLO_AWAITED,
         PROOF_AWAITED,
+        /** It claims to be a member without a key, which this node has not found at its address yet. */
+        CALLING_BACK,
         /** Cut off by a fault: whatever comes is ignored, until the time is up. */
         IGNORED,
         MOVING,
@@ -28,7 +33,8 @@ final class Admission implements PeerSocket.User {
     private final long deadlineNanos;
     private State state = State.HELLO_AWAITED;
     private int version;
-    private String secret = "";
+    private long clockAheadMillis;
+    private long callBackEndNanos;
     private byte[] helloBytes = new byte[0];
     private byte[] challengeBytes = new byte[0];
     private Handshake.@Nullable Hello hello;
@@ -48,7 +54,7 @@ final class Admission implements PeerSocket.User {
             case HELLO_AWAITED -> greeted(bytes, offset, size);
             case PROOF_AWAITED -> proved(Handshake.decodeProof(bytes, offset, size));
             case IGNORED -> {}
-            case MOVING, DONE -> throw new FrameException("a message before READY");
+            case CALLING_BACK, MOVING, DONE -> throw new FrameException("a message before READY");
         }
     }
 
@@ -71,6 +77,7 @@ final class Admission implements PeerSocket.User {
         Handshake.Hello received = Handshake.decodeHello(bytes, offset, size);
         Handshake.Identity peer = received.identity();
         hello = received;
+        clockAheadMillis = peer.wallMillis() - System.currentTimeMillis();
         helloBytes = Arrays.copyOfRange(bytes, offset, offset + size);
         socket.peer(peer.nodeId());
         PeerOptions options = network.options();
@@ -86,11 +93,20 @@ final class Admission implements PeerSocket.User {
         } else if (received.hasSecret() != network.secrets().isRequired()) {
             refuse(Refusal.SECRET_MISSING);
         } else {
-            challengeBytes = Handshake.encode(new Handshake.Challenge(
-                    version, received.hasSecret(), network.identity(), network.nonce()));
+            challengeBytes = Handshake.encode(challenge(received));
             state = State.PROOF_AWAITED;
             socket.queue(challengeBytes, 0, challengeBytes.length);
         }
+    }
+
+    private Handshake.Challenge challenge(Handshake.Hello from) {
+        Guard guard = network.guard();
+        // A node without a key is asked for the cluster's id, so strangers are not told it.
+        Handshake.Identity self = guard.isOn() ? network.identity().ofNoCluster() : network.identity();
+        return from.key() == null
+                ? new Handshake.Challenge(version, from.hasSecret(), self, network.nonce())
+                : new Handshake.Challenge(version, from.hasSecret(), self, network.nonce(),
+                        guard.known().ownKey().publicKey(), guard.known().isAnyKeyless());
     }
 
     private void proved(byte[] proof) {
@@ -98,32 +114,84 @@ final class Admission implements PeerSocket.User {
         if (!socket.isQuiet()) {
             throw new FrameException("PROOF before CHALLENGE, or something behind it");
         }
-        String known = network.secrets().proved(from.identity().nodeId(), proof, helloBytes, challengeBytes);
-        if (known == null) {
-            refuse(Refusal.SECRET);
-        } else if (!acceptor.enter(from.identity().nodeId())) {
+        Proofs.Accepted accepted = judge(from, proof);
+        if (accepted != null) {
+            admit(from, accepted);
+            return;
+        }
+        long nodeId = from.identity().nodeId();
+        if (!from.hasSecret() && network.guard().known().isKeyless(nodeId)) {
+            // Finding the member at its address tells this node the member's incarnation, or its key.
+            network.peerContacted(nodeId);
+            if (from.key() == null && namesCluster(from)) {
+                state = State.CALLING_BACK;
+                callBackEndNanos = System.nanoTime() + CALL_BACK_NANOS;
+                return;
+            }
+        }
+        refuse(Refusal.ofFailedProof(from.hasSecret(), from.key()));
+    }
+
+    private void lookWhetherFound() {
+        Handshake.Hello from = java.util.Objects.requireNonNull(hello);
+        Proofs.Accepted accepted = judge(from, new byte[0]);
+        if (accepted != null) {
+            admit(from, accepted);
+        } else if (System.nanoTime() - callBackEndNanos > 0) {
+            refuse(Refusal.KEYLESS);
+        }
+    }
+
+    private void admit(Handshake.Hello from, Proofs.Accepted accepted) {
+        if (!acceptor.enter(from.identity().nodeId())) {
             refuse(Refusal.TOO_MANY);
         } else {
-            secret = known;
             state = State.MOVING;
             acceptor.forget(this);
             LoopLinks chosen = acceptor.assign(from.purpose());
             target = chosen;
-            network.lookAtClock(socket, from.identity().wallMillis() - System.currentTimeMillis());
+            network.lookAtClock(socket, clockAheadMillis);
             if (chosen.isControl()) {
-                moved(chosen, from);
+                moved(chosen, from, accepted);
             } else {
-                move(chosen, from);
+                move(chosen, from, accepted);
             }
         }
     }
 
-    private void move(LoopLinks chosen, Handshake.Hello from) {
+    /** Null if the other side has not proved what it must. */
+    private Proofs.@Nullable Accepted judge(Handshake.Hello from, byte[] proof) {
+        Handshake.Identity peer = from.identity();
+        Guard guard = network.guard();
+        // The secret may have been set or removed since HELLO.
+        if (from.hasSecret() != network.secrets().isRequired()) {
+            return null;
+        }
+        if (from.hasSecret()) {
+            String secret = network.secrets().proved(peer.nodeId(), proof, helloBytes, challengeBytes);
+            return secret == null || secret.isEmpty() ? null : new Proofs.Accepted(
+                    new Pass.BySecret(), Handshake.proofOfAccepting(secret, helloBytes, challengeBytes));
+        }
+        NodeKey.Public key = from.key();
+        if (key != null) {
+            return new Proofs(guard, new Pass.ByKey(peer.nodeId(), key), helloBytes, challengeBytes).accept(proof);
+        }
+        Pass pass = new Pass.ByName(peer.nodeId(), peer.incarnation());
+        boolean isEnough = !guard.isOn() || (namesCluster(from) && guard.honours(pass));
+        return isEnough ? new Proofs.Accepted(pass, new byte[0]) : null;
+    }
+
+    private boolean namesCluster(Handshake.Hello from) {
+        long clusterId = from.identity().clusterId();
+        return clusterId != 0 && clusterId == network.identity().clusterId();
+    }
+
+    private void move(LoopLinks chosen, Handshake.Hello from, Proofs.Accepted accepted) {
         Channel channel = socket.channel();
         channel.config().setAutoRead(false);
         channel.deregister().addListener(left -> chosen.eventLoop().register(channel).addListener(arrived -> {
             if (arrived.isSuccess()) {
-                moved(chosen, from);
+                moved(chosen, from, accepted);
             } else {
                 channel.unsafe().closeForcibly();
                 socket.end();
@@ -132,7 +200,7 @@ final class Admission implements PeerSocket.User {
     }
 
     /** On the loop that the connection is for. */
-    private void moved(LoopLinks chosen, Handshake.Hello from) {
+    private void moved(LoopLinks chosen, Handshake.Hello from, Proofs.Accepted accepted) {
         if (state != State.MOVING) {
             return;
         }
@@ -142,10 +210,10 @@ final class Admission implements PeerSocket.User {
         }
         state = State.DONE;
         socket.links(chosen);
+        socket.pass(accepted.pass());
         chosen.accept(socket, from.identity().nodeId(), version);
         network.metrics().link(from.identity().nodeId()).protocolVersion = from.versionMax();
-        byte[] ready = Handshake.encodeReady(
-                Handshake.proofOfAccepting(secret, helloBytes, challengeBytes));
+        byte[] ready = Handshake.encodeReady(accepted.answer());
         socket.queue(ready, 0, ready.length);
         socket.channel().config().setAutoRead(true);
         network.peerContacted(from.identity().nodeId());
@@ -157,11 +225,13 @@ final class Admission implements PeerSocket.User {
         network.metrics().refused(refusal);
         network.warnings(refusal).warn("refused the connection of {}: {}", socket, refusal.text());
         socket.closeWith(Handshake.encode(
-                new Handshake.Refused(refusal.code(), Handshake.VERSION_MIN, Handshake.VERSION_MAX)));
+                new Handshake.Refused(refusal.sentCode(), Handshake.VERSION_MIN, Handshake.VERSION_MAX)));
     }
 
     void tick() {
-        if (state != State.DONE && System.nanoTime() - deadlineNanos > 0) {
+        if (state == State.CALLING_BACK) {
+            lookWhetherFound();
+        } else if (state != State.DONE && System.nanoTime() - deadlineNanos > 0) {
             network.metrics().handshakesTimedOut.increment();
             network.strangers().warn("closing the connection of {}: it did not say who it is in time", socket);
             abandon();

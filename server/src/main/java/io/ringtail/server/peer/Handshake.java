@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The five messages of the handshake and the proofs in them. Pure.
@@ -26,6 +27,7 @@ import javax.crypto.spec.SecretKeySpec;
  * <p>A proof is an HMAC-SHA256 with the secret as its key over the side's name, HELLO and CHALLENGE as they were sent:
  * over both nonces, so that it is of no use again; over both identities and the versions, so that none of them can be
  * exchanged on the way; and over the side, so that it cannot be sent back to where it came from.
+ * Nodes without a cluster secret exchange {@link Proofs} of their keys and passwords instead.
  */
 final class Handshake {
     static final int VERSION_MIN = ProtocolVersion.OLDEST;
@@ -46,12 +48,26 @@ final class Handshake {
     private static final long MAGIC = 0x52494e475441494cL;
 
     private static final int FLAG_SECRET = 1;
+    private static final int FLAG_KEY = 2;
+    private static final int FLAG_KNOWS_KEYLESS = 4;
     private static final byte[] NO_PROOF = {};
 
     /** What a connection is for: which kind of loop serves it. */
     enum Purpose {
         DATA,
         CONTROL
+    }
+
+    /** Who gives a proof. */
+    enum Side {
+        CONNECTING("ringtail connecting"),
+        ACCEPTING("ringtail accepting");
+
+        private final String label;
+
+        Side(String label) {
+            this.label = label;
+        }
     }
 
     record Nonce(long high, long low) {}
@@ -76,6 +92,7 @@ final class Handshake {
         }
     }
 
+    /** @param key null in versions that have none */
     record Hello(
             int versionMin,
             int versionMax,
@@ -83,9 +100,24 @@ final class Handshake {
             boolean hasSecret,
             Identity identity,
             Nonce nonce,
-            String clusterName) {}
+            String clusterName,
+            NodeKey.@Nullable Public key) {
+        Hello(int versionMin, int versionMax, Purpose purpose, boolean hasSecret, Identity identity, Nonce nonce,
+                String clusterName) {
+            this(versionMin, versionMax, purpose, hasSecret, identity, nonce, clusterName, null);
+        }
+    }
 
-    record Challenge(int version, boolean hasSecret, Identity identity, Nonce nonce) {}
+    /**
+     * @param key null in versions that have none, and in answers to those
+     * @param knowsKeyless whether a member of the sender's cluster may run such a version
+     */
+    record Challenge(int version, boolean hasSecret, Identity identity, Nonce nonce, NodeKey.@Nullable Public key,
+            boolean knowsKeyless) {
+        Challenge(int version, boolean hasSecret, Identity identity, Nonce nonce) {
+            this(version, hasSecret, identity, nonce, null, false);
+        }
+    }
 
     record Refused(int code, int versionMin, int versionMax) {}
 
@@ -93,16 +125,35 @@ final class Handshake {
 
     static byte[] encode(Hello hello) {
         byte[] name = hello.clusterName().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = ByteBuffer.allocate(64 + name.length)
+        ByteBuffer out = ByteBuffer.allocate(64 + name.length + sizeOf(hello.key()))
                 .put(HELLO)
                 .putLong(MAGIC)
                 .putShort((short) hello.versionMin())
                 .putShort((short) hello.versionMax())
                 .put((byte) hello.purpose().ordinal())
-                .put((byte) (hello.hasSecret() ? FLAG_SECRET : 0));
+                .put((byte) flags(hello.hasSecret(), hello.key()));
         hello.identity().write(out);
         out.putLong(hello.nonce().high()).putLong(hello.nonce().low());
-        return out.put((byte) name.length).put(name).array();
+        return endWith(out.put((byte) name.length).put(name), hello.key());
+    }
+
+    private static int flags(boolean hasSecret, NodeKey.@Nullable Public key) {
+        return (hasSecret ? FLAG_SECRET : 0) | (key == null ? 0 : FLAG_KEY);
+    }
+
+    private static int sizeOf(NodeKey.@Nullable Public key) {
+        return key == null ? 0 : NodeKey.SIZE;
+    }
+
+    private static byte[] endWith(ByteBuffer out, NodeKey.@Nullable Public key) {
+        if (key != null) {
+            key.write(out);
+        }
+        return out.array();
+    }
+
+    private static NodeKey.@Nullable Public readKey(ByteBuffer in, int flags) {
+        return (flags & FLAG_KEY) == 0 ? null : NodeKey.Public.read(in);
     }
 
     /** Whether it begins as a HELLO of any version does. */
@@ -119,7 +170,7 @@ final class Handshake {
         return Frames.intAt(hello, offset + 9) & 0xFFFF;
     }
 
-    /** @throws FrameException when it is none; bytes behind the name are a later version's */
+    /** @throws FrameException when it is none; bytes behind the key are a later version's */
     static Hello decodeHello(byte[] bytes, int offset, int size) {
         try {
             ByteBuffer in = ByteBuffer.wrap(bytes, offset, size);
@@ -133,7 +184,7 @@ final class Handshake {
             if (purpose < 0 || purpose >= Purpose.values().length) {
                 throw new FrameException("purpose " + purpose);
             }
-            boolean hasSecret = (in.get() & FLAG_SECRET) != 0;
+            int flags = in.get();
             Identity identity = Identity.read(in);
             Nonce nonce = new Nonce(in.getLong(), in.getLong());
             byte[] name = new byte[in.get() & 0xFF];
@@ -142,41 +193,45 @@ final class Handshake {
                     versionMin,
                     versionMax,
                     Purpose.values()[purpose],
-                    hasSecret,
+                    (flags & FLAG_SECRET) != 0,
                     identity,
                     nonce,
-                    new String(name, StandardCharsets.UTF_8));
+                    new String(name, StandardCharsets.UTF_8),
+                    readKey(in, flags));
         } catch (BufferUnderflowException e) {
             throw new FrameException("HELLO of " + size + " bytes");
         }
     }
 
     static byte[] encode(Challenge challenge) {
-        ByteBuffer out = ByteBuffer.allocate(52)
+        ByteBuffer out = ByteBuffer.allocate(52 + sizeOf(challenge.key()))
                 .put(CHALLENGE)
                 .putShort((short) challenge.version())
-                .put((byte) (challenge.hasSecret() ? FLAG_SECRET : 0));
+                .put((byte) (flags(challenge.hasSecret(), challenge.key())
+                        | (challenge.knowsKeyless() ? FLAG_KNOWS_KEYLESS : 0)));
         challenge.identity().write(out);
-        return out.putLong(challenge.nonce().high())
-                .putLong(challenge.nonce().low())
-                .array();
+        return endWith(out.putLong(challenge.nonce().high()).putLong(challenge.nonce().low()), challenge.key());
     }
 
     static Challenge decodeChallenge(byte[] bytes, int offset, int size) {
         try {
             ByteBuffer in = ByteBuffer.wrap(bytes, offset, size);
             expect(CHALLENGE, in.get());
+            int version = in.getShort() & 0xFFFF;
+            int flags = in.get();
             return new Challenge(
-                    in.getShort() & 0xFFFF,
-                    (in.get() & FLAG_SECRET) != 0,
+                    version,
+                    (flags & FLAG_SECRET) != 0,
                     Identity.read(in),
-                    new Nonce(in.getLong(), in.getLong()));
+                    new Nonce(in.getLong(), in.getLong()),
+                    readKey(in, flags),
+                    (flags & FLAG_KNOWS_KEYLESS) != 0);
         } catch (BufferUnderflowException e) {
             throw new FrameException("CHALLENGE of " + size + " bytes");
         }
     }
 
-    /** @param proof of {@value #PROOF_SIZE} bytes, or none */
+    /** @param proof of {@value #PROOF_SIZE} bytes, several {@link Proofs}, or none */
     static byte[] encodeProof(byte[] proof) {
         return withProof(PROOF, proof);
     }
@@ -202,8 +257,8 @@ final class Handshake {
             throw new FrameException("proof message of " + size + " bytes");
         }
         expect(type, bytes[offset]);
-        int count = bytes[offset + 1];
-        if (count != size - 2 || (count != 0 && count != PROOF_SIZE)) {
+        int count = bytes[offset + 1] & 0xFF;
+        if (count != size - 2 || count % Proofs.SIZE != 0) {
             throw new FrameException("proof of " + count + " bytes in " + size);
         }
         return Arrays.copyOfRange(bytes, offset + 2, offset + size);
@@ -235,22 +290,23 @@ final class Handshake {
 
     /** The proof that the connecting side gives; none when there is no secret. */
     static byte[] proofOfConnecting(String secret, byte[] hello, byte[] challenge) {
-        return proof(secret, "ringtail connecting", hello, challenge);
+        return proof(secret, Side.CONNECTING, hello, challenge);
     }
 
     /** The proof that the accepting side gives; none when there is no secret. */
     static byte[] proofOfAccepting(String secret, byte[] hello, byte[] challenge) {
-        return proof(secret, "ringtail accepting", hello, challenge);
+        return proof(secret, Side.ACCEPTING, hello, challenge);
     }
 
-    private static byte[] proof(String secret, String side, byte[] hello, byte[] challenge) {
-        if (secret.isEmpty()) {
-            return NO_PROOF;
-        }
+    private static byte[] proof(String secret, Side side, byte[] hello, byte[] challenge) {
+        return secret.isEmpty() ? NO_PROOF : hmac(ByteText.bytes(secret), side, hello, challenge);
+    }
+
+    static byte[] hmac(byte[] secret, Side side, byte[] hello, byte[] challenge) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(ByteText.bytes(secret), "HmacSHA256"));
-            mac.update(side.getBytes(StandardCharsets.US_ASCII));
+            mac.init(new SecretKeySpec(secret, "HmacSHA256"));
+            mac.update(side.label.getBytes(StandardCharsets.US_ASCII));
             mac.update(ByteBuffer.allocate(4).putInt(hello.length).array());
             mac.update(hello);
             mac.update(challenge);

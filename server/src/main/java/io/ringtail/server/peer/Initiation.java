@@ -41,7 +41,8 @@ final class Initiation implements PeerSocket.User {
     private @Nullable Channel channel;
     private byte[] hello = new byte[0];
     private byte[] challenge = new byte[0];
-    private Handshake.@Nullable Identity peer;
+    private Handshake.@Nullable Challenge answered;
+    private @Nullable Proofs proofs;
     private int version;
     private String secret = "";
     private long helloNanos;
@@ -119,6 +120,9 @@ final class Initiation implements PeerSocket.User {
             return;
         }
         if (!success || made == null) {
+            if (link != null) {
+                links.network().guard().absent(link.memberId);
+            }
             fail("cannot connect" + (cause == null ? "" : ": " + reason(cause)), false);
             return;
         }
@@ -127,6 +131,8 @@ final class Initiation implements PeerSocket.User {
             made.peer(known.memberId);
         }
         PeerOptions options = links.network().options();
+        // The first time this takes a while, so it comes before the clock is read.
+        NodeKey.Public ownKey = links.network().guard().known().ownKey().publicKey();
         hello = Handshake.encode(new Handshake.Hello(
                 Handshake.VERSION_MIN,
                 Handshake.VERSION_MAX,
@@ -134,7 +140,8 @@ final class Initiation implements PeerSocket.User {
                 links.network().secrets().isRequired(),
                 reached == null ? links.network().identity() : links.network().identity().ofNoCluster(),
                 links.network().nonce(),
-                options.clusterName()));
+                options.clusterName(),
+                ownKey));
         state = State.HELLO_SENT;
         helloNanos = System.nanoTime();
         made.queue(hello, 0, hello.length);
@@ -163,7 +170,7 @@ final class Initiation implements PeerSocket.User {
         Handshake.Challenge received = Handshake.decodeChallenge(bytes, offset, size);
         challenge = java.util.Arrays.copyOfRange(bytes, offset, offset + size);
         Handshake.Identity other = received.identity();
-        peer = other;
+        answered = received;
         version = received.version();
         PeerSocket made = java.util.Objects.requireNonNull(socket);
         made.peer(other.nodeId());
@@ -183,21 +190,32 @@ final class Initiation implements PeerSocket.User {
         } else {
             long halfWayMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - helloNanos) / 2;
             clockAheadMillis = other.wallMillis() + halfWayMillis - System.currentTimeMillis();
-            byte[] proof = Handshake.encodeProof(Handshake.proofOfConnecting(secret, hello, challenge));
+            if (!received.hasSecret()) {
+                Guard guard = links.network().guard();
+                guard.answered(received, known != null);
+                NodeKey.Public key = received.key();
+                proofs = key == null ? null : new Proofs(guard, new Pass.ByKey(other.nodeId(), key), hello, challenge);
+            }
+            byte[] proof = Handshake.encodeProof(
+                    proofs == null ? Handshake.proofOfConnecting(secret, hello, challenge) : proofs.offer());
             state = State.PROOF_SENT;
             made.queue(proof, 0, proof.length);
         }
     }
 
     private void ready(byte[] proof) {
-        if (!Handshake.equal(Handshake.proofOfAccepting(secret, hello, challenge), proof)) {
-            refuse(Refusal.SECRET);
+        Handshake.Challenge received = java.util.Objects.requireNonNull(answered);
+        Handshake.Identity other = received.identity();
+        Pass pass = judge(received, proof);
+        if (pass == null) {
+            refuse(Refusal.ofFailedProof(received.hasSecret(), received.key()));
             return;
         }
+        links.network().guard().linked(received, link != null);
         state = State.DONE;
         links.remove(this);
         PeerSocket made = java.util.Objects.requireNonNull(socket);
-        Handshake.Identity other = java.util.Objects.requireNonNull(peer);
+        made.pass(pass);
         links.network().lookAtClock(made, clockAheadMillis);
         if (links.isControl()) {
             links.network().metrics().troubles.note(host, port, null);
@@ -210,6 +228,18 @@ final class Initiation implements PeerSocket.User {
         }
     }
 
+    /** Null if the other side has not proved what it must. */
+    private @Nullable Pass judge(Handshake.Challenge received, byte[] proof) {
+        if (proofs != null) {
+            return proofs.confirm(proof);
+        }
+        Pass pass = received.hasSecret()
+                ? new Pass.BySecret()
+                : new Pass.ByName(received.identity().nodeId(), received.identity().incarnation());
+        boolean isRight = Handshake.equal(Handshake.proofOfAccepting(secret, hello, challenge), proof);
+        return isRight && links.network().guard().honours(pass) ? pass : null;
+    }
+
     /** We refuse the node that answered. */
     private void refuse(Refusal refusal) {
         links.network().metrics().refused(refusal);
@@ -219,8 +249,8 @@ final class Initiation implements PeerSocket.User {
     private void refused(Handshake.Refused by) {
         Refusal refusal = Refusal.of(by.code());
         String text = refusal == null ? "for reason " + by.code() : refusal.text();
-        if (refusal == Refusal.SECRET && peer != null) {
-            links.network().secrets().refused(peer.nodeId(), secret);
+        if (refusal == Refusal.SECRET && answered != null) {
+            links.network().secrets().refused(answered.identity().nodeId(), secret);
         }
         if (refusal == Refusal.VERSION) {
             text += " (it speaks " + by.versionMin() + " to " + by.versionMax() + ", this node "

@@ -54,6 +54,7 @@ public final class PeerNetwork implements Links {
     private final Map<Refusal, RateLimitedLog> refusals = new EnumMap<>(Refusal.class);
     private volatile long clusterId;
     private volatile PeerSecrets secrets;
+    private volatile Guard guard = new Guard(Protection.NONE, KnownMembers.inMemory());
     private volatile @Nullable Tls tls;
 
     /** @param control the control loop's, made of {@code sockets} as all other loops are */
@@ -93,6 +94,11 @@ public final class PeerNetwork implements Links {
         tls = encryption;
     }
 
+    /** Before {@link #open}: what decides which nodes are let in. Without it, only a cluster secret does. */
+    public void protect(Protection protection, KnownMembers known) {
+        guard = new Guard(protection, known);
+    }
+
     /** The links of the control loop. */
     public LoopLinks control() {
         return control;
@@ -115,6 +121,7 @@ public final class PeerNetwork implements Links {
     @Override
     public void members(List<Member> others) {
         List<Member> copy = List.copyOf(others);
+        guard.members(copy);
         for (LoopLinks links : all()) {
             links.loop().execute(() -> links.members(copy));
         }
@@ -146,6 +153,7 @@ public final class PeerNetwork implements Links {
         for (LoopLinks links : all()) {
             links.eventLoop().submit(links::close).awaitUninterruptibly(timeoutMillis, TimeUnit.MILLISECONDS);
         }
+        guard.known().maybeSave();
     }
 
     // ---- what links and handshakes use
@@ -156,6 +164,10 @@ public final class PeerNetwork implements Links {
 
     PeerSecrets secrets() {
         return secrets;
+    }
+
+    Guard guard() {
+        return guard;
     }
 
     @Nullable Tls tls() {

@@ -68,6 +68,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     private @Nullable SendQueue queue;
     private @Nullable DelayLine delayed;
     private PeerMetrics.@Nullable Link counts;
+    private @Nullable Pass pass;
     private long peerId;
     private int handshakeBytes;
     private boolean closing;
@@ -156,6 +157,17 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         peerId = id;
     }
 
+    /** What the peer has proved. The connection ends as soon as that is not enough any more. */
+    void pass(Pass proved) {
+        pass = proved;
+    }
+
+    private void checkPass() {
+        if (pass != null && !network.guard().honours(pass)) {
+            fail("it has proved no password, and is not known as a member");
+        }
+    }
+
     /**
      * The handshake is done.
      *
@@ -221,6 +233,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf in = (ByteBuf) message;
         try {
+            checkPass();
             if (!closing) {
                 read(in);
             }
@@ -428,6 +441,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
      * second.
      */
     void tick() {
+        checkPass();
         SendQueue out = queue;
         if (closing || out == null) {
             return;

@@ -13,7 +13,12 @@ public enum Refusal {
     TOO_MANY(7, "there are too many connections between the two, or in all"),
     MALFORMED(8, "its handshake is not as it must be"),
     /** Found by the connecting side, never sent. */
-    OTHER_NODE(9, "another node answers at that address");
+    OTHER_NODE(9, "another node answers at that address"),
+    UNPROVEN(10, "a node with a password, users or client certificates links only with nodes that prove something:"
+            + " give the new node the cluster's current requirepass or users, or give all nodes one cluster-secret"),
+    /** Sent as {@link #SECRET_MISSING}, which the versions that it concerns can put into words. */
+    KEYLESS(11, "an older version cannot prove a password, and is let in only as a member from before the upgrade that"
+            + " answers at its address: upgrade that node, or give all nodes one cluster-secret");
 
     private final int code;
     private final String text;
@@ -27,8 +32,18 @@ public enum Refusal {
         return code;
     }
 
+    /** The code for REFUSED. */
+    int sentCode() {
+        return this == KEYLESS ? SECRET_MISSING.code : code;
+    }
+
     String text() {
         return text;
+    }
+
+    /** Of a node that has not proved what it must. @param key that the node has shown */
+    static Refusal ofFailedProof(boolean hasSecret, NodeKey.@Nullable Public key) {
+        return hasSecret ? SECRET : key == null ? KEYLESS : UNPROVEN;
     }
 
     /** The refusal of that code; null for one that a later version knows. */

@@ -54,6 +54,7 @@ public final class Security {
     private final Users users;
     private final DenialLog log;
     private final Tls tls;
+    private final NodePasswords nodePasswords;
 
     /** Parsed permissions of forwarded scripts. */
     private final Map<String, User> forwarded = new ConcurrentHashMap<>();
@@ -67,9 +68,10 @@ public final class Security {
         this.table = table;
         isStored = !file.equals(SmallFile.NONE);
         accounts = new Accounts(sessions, table);
-        users = new Users(configuration, table, accounts, file, this::announce);
         log = new DenialLog(configuration);
         tls = new Tls(configuration);
+        nodePasswords = new NodePasswords(configuration, table, accounts, tls);
+        users = new Users(configuration, table, accounts, file, this::announce, nodePasswords);
     }
 
     /** Called once for each event loop, before the node starts. */
@@ -85,6 +87,7 @@ public final class Security {
     public void open() throws IOException {
         users.open();
         tls.open();
+        configuration.whenChanged(Settings.TLS_AUTH_CLIENTS, _ -> nodePasswords.review(users));
     }
 
     public Accounts accounts() {
@@ -97,6 +100,10 @@ public final class Security {
 
     public DenialLog log() {
         return log;
+    }
+
+    public NodePasswords nodePasswords() {
+        return nodePasswords;
     }
 
     public Tls tls() {

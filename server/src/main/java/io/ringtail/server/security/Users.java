@@ -38,15 +38,17 @@ public final class Users {
     private final SmallFile file;
     private final ConfiguredUsers configured;
     private final Consumer<String> announce;
+    private final NodePasswords nodePasswords;
     private volatile Credentials credentials = Credentials.NONE;
 
     Users(Configuration configuration, CommandTable table, Accounts accounts, SmallFile file,
-            Consumer<String> announce) {
+            Consumer<String> announce, NodePasswords nodePasswords) {
         this.configuration = configuration;
         this.table = table;
         this.accounts = accounts;
         this.file = file;
         this.announce = announce;
+        this.nodePasswords = nodePasswords;
         configured = new ConfiguredUsers(configuration, table);
     }
 
@@ -218,5 +220,6 @@ public final class Users {
         for (String secret : List.of(Credential.PASSWORD, Credential.CLUSTER_SECRET)) {
             configuration.start(secret.strip(), ByteText.of(Topic.bytes(next.get(secret).text())));
         }
+        nodePasswords.review(this);
     }
 }

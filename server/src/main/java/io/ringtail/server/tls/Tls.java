@@ -50,7 +50,7 @@ public final class Tls implements AutoCloseable {
         return setting.startsWith("tls-");
     }
 
-    static boolean isBetweenNodes(Configuration settings) {
+    public static boolean isBetweenNodes(Configuration settings) {
         return settings.isYes(Settings.TLS_CLUSTER) || settings.isYes(Settings.TLS_REPLICATION);
     }
 
@@ -127,6 +127,12 @@ public final class Tls implements AutoCloseable {
     public @Nullable SslContext context() {
         TlsContexts now = contexts;
         return now == null ? null : now.forClients();
+    }
+
+    /** The private key of the certificate, in PKCS #8; null while TLS is off. */
+    public byte @Nullable [] encodedKey() {
+        TlsContexts now = contexts;
+        return now == null ? null : now.key().getEncoded();
     }
 
     /** For a connection that a client has made. TLS must be on. */

@@ -27,7 +27,8 @@ record TlsContexts(
         SslContext toNodes,
         boolean prefersOwnCiphers,
         SslProvider provider,
-        X509Certificate certificate) {
+        X509Certificate certificate,
+        PrivateKey key) {
 
     private record Certified(PrivateKey key, List<X509Certificate> chain) {
         static Certified read(Configuration settings, Setting chainFile, Setting keyFile, Setting password)
@@ -81,7 +82,8 @@ record TlsContexts(
                     connecting.build(),
                     settings.isYes(Settings.TLS_PREFER_SERVER_CIPHERS),
                     provider,
-                    own.chain.getFirst());
+                    own.chain.getFirst(),
+                    own.key);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }

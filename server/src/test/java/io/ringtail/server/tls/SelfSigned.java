@@ -15,14 +15,14 @@ import java.util.HexFormat;
 import javax.security.auth.x500.X500Principal;
 
 /** Makes a file with a new key and a certificate that is its own authority. */
-final class SelfSigned {
+public final class SelfSigned {
     private static final int SEQUENCE = 0x30;
     private static final byte[] ECDSA_WITH_SHA256 = HexFormat.of().parseHex("300a06082a8648ce3d040302");
     private static final byte[] VERSION_3_SERIAL_1 = HexFormat.of().parseHex("a003020102020101");
 
     private SelfSigned() {}
 
-    static Path write(Path directory, String commonName) throws GeneralSecurityException, IOException {
+    public static Path write(Path directory, String commonName) throws GeneralSecurityException, IOException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         KeyPair pair = generator.generateKeyPair();

@@ -36,7 +36,7 @@ public interface DataSource extends AutoCloseable {
     }
 
     /** Gives the links between nodes their secrets and their TLS. Called once, before {@link #start}. */
-    default void secure(Security security) {}
+    default void secure(Security security) throws IOException {}
 
     /**
      * What one event loop has of the data. Called once for each, before anything else of the loop's.
