@@ -136,6 +136,12 @@ final class RedisDirectives {
     /** Whether a directive is known and asks for nothing that Ringtail has to do, {@link #refusal} aside. */
     static boolean isWithoutEffect(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
-        return WITHOUT_EFFECT.contains(lower) || PROMISES.containsKey(lower) || MODULE_PREFIXES.stream().anyMatch(lower::startsWith);
+        return WITHOUT_EFFECT.contains(lower) || PROMISES.containsKey(lower) || isOfModule(lower);
+    }
+
+    /** {@code ts-port} is no setting of time series, but a misspelt {@code tls-port}. */
+    private static boolean isOfModule(String name) {
+        return MODULE_PREFIXES.stream().anyMatch(name::startsWith)
+                && Misspelling.of(name, Settings.all().stream().map(Setting::name), 1) == null;
     }
 }

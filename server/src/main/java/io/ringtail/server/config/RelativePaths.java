@@ -18,7 +18,7 @@ record RelativePaths(Path data, boolean isDir) {
 
     /** What a node keeps in its data directory. A log must not be written into any of it. */
     private static final Pattern OF_THE_STORE =
-            Pattern.compile("LOCK|functions|hints|log|manifest-.*|tables|topology|users");
+            Pattern.compile("LOCK|archive|functions|hints|log|manifest-.*|peers|reserve|tables|topology|users");
 
     /** The files of an {@code include}, from the first of the two directories that has any. */
     List<Path> included(String pattern, Consumer<String> remarks) {

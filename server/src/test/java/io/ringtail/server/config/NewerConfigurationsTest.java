@@ -66,6 +66,7 @@ class NewerConfigurationsTest {
         require-pass hidden;          did you mean 'requirepass'
         REQUIRE_PASS hidden;          did you mean 'requirepass'
         bnid 10.0.0.1;                did you mean 'bind'
+        ts-port 6380;                 did you mean 'tls-port'
         uesr app on >hidden;          did you mean 'user'
         inclde hidden.conf;           did you mean 'include'
         apendfsync always;            did you mean 'appendfsync'
