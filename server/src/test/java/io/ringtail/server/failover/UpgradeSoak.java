@@ -134,6 +134,7 @@ final class UpgradeSoak {
         return new Jedis(
                 new HostAndPort("127.0.0.1", ports[node]),
                 DefaultJedisClientConfig.builder()
+                        .serverDefaultProtocol()
                         .password(password.isEmpty() ? null : password)
                         .timeoutMillis((int) Patience.LIMIT.toMillis())
                         .build());
