@@ -4,9 +4,11 @@ import io.ringtail.engine.compaction.CompactionPicker;
 import io.ringtail.engine.compaction.CompactionResult;
 import io.ringtail.engine.compaction.CompactionTask;
 import io.ringtail.engine.compaction.Horizon;
+import io.ringtail.engine.compaction.ReclaimPass;
 import io.ringtail.engine.compaction.TableInfo;
 import io.ringtail.engine.compaction.VoidMembers;
 import io.ringtail.engine.io.CorruptionException;
+import io.ringtail.engine.io.DiskFullException;
 import io.ringtail.engine.io.ThreadNice;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 final class Compactor {
     private static final long IDLE_MILLIS = 1_000;
     private static final long RETRY_MILLIS = 10_000;
+    /** With a reserve, a task that lacked room is followed by tasks that make room. */
+    private static final long RETRY_FOR_ROOM_MILLIS = 1_000;
     /** A memtable with the deletion of a large collection is written out so many times sooner. */
     private static final int SOONER_TIMES = 10;
 
@@ -63,6 +68,7 @@ final class Compactor {
 
     // Guarded by taskLock.
     private final VoidMembers voidMembers;
+    private final ReclaimPass reclaimPass;
 
     /** The active memtable since it has been seen not to be empty, and when that was. */
     private @Nullable MemtableHandle aging;
@@ -79,6 +85,7 @@ final class Compactor {
         this.store = store;
         this.voidMembers = new VoidMembers(store.compactionOptions(), this::voidsInMemory);
         this.nanos = storeOptions.sources().nanos();
+        this.reclaimPass = new ReclaimPass(store.tableWriter(), nanos);
         this.memtableAgeNanos = TimeUnit.MILLISECONDS.toNanos(storeOptions.memtableAgeMillis());
         this.nextLookNanos = nanos.getAsLong();
         ThreadFactory threads = storeOptions.threads();
@@ -103,15 +110,18 @@ final class Compactor {
         // Never urgent.
         boolean ignored = ThreadNice.yieldToOthers(10);
         long waitMillis = 0;
-        while (await(waitMillis)) {
+        boolean hasFailed = false;
+        while (await(waitMillis, hasFailed)) {
             waitMillis = IDLE_MILLIS;
+            hasFailed = true;
             try {
                 while (!isStopping() && compactOnce(false)) {
                     waitMillis = 0;
                 }
+                hasFailed = false;
             } catch (IOException e) {
                 noteFailure(e);
-                waitMillis = RETRY_MILLIS;
+                waitMillis = retryMillis(e);
             } catch (OutOfMemoryError e) {
                 noteFailure(new IOException("there is not enough memory now", e));
                 waitMillis = RETRY_MILLIS;
@@ -130,18 +140,24 @@ final class Compactor {
         }
         boolean did = false;
         boolean failedNow = false;
+        long waitMillis = IDLE_MILLIS;
         try {
             did = compactOnce(false);
         } catch (IOException e) {
             noteFailure(e);
             failedNow = true;
+            waitMillis = retryMillis(e);
         }
         synchronized (this) {
             woken |= did;
             failed = failedNow;
-            nextLookNanos = nanos.getAsLong() + (failedNow ? RETRY_MILLIS : IDLE_MILLIS) * 1_000_000;
+            nextLookNanos = nanos.getAsLong() + waitMillis * 1_000_000;
         }
         return did;
+    }
+
+    private long retryMillis(IOException e) {
+        return e instanceof DiskFullException && store.pressure() != null ? RETRY_FOR_ROOM_MILLIS : RETRY_MILLIS;
     }
 
     private void noteFailure(IOException e) {
@@ -154,10 +170,10 @@ final class Compactor {
     }
 
     /** Waits to be woken, or for as long as said; false when the compactor is to stop. */
-    private synchronized boolean await(long millis) {
+    private synchronized boolean await(long millis, boolean hasFailed) {
         // After a failure, being woken does not cut the wait short: a full disk would be tried in a loop.
         long deadlineNanos = System.nanoTime() + millis * 1_000_000;
-        while (!stopping && (!woken || millis == RETRY_MILLIS)) {
+        while (!stopping && (!woken || hasFailed)) {
             long left = (deadlineNanos - System.nanoTime()) / 1_000_000;
             if (left <= 0) {
                 break;
@@ -192,6 +208,8 @@ final class Compactor {
     private boolean compactOnce(boolean thorough) throws IOException {
         synchronized (taskLock) {
             rotateWhenOld();
+            // In turns, so that neither starves the other.
+            boolean reclaimed = reclaimOnce();
             View view = store.retainView();
             try {
                 Horizon horizon = store.horizon(view, null);
@@ -200,11 +218,39 @@ final class Compactor {
                         && (thorough ? voidMembers.lookIntoAll(view.tables, horizon) : voidMembers.look(view.tables, horizon))) {
                     task = pick(view, horizon);
                 }
-                return task.isPresent() && execute(task.get(), view, horizon, TokenRanges.NONE, () -> TokenRanges.NONE);
+                return (task.isPresent() && execute(task.get(), view, horizon)) || reclaimed;
             } finally {
                 store.releaseView(view);
             }
         }
+    }
+
+    /** Looks at the next table of a tight disk, and writes it again if that makes room. False when none is due. */
+    private boolean reclaimOnce() throws IOException {
+        DiskPressure pressure = store.pressure();
+        if (pressure == null || !pressure.isOn()) {
+            return false;
+        }
+        View view = store.retainView();
+        try {
+            Sstable table = reclaimPass.next(view.tables, pressure.isShort());
+            if (table == null) {
+                return false;
+            }
+            Horizon horizon = store.horizon(view, null);
+            Optional<CompactionTask> task =
+                    reclaimPass.taskFor(table, view.tables, horizon, pressure.isShort(), pressure.roomForTable());
+            if (task.isPresent() && execute(task.get(), view, horizon)) {
+                pressure.prolong();
+            }
+            return true;
+        } finally {
+            store.releaseView(view);
+        }
+    }
+
+    private boolean execute(CompactionTask task, View view, Horizon horizon) throws IOException {
+        return execute(task, view, horizon, TokenRanges.NONE, () -> TokenRanges.NONE);
     }
 
     private Optional<CompactionTask> pick(View view, Horizon horizon) {
@@ -217,9 +263,18 @@ final class Compactor {
         }
         Optional<CompactionTask> task = CompactionPicker.pick(tables, store.compactionOptions(), horizon, Set.of());
         boolean reads = task.isPresent() && task.get().kind() != CompactionTask.Kind.DROP;
-        return reads && !Collections.disjoint(damaged, task.get().inputIds())
-                ? CompactionPicker.pick(tables, store.compactionOptions(), horizon, damaged)
-                : task;
+        Set<Long> leftOut = new HashSet<>();
+        if (reads && !Collections.disjoint(damaged, task.get().inputIds())) {
+            leftOut.addAll(damaged);
+            task = CompactionPicker.pick(tables, store.compactionOptions(), horizon, leftOut);
+        }
+        DiskPressure pressure = store.pressure();
+        while (pressure != null && task.isPresent() && !pressure.admits(task.get())) {
+            leftOut.addAll(damaged);
+            leftOut.add(Collections.max(task.get().inputs(), Comparator.comparingLong(TableInfo::bytes)).fileId());
+            task = CompactionPicker.pick(tables, store.compactionOptions(), horizon, leftOut);
+        }
+        return task;
     }
 
     /** {@link Store#discardNext}. */

@@ -2,11 +2,14 @@ package io.ringtail.engine;
 
 import io.ringtail.engine.compaction.CompactionResult;
 import io.ringtail.engine.io.ThreadNice;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +75,7 @@ final class Flusher {
 
     /** One flush that is due, for a store without threads; whether there was one. */
     boolean runOnce() {
+        store.lookAtDisk();
         synchronized (this) {
             if (lastFailure != null && nanos.getAsLong() - retryAtNanos < 0) {
                 return false;
@@ -144,11 +148,13 @@ final class Flusher {
         boolean ignored = ThreadNice.yieldToOthers(5);
         while (awaitWork()) {
             try {
+                store.lookAtDisk();
                 store.prepareSpare();
                 maybeShortenLog();
                 finishStart();
                 while (!isStopping() && flushOldest()) {
                     noteFlushed();
+                    store.lookAtDisk();
                 }
             } catch (IOException e) {
                 noteFailure(e);
@@ -238,7 +244,9 @@ final class Flusher {
         long startNanos = nanos.getAsLong();
         List<CompactionResult.Output> outputs;
         try (RecordCursor cursor = flushed.memtable.cursor(0, -1)) {
-            outputs = store.tableWriter().flush(cursor, view.tables, store.horizon(view, flushed));
+            BiPredicate<Key, Record> isDeleted =
+                    store.flushesSparingly() ? view.deletedAfter(flushed) : (_, _) -> false;
+            outputs = store.tableWriter().flush(cursor, view.tables, store.horizon(view, flushed), isDeleted);
         } catch (UncheckedIOException e) {
             // A value that there is no memory for just now: tried again, as any other failure.
             throw e.getCause();

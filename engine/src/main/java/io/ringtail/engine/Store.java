@@ -81,6 +81,10 @@ public final class Store implements Closeable {
     private static final long THROTTLE_NANOS_MAX = 50_000_000;
 
     private final StoreOptions options;
+    /** A log may be from a run that had no reserve, and whose memtables were not made to fit the disk. */
+    private final long replayedMemtableBytes;
+
+    private final @Nullable DiskPressure pressure;
     private final StoreListener listener;
     private final ReentrantLock writeLock = new ReentrantLock();
     private final StoreDirectory directory;
@@ -120,10 +124,13 @@ public final class Store implements Closeable {
     private volatile TombstoneRule tombstoneRule;
 
     @SuppressWarnings("NullAway.Init") // the view is put in place before anything reads it
-    private Store(StoreOptions options, StoreListener listener, StoreDirectory directory, Reclaimer reclaimer)
+    private Store(StoreOptions asked, StoreListener listener, StoreDirectory directory, Reclaimer reclaimer)
             throws IOException {
-        final long startNanos = options.sources().nanos().getAsLong();
-        this.options = options;
+        final long startNanos = asked.sources().nanos().getAsLong();
+        DiskReserve reserve = DiskReserve.of(asked);
+        options = reserve == null ? asked : reserve.fit(asked);
+        replayedMemtableBytes = asked.memtableBytes();
+        pressure = reserve == null ? null : new DiskPressure(this, reserve, options);
         this.listener = listener;
         this.directory = directory;
         this.reclaimer = reclaimer;
@@ -150,7 +157,7 @@ public final class Store implements Closeable {
         List<Sstable> tables = directory.openTables(tableContext);
         tellUnusualFiles(tables);
         view = new View(
-                new MemtableHandle(new Memtable(options.memtableBytes(), writeLock), replayStart()),
+                new MemtableHandle(new Memtable(replayedMemtableBytes, writeLock), replayStart()),
                 List.of(),
                 tables,
                 floors(directory.state()));
@@ -165,13 +172,14 @@ public final class Store implements Closeable {
             throw e;
         }
         notes = new Notes(noted, log);
-        writability = new Writability(log, listener);
+        writability = new Writability(log, listener, reserve);
         replaying = false;
-        if (flusher.flushes() > 0 || !view.full.isEmpty()) {
+        if (flusher.flushes() > 0 || !view.full.isEmpty() || replayedMemtableBytes != options.memtableBytes()) {
             rotateReplayed();
         }
         recoveryNanos = options.sources().nanos().getAsLong() - startNanos;
         tellFullDisk();
+        lookAtDisk();
         flusher.start();
         compactor.start();
     }
@@ -319,7 +327,7 @@ public final class Store implements Closeable {
                 if (replayUnflushed > options.fullMemtablesMax() + REPLAYED_UNFLUSHED_MAX) {
                     throw new IOException(
                             options.directory() + " has no room to write out what the commit log holds, which is more than "
-                                    + (replayUnflushed - 1) + " memtables of " + options.memtableBytes()
+                                    + (replayUnflushed - 1) + " memtables of " + replayedMemtableBytes
                                     + " bytes: make room, or start with the memory limit that it was written with",
                             e);
                 }
@@ -365,10 +373,41 @@ public final class Store implements Closeable {
 
     /** Why writes are refused now, in words fit for a client; null when they are taken. Costs a few volatile reads. */
     public @Nullable String refusal() {
-        if (view.full.size() > options.fullMemtablesMax() + UNFLUSHED_MAX) {
+        return refusal(WriteKind.ADDS, 0);
+    }
+
+    /** The same of one kind of writes. */
+    public @Nullable String refusal(WriteKind kind) {
+        return refusal(kind, 0);
+    }
+
+    /** The same of one write of about so many bytes. */
+    public @Nullable String refusal(WriteKind kind, long bytes) {
+        // Clearing takes no memory, and leaves nothing to write out.
+        int unflushedMax = kind == WriteKind.URGENT && pressure != null ? REPLAYED_UNFLUSHED_MAX : UNFLUSHED_MAX;
+        if (view.full.size() > options.fullMemtablesMax() + unflushedMax) {
             return "MISCONF writes are refused until memory has been written out: the disk does not keep up";
         }
-        return writability.refusal();
+        String refusal = writability.refusal(kind, bytes);
+        return refusal == null && pressure != null && kind.adds() ? pressure.refusalOfLarge(bytes) : refusal;
+    }
+
+    /** Null when the store keeps no reserve. */
+    @Nullable DiskPressure pressure() {
+        return pressure;
+    }
+
+    /** Keeps the reserve, and makes room on a tight disk. Called by the thread that flushes. */
+    void lookAtDisk() {
+        if (pressure == null) {
+            return;
+        }
+        try {
+            pressure.look();
+        } catch (IOException e) {
+            listener.backgroundFailure("keeping the reserve of the disk", e);
+        }
+        writability.tellChange();
     }
 
     /** @param isWhole whether the record has in it all that the active memtable holds of the key */
@@ -547,8 +586,12 @@ public final class Store implements Closeable {
     private void rotateReplayed() {
         writeLock.lock();
         try {
-            if (!view.active.memtable.isEmpty()) {
+            View current = view;
+            if (!current.active.memtable.isEmpty()) {
                 rotate(0);
+            } else if (replayedMemtableBytes != options.memtableBytes()) {
+                Memtable fitting = new Memtable(options.memtableBytes(), writeLock);
+                replaceView(new MemtableHandle(fitting, replayStart()), current.full, current.tables, current.floors);
             }
         } finally {
             writeLock.unlock();
@@ -584,7 +627,8 @@ public final class Store implements Closeable {
             if (fresh != null) {
                 fresh.close();
             }
-            fresh = new Memtable(Math.max(options.memtableBytes(), capacityNeeded), writeLock);
+            long capacity = replaying ? replayedMemtableBytes : options.memtableBytes();
+            fresh = new Memtable(Math.max(capacity, capacityNeeded), writeLock);
         }
         View current = view;
         LogPosition start = replaying ? replayStart() : log.position();
@@ -941,7 +985,12 @@ public final class Store implements Closeable {
     /** Called when a flush has failed: from a certain backlog on, writes are refused until one succeeds. */
     void flushFailed(IOException cause) {
         listener.backgroundFailure("flush", cause);
-        writability.flushFailed(cause, tooManyWait() || directory.beginFailure() != null);
+        writability.flushFailed(cause, tooManyWait(), directory.beginFailure() == null);
+    }
+
+    /** Whether a flush may leave out what later memtables have deleted: its installation syncs their log first. */
+    boolean flushesSparingly() {
+        return !replaying && pressure != null && pressure.isShort();
     }
 
     /** Whether so many memtables wait for their flush that a failing one has writes refused. */

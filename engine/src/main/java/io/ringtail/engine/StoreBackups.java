@@ -163,6 +163,22 @@ public final class StoreBackups {
     }
 
     /**
+     * Deletes the archived log, unless a backup is reading it. The next backup finds the gap. Returns whether there was
+     * any.
+     */
+    synchronized boolean dropArchive() throws IOException {
+        expirePins();
+        if (!pinned.isEmpty() || !files.exists(archive)) {
+            return false;
+        }
+        NavigableMap<Long, Path> segments = ArchivedLog.segments(files, archive);
+        for (Path segment : segments.values()) {
+            files.delete(segment);
+        }
+        return !segments.isEmpty();
+    }
+
+    /**
      * Archives the segments before a position. The caller holds the monitor until its manifest lets them go. A failure
      * does not hold up the flush: the next backup finds the gap.
      */

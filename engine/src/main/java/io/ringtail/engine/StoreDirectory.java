@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * held while it is written, and taken before the store's write lock.
  */
 final class StoreDirectory implements Closeable {
+    static final String TABLES = "tables";
+    static final String LOG = "log";
+
     private static final long ATTRIBUTE_NODE_ID = 1;
     private static final long ATTRIBUTE_INCARNATION = 2;
     private static final long ATTRIBUTE_CLEAN = 3;
@@ -151,11 +154,11 @@ final class StoreDirectory implements Closeable {
     }
 
     Path tables() {
-        return path.resolve("tables");
+        return path.resolve(TABLES);
     }
 
     Path log() {
-        return path.resolve("log");
+        return path.resolve(LOG);
     }
 
     /** Node id and incarnation, as every version of this run carries them. */

@@ -46,6 +46,9 @@ public interface StoreListener {
     /** Writes are refused from now on; {@code reason} is fit for a client. */
     default void refusingWrites(String reason) {}
 
+    /** The disk is full, and the log that was kept for the next backup has been deleted. */
+    default void archiveDropped() {}
+
     /** Writes are taken again. */
     default void takingWrites() {}
 

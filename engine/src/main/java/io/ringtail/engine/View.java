@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +110,20 @@ final class View {
             }
         }
         return false;
+    }
+
+    /**
+     * Whether a memtable other than {@code flushed} has a tombstone that covers a record. A later value does not count:
+     * the log may have only a patch of it, whose base is that record. For one thread.
+     */
+    BiPredicate<Key, Record> deletedAfter(MemtableHandle flushed) {
+        List<MemtableHandle> later = new ArrayList<>(full);
+        later.remove(flushed);
+        later.add(active);
+        Record held = new Record();
+        return (key, record) -> later.stream()
+                .anyMatch(each -> each.memtable.get(key, held, ValuePart.NONE) && held.isTombstone()
+                        && !held.isCollection() && held.covers(record));
     }
 
     private long entriesInMemtables() {

@@ -1,6 +1,7 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
+import io.ringtail.engine.io.DiskFullException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -8,25 +9,32 @@ import org.jspecify.annotations.Nullable;
  * Whether a store takes writes, and why not. Made by the store; safe for concurrent use.
  *
  * <p>Writes are refused while the log cannot be written (for good, once a sync has failed) and while too many memtables
- * wait for a flush that fails. The listener is told when that begins and when it ends.
+ * wait for a flush that fails. A full disk refuses only some {@linkplain WriteKind kinds} of writes. The listener is
+ * told when the refusal of ordinary writes begins and when it ends.
  */
 final class Writability {
+    /** @param takesRemovals whether the flush lacks only room, which removals make */
+    private record FlushRefusal(String reply, boolean takesRemovals) {}
+
     private final CommitLog log;
     private final StoreListener listener;
-    private volatile @Nullable String flushRefusal;
+    private final @Nullable DiskReserve reserve;
+    private volatile @Nullable FlushRefusal flushRefusal;
     private volatile boolean toldRefusing;
 
-    Writability(CommitLog log, StoreListener listener) {
+    Writability(CommitLog log, StoreListener listener, @Nullable DiskReserve reserve) {
+        this.reserve = reserve;
         this.log = log;
         this.listener = listener;
     }
 
     /** The reason, in words fit for a client; null when writes are taken. Costs a few volatile reads. */
-    @Nullable String refusal() {
-        return log.writable() && flushRefusal == null ? null : describe();
+    @Nullable String refusal(WriteKind kind, long bytes) {
+        boolean isWell = log.writable() && flushRefusal == null && (reserve == null || !reserve.isShort());
+        return isWell ? null : describe(kind, bytes);
     }
 
-    private @Nullable String describe() {
+    private @Nullable String describe(WriteKind kind, long bytes) {
         IOException failure = log.failure();
         if (failure != null) {
             return "MISCONF the store is read-only since syncing its commit log failed: " + failure.getMessage();
@@ -35,13 +43,22 @@ final class Writability {
         if (reason != null) {
             return "MISCONF writes are refused until the commit log can be written again: " + reason.getMessage();
         }
-        return flushRefusal;
+        FlushRefusal ofFlush = flushRefusal;
+        if (ofFlush != null && (kind.adds() || !ofFlush.takesRemovals)) {
+            return ofFlush.reply;
+        }
+        return reserve == null ? null : reserve.refusal(kind, bytes);
     }
 
-    /** @param tooMany whether so many memtables wait that writes are to be refused until a flush succeeds */
-    void flushFailed(IOException cause, boolean tooMany) {
-        if (tooMany) {
-            flushRefusal = "MISCONF writes are refused until memory can be written out: " + cause.getMessage();
+    /**
+     * @param tooMany whether so many memtables wait that writes are to be refused until a flush succeeds
+     * @param hasBegun whether the manifest knows of this run. No version may be made before, not even for a removal
+     */
+    void flushFailed(IOException cause, boolean tooMany, boolean hasBegun) {
+        if (tooMany || !hasBegun) {
+            flushRefusal = new FlushRefusal(
+                    "MISCONF writes are refused until memory can be written out: " + cause.getMessage(),
+                    hasBegun && reserve != null && cause instanceof DiskFullException);
         }
         tellChange();
     }
@@ -53,7 +70,7 @@ final class Writability {
 
     /** Tells the listener if it is otherwise than it was told last. */
     void tellChange() {
-        String reason = describe();
+        String reason = describe(WriteKind.ADDS, 0);
         boolean before = toldRefusing;
         toldRefusing = reason != null;
         if (reason != null && !before) {

@@ -58,6 +58,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommitLog implements Closeable {
     private static final long IDLE_NANOS = 1_000_000_000L;
+    /** The size of a segment that has to come out of the reserve of a full disk. */
+    private static final long SEGMENT_BYTES_WHEN_FULL = 256 << 10;
 
     private final FileSystem fileSystem;
     private final Path directory;
@@ -384,7 +386,7 @@ public final class CommitLog implements Closeable {
         try {
             SegmentWriter next = prepared;
             if (next == null) {
-                next = createSegment(Math.max(options.segmentSize(), SegmentWriter.capacityFor(frameSize)));
+                next = createSegment(SegmentWriter.capacityFor(frameSize));
             } else if (!next.hasRoomFor(frameSize)) {
                 next.extend(frameSize);
             }
@@ -410,11 +412,13 @@ public final class CommitLog implements Closeable {
     }
 
     /** Called with the create lock held. */
-    private SegmentWriter createSegment(long capacity) throws IOException {
+    private SegmentWriter createSegment(long neededBytes) throws IOException {
+        long least = Math.max(neededBytes, Math.min(options.segmentSize(), SEGMENT_BYTES_WHEN_FULL));
+        long wanted = Math.max(neededBytes, options.segmentSize());
         // An id is used once, even when making the segment fails.
         long id = ++lastId;
         return SegmentWriter.create(
-                fileSystem, directory, options.storeId(), id, options.salts().getAsLong(), capacity);
+                fileSystem, directory, options.storeId(), id, options.salts().getAsLong(), least, wanted);
     }
 
     /** Makes the next segment ahead of time; that it fails is told, and no failure as long as the current one lasts. */
@@ -434,7 +438,7 @@ public final class CommitLog implements Closeable {
         createLock.lock();
         try {
             if (prepared == null && !stopping) {
-                SegmentWriter made = createSegment(options.segmentSize());
+                SegmentWriter made = createSegment(0);
                 synchronized (stateLock) {
                     prepared = made;
                 }

@@ -51,10 +51,17 @@ final class SegmentWriter {
     /** Makes a durable, empty segment with room for {@code capacity} bytes; leaves nothing behind when that fails. */
     static SegmentWriter create(
             FileSystem fileSystem, Path directory, long storeId, long id, long salt, long capacity) throws IOException {
+        return create(fileSystem, directory, storeId, id, salt, capacity, capacity);
+    }
+
+    /** Likewise, but on a full disk the segment may have room for only {@code least} bytes. */
+    static SegmentWriter create(
+            FileSystem fileSystem, Path directory, long storeId, long id, long salt, long least, long wanted)
+            throws IOException {
         Path path = LogFormat.segmentFile(directory, id);
         WritableFile file = fileSystem.create(path);
         try {
-            file.reserve(capacity);
+            long capacity = file.reserveBetween(least, wanted);
             file.write(ByteBuffer.wrap(LogFormat.segmentStart(storeId, id, salt)));
             file.sync();
             fileSystem.syncDirectory(directory);

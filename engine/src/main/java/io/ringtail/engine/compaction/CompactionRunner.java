@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,20 +77,49 @@ public final class CompactionRunner {
         if (task.kind() == CompactionTask.Kind.DROP) {
             return Optional.of(new CompactionResult(task, List.of(), 0, 0, 0, 0));
         }
-        SetHeaders headers = new SetHeaders(outside, horizon.inMemtables());
-        Purge purge = new Purge(horizon, outside, headers, options.clockSkewMillis(), discarded);
-        List<RecordCursor> cursors = new ArrayList<>();
+        Shadows shadows = task.kind() == CompactionTask.Kind.RECLAIM ? Shadows.of(outside) : Shadows.none();
         try (Outputs outputs = new Outputs(inputs)) {
+            return walk(inputs, purgeOf(outside, horizon, discarded), shadows, outputs) < 0
+                    ? Optional.empty()
+                    : Optional.of(outputs.finish(task, inputs));
+        }
+    }
+
+    /**
+     * The share of a table, by bytes before compression, that {@link CompactionTask.Kind#RECLAIM} would keep. Reads the
+     * whole table and writes nothing. 1 when the pacer was cancelled.
+     */
+    public double keptShare(Sstable table, List<Sstable> outside, Horizon horizon) throws IOException {
+        long[] keptBytes = {0};
+        long readBytes = walk(
+                List.of(table),
+                purgeOf(outside, horizon, TokenRanges.NONE),
+                Shadows.of(outside),
+                (key, record) -> keptBytes[0] += key.size() + record.size());
+        return readBytes <= 0 ? 1 : (double) keptBytes[0] / readBytes;
+    }
+
+    private Purge purgeOf(List<Sstable> outside, Horizon horizon, TokenRanges discarded) {
+        SetHeaders headers = new SetHeaders(outside, horizon.inMemtables());
+        return new Purge(horizon, outside, headers, options.clockSkewMillis(), discarded);
+    }
+
+    /** Takes what is kept of the inputs, in the order of keys. */
+    private interface Sink {
+        void add(Key key, Record record) throws IOException;
+    }
+
+    /** Returns the bytes of keys and records that the merged inputs have; -1 when the pacer was cancelled. */
+    private long walk(List<Sstable> inputs, Purge purge, Shadows shadows, Sink kept) throws IOException {
+        List<RecordCursor> cursors = new ArrayList<>();
+        try {
             for (Sstable input : inputs) {
                 cursors.add(input.cursor());
             }
             try (MergingCursor merged = new MergingCursor(cursors)) {
                 cursors.clear();
-                if (!copy(merged, purge, outputs)) {
-                    return Optional.empty();
-                }
+                return copy(merged, purge, shadows, kept);
             }
-            return Optional.of(outputs.finish(task, inputs));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } catch (OutOfMemoryError e) {
@@ -111,11 +141,18 @@ public final class CompactionRunner {
      */
     public List<CompactionResult.Output> flush(RecordCursor memtable, List<Sstable> tables, Horizon horizon)
             throws IOException {
+        return flush(memtable, tables, horizon, (_, _) -> false);
+    }
+
+    /** @param isDeleted whether a later memtable has deleted a record, which is then left out too */
+    public List<CompactionResult.Output> flush(
+            RecordCursor memtable, List<Sstable> tables, Horizon horizon, BiPredicate<Key, Record> isDeleted)
+            throws IOException {
         Purge purge = new Purge(horizon, tables, SetHeaders.ofFlush(), options.clockSkewMillis(), TokenRanges.NONE);
         try (Outputs outputs = new Outputs(List.of())) {
             while (memtable.next()) {
                 Key key = memtable.key();
-                Record record = purge.apply(key, memtable.record());
+                Record record = isDeleted.test(key, memtable.record()) ? null : purge.apply(key, memtable.record());
                 if (record != null) {
                     outputs.add(key, record);
                 }
@@ -133,18 +170,24 @@ public final class CompactionRunner {
         return new IOException("there is not enough memory now to merge values of this size", e);
     }
 
-    private boolean copy(MergingCursor merged, Purge purge, Outputs outputs) throws IOException {
+    private long copy(MergingCursor merged, Purge purge, Shadows shadows, Sink outputs) throws IOException {
+        long paced = 0;
         long unpaced = 0;
         while (merged.next()) {
             Key key = merged.key();
             unpaced += key.size() + merged.record().size();
             if (unpaced >= PACE_BYTES) {
                 if (!pacer.pace(unpaced)) {
-                    return false;
+                    return -1;
                 }
+                paced += unpaced;
                 unpaced = 0;
             }
-            Record record = purge.apply(key, merged.record());
+            Record visible = shadows.apply(key, merged.record());
+            if (visible == null) {
+                continue;
+            }
+            Record record = purge.apply(key, visible, shadows.isWhole());
             if (purge.owesHeader()) {
                 outputs.add(purge.headerKey(), purge.header());
             }
@@ -152,11 +195,11 @@ public final class CompactionRunner {
                 outputs.add(key, record);
             }
         }
-        return pacer.pace(unpaced);
+        return pacer.pace(unpaced) ? paced + unpaced : -1;
     }
 
     /** The tables a task has written so far. Closing it before {@link #finish} deletes them. */
-    private final class Outputs implements AutoCloseable {
+    private final class Outputs implements Sink, AutoCloseable {
         private final List<CompactionResult.Output> done = new ArrayList<>();
         private final SlicePlan plan;
         private int slice;
@@ -179,7 +222,8 @@ public final class CompactionRunner {
                     options.targetTableBytes());
         }
 
-        void add(Key key, Record record) throws IOException {
+        @Override
+        public void add(Key key, Record record) throws IOException {
             if (writer != null && mustSplitBefore(writer, key, record)) {
                 finishTable(writer);
             }

@@ -18,7 +18,9 @@ public record CompactionTask(Kind kind, int level, List<TableInfo> inputs) {
         /** Too many tables of a level overlap. */
         MERGE,
         /** The input has something in ranges that are not kept any more. */
-        DISCARD
+        DISCARD,
+        /** The disk is tight: the one input is written again without what other tables make void. */
+        RECLAIM
     }
 
     public CompactionTask {

@@ -44,6 +44,8 @@ final class Purge {
     private final Record kept = new Record();
     private final Record expiry = new Record();
     private boolean owesHeader;
+    /** Whether the record at hand includes what the tables outside have of its key. */
+    private boolean includesOutside;
 
     /**
      * @param outside all live tables that are not inputs; the caller keeps them open
@@ -66,6 +68,12 @@ final class Purge {
      * @param key in the order of keys
      */
     @Nullable Record apply(Key key, Record merged) {
+        return apply(key, merged, false);
+    }
+
+    /** @param includesOutside whether the records of the tables outside have been merged into it too */
+    @Nullable Record apply(Key key, Record merged, boolean includesOutside) {
+        this.includesOutside = includesOutside;
         owesHeader = false;
         if (discarded.contains(key)) {
             return null;
@@ -163,6 +171,9 @@ final class Purge {
         long expireAtMillis = record.lastEndMillis();
         if (!isFinal(key, expireAtMillis)) {
             return false;
+        }
+        if (includesOutside) {
+            return true;
         }
         long lastRescue = Horizon.lastHlcOf(expireAtMillis + Math.max(clockSkewMillis, horizon.rule().expiryDriftMillis()));
         for (Sstable table : outside) {

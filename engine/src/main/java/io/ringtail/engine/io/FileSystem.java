@@ -55,6 +55,9 @@ public interface FileSystem {
     /** Bytes that can still be written to the file system that holds {@code directory}. */
     long usableBytes(Path directory) throws IOException;
 
+    /** The size of the file system that holds {@code directory}; {@link Long#MAX_VALUE} if it does not tell. */
+    long totalBytes(Path directory) throws IOException;
+
     /**
      * Takes the exclusive lock of a directory for this process, by a lock file in it.
      *

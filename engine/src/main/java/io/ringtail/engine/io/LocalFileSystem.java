@@ -176,9 +176,20 @@ public final class LocalFileSystem implements FileSystem {
     public long usableBytes(Path directory) throws IOException {
         try {
             FileStore store = Files.getFileStore(directory);
-            return store.getUsableSpace();
+            // A file system without a size, such as ramfs, tells of no free space either.
+            return store.getTotalSpace() > 0 ? store.getUsableSpace() : Long.MAX_VALUE;
         } catch (IOException e) {
             throw typed(directory, "free space of", e, 0);
+        }
+    }
+
+    @Override
+    public long totalBytes(Path directory) throws IOException {
+        try {
+            long total = Files.getFileStore(directory).getTotalSpace();
+            return total > 0 ? total : Long.MAX_VALUE;
+        } catch (IOException e) {
+            throw typed(directory, "size of the file system of", e, 0);
         }
     }
 
@@ -207,8 +218,9 @@ public final class LocalFileSystem implements FileSystem {
                 if (!tryLock(channel)) {
                     throw new DirectoryLockedException(directory, owner(channel));
                 }
-                channel.truncate(0);
-                channel.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"), 0);
+                // In place: on a full disk the block of a truncated file may not be had again.
+                ByteBuffer pid = StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n");
+                channel.truncate(channel.write(pid, 0));
                 return channel;
             } catch (IOException | RuntimeException e) {
                 channel.close();

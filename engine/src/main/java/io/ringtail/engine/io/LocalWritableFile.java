@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A file of the operating system, open for appending. Made by {@link LocalFileSystem}; its user closes it. Confined to
@@ -17,6 +18,8 @@ final class LocalWritableFile implements WritableFile {
     private final FileChannel channel;
     private long position;
     private long reserved;
+    /** Whether a reservation has failed, and may have left a part of its room with the file. */
+    private boolean mayHaveMore;
 
     LocalWritableFile(Path file, FileChannel channel, long position) {
         this.file = file;
@@ -47,7 +50,7 @@ final class LocalWritableFile implements WritableFile {
         }
         try {
             // The channel does nothing when the size stays, but then there may still be reserved room to free.
-            boolean cut = reserved > size && NativeFiles.truncate(file, size) == NativeFiles.OK;
+            boolean cut = (reserved > size || mayHaveMore) && NativeFiles.truncate(file, size) == NativeFiles.OK;
             if (!cut) {
                 channel.truncate(size);
             }
@@ -71,9 +74,22 @@ final class LocalWritableFile implements WritableFile {
                     throw new DiskFullException(file, "reserve " + size + " bytes for");
                 }
             }
-            case NativeFiles.ENOSPC, NativeFiles.EDQUOT -> throw new DiskFullException(
-                    file, "reserve " + size + " bytes for");
+            case NativeFiles.ENOSPC, NativeFiles.EDQUOT -> {
+                mayHaveMore = true;
+                throw new DiskFullException(file, "reserve " + size + " bytes for");
+            }
             default -> throw new DiskFailedException(file, "reserve " + size + " bytes for", "error number " + error);
+        }
+    }
+
+    @Override
+    public void occupy(long size) throws IOException {
+        reserve(size);
+        // Zeros would take no room on a file system that compresses.
+        while (Math.max(position, reserved) < size) {
+            byte[] noise = new byte[(int) Math.min(size - position, 1 << 16)];
+            ThreadLocalRandom.current().nextBytes(noise);
+            write(ByteBuffer.wrap(noise));
         }
     }
 

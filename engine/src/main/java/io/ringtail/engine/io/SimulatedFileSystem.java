@@ -388,6 +388,13 @@ public final class SimulatedFileSystem implements FileSystem {
     }
 
     @Override
+    public long totalBytes(Path directory) {
+        synchronized (lock) {
+            return capacity;
+        }
+    }
+
+    @Override
     public long place(Path directory) {
         synchronized (lock) {
             return place;

@@ -18,6 +18,17 @@ public interface WritableFile extends Closeable {
     /** Reserves room for the file to grow to {@code size} bytes, so that writing them cannot fail for want of space. */
     void reserve(long size) throws IOException;
 
+    /** Reserves {@code wanted} bytes. On a full disk a file may settle for {@code least}. Returns what it has got. */
+    default long reserveBetween(long least, long wanted) throws IOException {
+        reserve(wanted);
+        return wanted;
+    }
+
+    /** Takes so many bytes from the disk, also from one that cannot reserve. The content is undefined afterwards. */
+    default void occupy(long size) throws IOException {
+        reserve(size);
+    }
+
     /** Returns when all that was written before the call would survive a power cut. */
     void sync() throws IOException;
 

@@ -1,0 +1,95 @@
+package io.ringtail.engine;
+
+import io.ringtail.engine.compaction.CompactionTask;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one store does about a tight disk. It flushes early, so that the log goes and deletions get into tables. It
+ * leaves out merges that have no room. And it has the {@link Compactor} reclaim tables one by one.
+ *
+ * <p>The pressure stays on for a while after the disk was tight. Otherwise only the first deletions would give their
+ * room back. Made by the store. Safe for concurrent use; {@link #look} is confined to the thread that flushes.
+ */
+final class DiskPressure {
+    private static final long LINGER_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long FLUSH_NANOS_WHEN_SHORT = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Store store;
+    private final DiskReserve reserve;
+    private final Path directory;
+    private final LongSupplier nanos;
+    private volatile long untilNanos;
+
+    // Confined to the thread that flushes.
+    private long flushedNanos;
+    private long flushedLogBytes;
+
+    DiskPressure(Store store, DiskReserve reserve, StoreOptions options) {
+        this.store = store;
+        this.reserve = reserve;
+        directory = options.directory();
+        nanos = options.sources().nanos();
+        untilNanos = nanos.getAsLong();
+        flushedNanos = untilNanos;
+    }
+
+    boolean isOn() {
+        return isShort() || nanos.getAsLong() - untilNanos < 0;
+    }
+
+    boolean isShort() {
+        return reserve.isShort();
+    }
+
+    void prolong() {
+        untilNanos = nanos.getAsLong() + LINGER_NANOS;
+    }
+
+    long roomForTable() {
+        return reserve.roomForTable();
+    }
+
+    /** Whether an ordinary task has room. If it has not, reclaiming does what it can instead. */
+    boolean admits(CompactionTask task) {
+        if (task.kind() == CompactionTask.Kind.DROP || task.inputBytes() <= reserve.roomForMerge()) {
+            return true;
+        }
+        prolong();
+        return false;
+    }
+
+    /** Why a write that adds so many bytes is refused, though the disk takes smaller ones; null if it is not. */
+    @Nullable
+    String refusalOfLarge(long bytes) {
+        if (!reserve.isTooLarge(bytes)) {
+            return null;
+        }
+        prolong();
+        return "MISCONF the disk is too full for a write of " + bytes + " bytes: no space left on device";
+    }
+
+    void look() throws IOException {
+        StoreStatistics held = store.statistics();
+        reserve.look(directory, held.tableBytes() + Math.max(held.logBytes(), held.memtableBytes()));
+        if (reserve.isTight()) {
+            prolong();
+        }
+        if (isShort() && store.backups().dropArchive()) {
+            store.listener().archiveDropped();
+        }
+        View view = store.view();
+        // The log also grows by notes, while the memtable stays empty.
+        boolean hasNews = held.memtableEntries() > 0 || held.logBytesWritten() != flushedLogBytes;
+        boolean isDue = nanos.getAsLong() - flushedNanos >= (isShort() ? FLUSH_NANOS_WHEN_SHORT : FLUSH_NANOS);
+        if (isOn() && hasNews && isDue && view.full.isEmpty()) {
+            store.rotateIfActive(view.active);
+            flushedNanos = nanos.getAsLong();
+            flushedLogBytes = held.logBytesWritten();
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.ringtail.engine;
+
+/**
+ * What a write does to the size of the store. A full disk refuses the kinds in this order, as its {@link DiskReserve}
+ * runs out. Messages between nodes carry the ordinal.
+ */
+public enum WriteKind {
+    /** May add data. */
+    ADDS,
+    /** May add data, but belongs to a script that has begun by removing, or that is allowed to run without room. */
+    MIXED,
+    /** Deletes, trims or moves data, or sets an expiry. */
+    REMOVES,
+    /** Clears databases, or finishes a write that is committed already. */
+    URGENT;
+
+    private static final WriteKind[] ALL = values();
+
+    /** The kind whose ordinal is in the two lowest bits. */
+    public static WriteKind ofBits(int bits) {
+        return ALL[bits & 3];
+    }
+
+    /** The kind of a write that does both. */
+    public WriteKind and(WriteKind other) {
+        return ordinal() <= other.ordinal() ? this : other;
+    }
+
+    public boolean adds() {
+        return this == ADDS || this == MIXED;
+    }
+}

@@ -1,0 +1,80 @@
+package io.ringtail.engine.compaction;
+
+import io.ringtail.engine.sstable.Sstable;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Goes through the tables of a tight disk, oldest first, and finds those that are worth writing again alone. The counts
+ * of a table do not tell what other tables have deleted of it, so each table is read whole. A rest follows each pass.
+ *
+ * <p>One for each store; confined to the thread that compacts.
+ */
+public final class ReclaimPass {
+    /** The least share of a table that has to go, while the disk is tight and while it is short. */
+    private static final double GAIN_MIN = 0.1;
+
+    private static final double GAIN_MIN_WHEN_SHORT = 0.01;
+    /** The rest as a multiple of the time that a pass has read tables. */
+    private static final int REST = 10;
+
+    private static final int REST_WHEN_SHORT = 2;
+    private static final long REST_NANOS_MIN = 500_000_000;
+
+    private final CompactionRunner runner;
+    private final LongSupplier nanos;
+
+    /** The pass goes on with the file ids above the first, through the second. Equal between passes. */
+    private long doneId;
+
+    private long lastId;
+    private long readNanos;
+    private long endedNanos;
+
+    public ReclaimPass(CompactionRunner runner, LongSupplier nanos) {
+        this.runner = runner;
+        this.nanos = nanos;
+        endedNanos = nanos.getAsLong() - REST_NANOS_MIN;
+    }
+
+    /** The table to look at now; null during a rest. */
+    public @Nullable Sstable next(List<Sstable> tables, boolean isShort) {
+        if (doneId == lastId) {
+            long restNanos = Math.max(REST_NANOS_MIN, readNanos * (isShort ? REST_WHEN_SHORT : REST));
+            if (nanos.getAsLong() - endedNanos < restNanos) {
+                return null;
+            }
+            doneId = -1;
+            lastId = tables.stream().mapToLong(Sstable::fileId).max().orElse(-1);
+            readNanos = 0;
+        }
+        Sstable next = tables.stream()
+                .filter(table -> table.fileId() > doneId && table.fileId() <= lastId && table.damage() == null)
+                .min(Comparator.comparingLong(Sstable::fileId))
+                .orElse(null);
+        doneId = next == null ? lastId : next.fileId();
+        endedNanos = nanos.getAsLong();
+        return next;
+    }
+
+    /**
+     * The task that writes a table again, if enough of it goes and the rest has room.
+     *
+     * @param tables all live tables; the caller keeps them open
+     */
+    public Optional<CompactionTask> taskFor(
+            Sstable table, List<Sstable> tables, Horizon horizon, boolean isShort, long roomBytes) throws IOException {
+        long startNanos = nanos.getAsLong();
+        double kept = runner.keptShare(
+                table, tables.stream().filter(other -> other != table).toList(), horizon);
+        endedNanos = nanos.getAsLong();
+        readNanos += endedNanos - startNanos;
+        return 1 - kept >= (isShort ? GAIN_MIN_WHEN_SHORT : GAIN_MIN) && kept * table.bytes() <= roomBytes
+                ? Optional.of(new CompactionTask(CompactionTask.Kind.RECLAIM, -1, List.of(TableInfo.of(table))))
+                : Optional.empty();
+    }
+}
