@@ -53,6 +53,12 @@ public record Eviction(long bytesMax, Policy policy) {
         }
     }
 
+    /** What Redis' two settings come to. With {@code noeviction} the size limits nothing. */
+    public static Eviction of(long bytesMax, String policyName) {
+        Policy policy = Policy.of(policyName);
+        return policy == Policy.NOEVICTION ? NONE : new Eviction(bytesMax, policy);
+    }
+
     public boolean isOn() {
         return bytesMax > 0;
     }

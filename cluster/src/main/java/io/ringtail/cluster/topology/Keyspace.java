@@ -67,6 +67,10 @@ public record Keyspace(
         return replication.count();
     }
 
+    public Keyspace withEviction(Eviction other) {
+        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, other);
+    }
+
     public Keyspace withReplication(Replication other) {
         return new Keyspace(prefix, other, readLevel, writeLevel, sloppy, conflict, eviction);
     }

@@ -72,11 +72,15 @@ public final class Evictor implements AutoCloseable {
         sizes = node.keySizes();
     }
 
-    /** Begins to work if there is a cache. Does not block. */
+    /** Begins to work if a keyspace has a policy. Does not block. */
     public void look() {
-        if (!caches(node.ring()).isEmpty()) {
+        if (node.ring().topology().keyspaces().stream().anyMatch(Evictor::isFollowed)) {
             chore.wake();
         }
+    }
+
+    private static boolean isFollowed(Keyspace keyspace) {
+        return keyspace.eviction().isOn() || keyspace.eviction().policy().goesByUse();
     }
 
     private List<Keyspace> caches(Ring ring) {
@@ -86,11 +90,13 @@ public final class Evictor implements AutoCloseable {
     private long round() {
         OwnShare share = OwnShare.of(node);
         List<Keyspace> caches = caches(share.ring());
-        followUse(caches);
+        // A policy without a limit evicts nothing, but OBJECT FREQ tells what it counts.
+        followUse(share.ring().topology().keyspaces());
         if (caches.isEmpty()) {
             measured.clear();
+            basis = null;
             publish();
-            return Chore.DONE;
+            return metrics.recentUse == null ? Chore.DONE : LOOK_MILLIS;
         }
         if (isDue(share)) {
             long startNanos = System.nanoTime();

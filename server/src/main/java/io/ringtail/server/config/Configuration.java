@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -27,6 +28,7 @@ public final class Configuration {
 
     private final Map<Setting, String> values = new ConcurrentHashMap<>();
     private final Map<Setting, Ceiling> ceilings = new ConcurrentHashMap<>();
+    private final Set<Setting> changed = ConcurrentHashMap.newKeySet();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final PipedFiles pipes = new PipedFiles();
     private @Nullable ConfigurationFile file;
@@ -121,6 +123,7 @@ public final class Configuration {
             parsed.put(setting, canonical);
         });
         parsed.forEach(this::put);
+        changed.addAll(parsed.keySet());
         for (Listener listener : listeners) {
             if (parsed.containsKey(listener.setting())) {
                 listener.action().accept(this);
@@ -180,6 +183,11 @@ public final class Configuration {
     /** Reads the files that the settings come from. */
     public PipedFiles pipes() {
         return pipes;
+    }
+
+    /** Whether the setting has been given a value since the start. */
+    public boolean wasChanged(Setting setting) {
+        return changed.contains(setting);
     }
 
     /** Whether the value is not the default one. */

@@ -80,6 +80,11 @@ public final class ConfigurationFile {
                 lines.add(line(setting.name(), configuration, setting));
             }
         }
+        // A start takes maxmemory for memory-limit too, but a change of maxmemory is about the data alone.
+        if (!next.text(Settings.MEMORY_LIMIT).equals(configuration.text(Settings.MEMORY_LIMIT))
+                && written.contains(Settings.MAXMEMORY)) {
+            lines.add(line(Settings.MEMORY_LIMIT.name(), configuration, Settings.MEMORY_LIMIT));
+        }
         byte[] after = ConfigurationText.bytes(lines, before);
         if (after.length > ConfigurationText.SIZE_MAX) {
             throw new IOException("it would be too large to be read again; keep the users in an aclfile");

@@ -300,6 +300,18 @@ public final class Settings {
             SettingType.text("PREFIX NAME VALUE ..."),
             "",
             "for keys of a prefix: replication-factor, quorum, read-consistency, write-consistency; several times, or separated by semicolons");
+    public static final Setting MAXMEMORY = changeable(
+            "maxmemory",
+            SettingType.bytes(0, Long.MAX_VALUE),
+            "0",
+            "size of the data beyond which maxmemory-policy evicts keys; at a start also the default of memory-limit");
+    public static final Setting MAXMEMORY_POLICY = changeable(
+            "maxmemory-policy",
+            SettingType.oneOf(
+                    "noeviction", "allkeys-lru", "allkeys-lfu", "allkeys-random",
+                    "volatile-lru", "volatile-lfu", "volatile-random", "volatile-ttl"),
+            "noeviction",
+            "which keys are evicted first; a store that exists takes it only from CONFIG SET");
     public static final Setting READ_TIMEOUT = fixedAtStart(
             "read-timeout",
             SettingType.number(10, 600_000, "MILLISECONDS"),
@@ -385,8 +397,6 @@ public final class Settings {
     public static final Setting DIR = compatible("dir", "", "data-dir, as an absolute path");
     public static final Setting SAVE = compatible("save", "", "no periodic snapshots: every write is logged");
     public static final Setting APPENDONLY = compatible("appendonly", "yes", "every write is logged");
-    public static final Setting MAXMEMORY = compatible("maxmemory", "0", "data are limited by the disk, see memory-limit");
-    public static final Setting MAXMEMORY_POLICY = compatible("maxmemory-policy", "noeviction", "see RT.KEYSPACE");
     public static final Setting CLUSTER_ENABLED = compatible("cluster-enabled", "yes", "told to clients that have come by cluster-client-port; others are told no");
     public static final Setting MASTERAUTH = compatible("masterauth", "", "no node has a master");
     public static final Setting REPLICA_READ_ONLY = compatible("replica-read-only", "yes", "there are no replicas");

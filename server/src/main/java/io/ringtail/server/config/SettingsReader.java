@@ -28,7 +28,6 @@ public final class SettingsReader {
     private final Set<String> withoutEffect = new LinkedHashSet<>();
     private final List<String> remarks = new ArrayList<>();
     private final List<List<String>> users = new ArrayList<>();
-    private long maxmemoryBytes;
     private boolean hasUnixSocket;
     private boolean hasMemoryLimit;
     /** Whether the data directory was given as {@code dir}, which Redis makes its working directory. */
@@ -63,7 +62,7 @@ public final class SettingsReader {
 
     /** Whether the operator has said how much memory there is to use, by whatever name. */
     public boolean saysMemoryLimit() {
-        return hasMemoryLimit || maxmemoryBytes > 0;
+        return hasMemoryLimit || configuration.differs(Settings.MAXMEMORY);
     }
 
     /** Reads a file, and those it includes. */
@@ -181,7 +180,7 @@ public final class SettingsReader {
             if (!taken.equals(value)) {
                 remarks.add(line + ": '" + name + "' is taken as '" + taken + "', the most that there is here");
             }
-            configuration.start(setting.name(), taken);
+            configuration.start(setting.name(), setting == Settings.MAXMEMORY_POLICY ? nearestPolicy(taken) : taken);
         } else {
             checkSwallowsNothing(directive);
             takeFixed(setting, value);
@@ -226,24 +225,27 @@ public final class SettingsReader {
         }
     }
 
-    /** What Redis lets people choose and Ringtail does not. */
-    private void takeFixed(Setting setting, String value) {
-        if (setting == Settings.MAXMEMORY) {
-            maxmemoryBytes = bytes(setting, value);
-        } else if (setting == Settings.MAXMEMORY_POLICY && !value.equalsIgnoreCase("noeviction")) {
-            remarks.add("maxmemory-policy " + value + ": nothing is evicted here unless a keyspace asks for it:"
-                    + " RT.KEYSPACE SET \"\" maxmemory SIZE maxmemory-policy " + value);
-        } else if (setting != Settings.SAVE && !value.equalsIgnoreCase(setting.defaultText())) {
-            // What SAVE wants to be on disk now and then is there at once.
-            withoutEffect.add(setting.name() + " " + value);
+    /** A file may name a policy that only another server has. That has never stopped a start. */
+    private String nearestPolicy(String value) {
+        String policy = value.toLowerCase(Locale.ROOT);
+        if (policy.equals("allkeys-lrm") || policy.equals("volatile-lrm")) {
+            String nearest = policy.replace("-lrm", "-lru");
+            remarks.add("maxmemory-policy " + policy + " is taken as " + nearest + ": reads count as uses too");
+            return nearest;
+        }
+        try {
+            return Settings.MAXMEMORY_POLICY.parse(value);
+        } catch (ConfigurationException e) {
+            remarks.add(e.getMessage() + "; it is taken as noeviction");
+            return Settings.MAXMEMORY_POLICY.defaultText();
         }
     }
 
-    private static long bytes(Setting setting, String value) {
-        try {
-            return SettingType.parseBytes(value);
-        } catch (IllegalArgumentException e) {
-            throw new ConfigurationException("bad value '" + value + "' for '" + setting.name() + "': " + e.getMessage());
+    /** What Redis lets people choose and Ringtail does not. */
+    private void takeFixed(Setting setting, String value) {
+        if (setting != Settings.SAVE && !value.equalsIgnoreCase(setting.defaultText())) {
+            // What SAVE wants to be on disk now and then is there at once.
+            withoutEffect.add(setting.name() + " " + value);
         }
     }
 
@@ -276,10 +278,14 @@ public final class SettingsReader {
 
     /** Sees to what only the whole of it tells. */
     public void finish() {
+        long maxmemoryBytes = configuration.number(Settings.MAXMEMORY);
         if (maxmemoryBytes > 0 && !hasMemoryLimit) {
             long limit = Math.max(maxmemoryBytes, MEMORY_LIMIT_MIN_BYTES);
             configuration.start(Settings.MEMORY_LIMIT.name(), Long.toString(limit));
-            remarks.add("maxmemory is taken as memory-limit, " + (limit >> 20) + "mb: memory for caches and new data; what is more is on disk, and nothing is refused or evicted for it");
+            if (!configuration.differs(Settings.MAXMEMORY_POLICY)) {
+                remarks.add("maxmemory is taken as memory-limit, " + (limit >> 20) + "mb: memory for caches and new"
+                        + " data; what is more is on disk, and nothing is refused or evicted for it");
+            }
         }
         configuration.users(users);
         if (hasUnixSocket && configuration.integer(Settings.PORT) == 0 && !configuration.isTlsOnly()) {

@@ -3,6 +3,7 @@ package io.ringtail.server.data;
 import io.ringtail.cluster.membership.MembershipSettings;
 import io.ringtail.cluster.membership.Seed;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.KeyspaceSyntax;
 import io.ringtail.cluster.topology.Member;
@@ -48,7 +49,7 @@ final class ClusterSettings {
                 configuration.text(Settings.CLUSTER_NAME),
                 self,
                 partitions,
-                keyspaces(configuration),
+                keyspaces(configuration, ConfiguredEviction.of(configuration)),
                 seeds,
                 Set.of());
     }
@@ -57,14 +58,14 @@ final class ClusterSettings {
         return host.equals("localhost") || host.equals("::1") || host.startsWith("127.");
     }
 
-    private static List<Keyspace> keyspaces(Configuration configuration) throws IOException {
+    private static List<Keyspace> keyspaces(Configuration configuration, Eviction eviction) throws IOException {
         try {
             Keyspace others = new Keyspace(
                     "",
                     replication(configuration),
                     ConsistencyLevel.of(configuration.text(Settings.READ_CONSISTENCY)),
                     ConsistencyLevel.of(configuration.text(Settings.WRITE_CONSISTENCY)),
-                    configuration.text(Settings.QUORUM).equals("sloppy"));
+                    configuration.text(Settings.QUORUM).equals("sloppy")).withEviction(eviction);
             List<Keyspace> keyspaces = new ArrayList<>();
             keyspaces.add(others);
             for (String part : configuration.text(Settings.KEYSPACE).split(";", -1)) {

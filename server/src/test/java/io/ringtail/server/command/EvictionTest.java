@@ -173,7 +173,6 @@ class EvictionTest {
 
     @Test
     void evictionHasToBeAskedForByKeyspace() throws IOException {
-        assertThat(client.ask("CONFIG SET maxmemory 1mb")).startsWith("-ERR").contains("RT.KEYSPACE");
         assertThat(client.ask("CONFIG SET maxmemory 0")).isEqualTo("OK");
         assertThat(client.ask("RT.KEYSPACE SET x: maxmemory 1mb")).contains("needs a maxmemory-policy");
         assertThat(client.ask("RT.KEYSPACE SET x: maxmemory 99999999999tb")).contains("is no size");

@@ -179,11 +179,11 @@ class RedisConfTest {
 
     @Test
     void maxmemoryIsMemoryLimitUnlessThatIsGiven() {
-        read("maxmemory 2gb\nmaxmemory-policy allkeys-lru\n");
+        read("maxmemory 2gb\nmaxmemory-policy noeviction\n");
         assertThat(reader.problems()).isEmpty();
         assertThat(reader.saysMemoryLimit()).isTrue();
         assertThat(configuration.number(Settings.MEMORY_LIMIT)).isEqualTo(2L << 30);
-        assertThat(String.join("; ", reader.remarks())).contains("memory-limit, 2048mb", "nothing is evicted");
+        assertThat(String.join("; ", reader.remarks())).contains("memory-limit, 2048mb", "nothing is refused");
 
         Configuration both = new Configuration();
         SettingsReader second = new SettingsReader(both);

@@ -7,6 +7,7 @@ import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
 import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
@@ -37,9 +38,11 @@ final class ConfigCommands {
 
     private final Services services;
     private final InertSettings inert = new InertSettings();
+    private final EvictionSettings eviction;
 
     private ConfigCommands(Services services) {
         this.services = services;
+        eviction = new EvictionSettings(services);
     }
 
     static void register(CommandTable table, Services services) {
@@ -91,7 +94,7 @@ final class ConfigCommands {
             return services.maps().knowsClusters(call.session()) ? "yes" : "no";
         }
         if (setting == Settings.MAXMEMORY) {
-            return Long.toString(services.eviction().bytesMax());
+            return Long.toString(services.maxmemoryBytes());
         }
         return setting == Settings.MAXMEMORY_POLICY
                 ? services.eviction().policy().text()
@@ -101,16 +104,7 @@ final class ConfigCommands {
     /** Redis can change most settings that are fixed here, and programs set them to be sure. */
     private boolean isSoAlready(Call call, String name, String value) {
         Setting setting = Settings.find(name);
-        boolean isEviction = setting == Settings.MAXMEMORY || setting == Settings.MAXMEMORY_POLICY;
-        if (setting == null || setting.secret() || (setting.changeable() && !isEviction)) {
-            return false;
-        }
-        boolean isSo = shown(call, setting).equals(isEviction ? value.toLowerCase(Locale.ROOT) : value);
-        if (!isSo && isEviction) {
-            throw new CommandException("ERR CONFIG SET failed (possibly related to argument '" + name + "') - can't set"
-                    + " immutable config; to evict keys: RT.KEYSPACE SET \"\" maxmemory SIZE maxmemory-policy POLICY");
-        }
-        return isSo;
+        return setting != null && !setting.secret() && !setting.changeable() && shown(call, setting).equals(value);
     }
 
     private static boolean asksFor(Call call, String setting) {
@@ -142,7 +136,19 @@ final class ConfigCommands {
             throw Restart.Reason.WORKER.restart();
         }
         try {
-            inert.change(changes, usesFiles ? security::change : services.configuration()::change);
+            Map<String, String> all = eviction.completed(changes);
+            Eviction wanted = eviction.wanted(all);
+            boolean changesCluster = all.containsKey(Settings.MAXMEMORY.name()) && !wanted.equals(services.eviction());
+            if (changesCluster && !call.execution().mayBlock()) {
+                if (call.session().transaction() != null) {
+                    throw new CommandException("ERR eviction cannot be changed in a transaction");
+                }
+                throw Restart.Reason.WORKER.restart();
+            }
+            inert.change(all, usesFiles ? security::change : services.configuration()::change);
+            if (changesCluster) {
+                eviction.apply(wanted);
+            }
             if (changes.keySet().stream().anyMatch(Security::isSecret)) {
                 security.awaitTold();
             }
@@ -161,6 +167,7 @@ final class ConfigCommands {
         if (file == null) {
             throw new CommandException("ERR The server is running without a config file");
         }
+        eviction.takeOver();
         try {
             services.security().users().rewrite(file);
         } catch (IOException | ConfigurationException e) {

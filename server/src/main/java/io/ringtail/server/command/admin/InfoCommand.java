@@ -223,8 +223,8 @@ final class InfoCommand {
                 .add("memory_limit", services.configuration().text(Settings.MEMORY_LIMIT))
                 .add("total_system_memory", systemMemory())
                 .add("total_system_memory_human", human(systemMemory()))
-                .add("maxmemory", services.eviction().bytesMax())
-                .add("maxmemory_human", human(services.eviction().bytesMax()))
+                .add("maxmemory", services.maxmemoryBytes())
+                .add("maxmemory_human", human(services.maxmemoryBytes()))
                 .add("maxmemory_policy", services.eviction().policy().text())
                 // Deleted data leave the disk by compaction. No object waits to be freed.
                 .add("lazyfree_pending_objects", 0)

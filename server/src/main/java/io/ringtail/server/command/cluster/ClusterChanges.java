@@ -4,11 +4,11 @@ import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.server.command.CommandException;
 
 /** What became of a change of the topology, as commands answer it. Pure. */
-final class ClusterChanges {
+public final class ClusterChanges {
     private ClusterChanges() {}
 
     /** @throws CommandException when the change was not made, or may not have been */
-    static void throwUnlessDecided(ChangeOutcome outcome) {
+    public static void throwUnlessDecided(ChangeOutcome outcome) {
         switch (outcome) {
             case ChangeOutcome.Decided decided -> {}
             case ChangeOutcome.Refused refused -> throw new CommandException("ERR " + refused.reason());

@@ -5,6 +5,7 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.config.Configuration;
+import io.ringtail.server.config.Settings;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.LatencyHistogram;
@@ -62,6 +63,14 @@ public record Services(
     public Eviction eviction() {
         ClusterView cluster = data.cluster();
         return cluster == null ? Eviction.NONE : cluster.node().ring().topology().keyspaces().getFirst().eviction();
+    }
+
+    /** What {@code maxmemory} is said to be: the limit in force, or else a size that a command has set ahead. */
+    public long maxmemoryBytes() {
+        Eviction now = eviction();
+        return now.equals(Eviction.NONE) && configuration.wasChanged(Settings.MAXMEMORY)
+                ? configuration.number(Settings.MAXMEMORY)
+                : now.bytesMax();
     }
 
     /** How long the commands that read or write data have run. */
