@@ -199,6 +199,16 @@ public final class KeyWatch {
         } catch (IOException e) {
             listener.failed(e);
         }
+        // So the listener hears of the expiry wholly before or after a command that writes the key.
+        store.writeLock().lock();
+        try {
+            report(key, due, record, isHeld);
+        } finally {
+            store.writeLock().unlock();
+        }
+    }
+
+    private void report(Key key, Deadline due, Record record, boolean isHeld) {
         synchronized (this) {
             if (!deadlines.remove(due)) {
                 // A write has come in between, and has dealt with it.

@@ -3,6 +3,7 @@ package io.ringtail.server.command;
 import io.ringtail.server.session.Topic;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What the handlers of one attempt have published, keyspace notifications included. Like changes, messages are staged:
@@ -40,12 +41,15 @@ public final class StagedMessages {
 
     public void add(KeyEvent event, int database, byte[] key) {
         if (flags.indexOf('K') >= 0) {
-            String channel = "__keyspace@" + database + "__:" + Topic.text(key);
-            add(new Message(new Topic(Topic.Kind.CHANNEL, channel), Topic.bytes(event.title())));
+            add(new Message(channelOfKey(database, key), Topic.bytes(event.title())));
         }
         if (flags.indexOf('E') >= 0) {
             add(new Message(new Topic(Topic.Kind.CHANNEL, "__keyevent@" + database + "__:" + event.title()), key));
         }
+    }
+
+    public static Topic channelOfKey(int database, byte[] key) {
+        return new Topic(Topic.Kind.CHANNEL, "__keyspace@" + database + "__:" + Topic.text(key));
     }
 
     public void add(Message message) {
@@ -58,6 +62,10 @@ public final class StagedMessages {
 
     public int count() {
         return messages.size();
+    }
+
+    public boolean any(Predicate<Message> wanted) {
+        return messages.stream().anyMatch(wanted);
     }
 
     /** Takes away all but the first so many. */

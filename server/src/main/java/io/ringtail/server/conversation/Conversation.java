@@ -318,6 +318,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
     /** Runs requests until there are no more, or one has to wait, or the turn's replies are many enough. */
     private void serve() {
         joinTurn();
+        context.post.inbox.drain();
         if (session.isAuthenticated() != authenticatedLimits || authenticatedLimits) {
             readLimits();
         }
@@ -1088,7 +1089,7 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
         } else if (pushedBytes.addAndGet(encoded.length) > MAX_PUSHED_BYTES) {
             wire.close();
         } else {
-            EventLoopLoop.execute(context.loop, () -> {
+            context.post.inbox.add(() -> {
                 pushedBytes.addAndGet(-encoded.length);
                 pushHere(encoded);
             });

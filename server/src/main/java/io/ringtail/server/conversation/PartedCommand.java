@@ -61,12 +61,16 @@ final class PartedCommand {
         }
         replies = new byte[next.size()][];
         missing = next.size();
-        for (int i = 0; i < next.size(); i++) {
-            begin(next.get(i), i);
+        // Parts that run at the same time would be heard in any order.
+        int together = context.services.messaging().mayHearCommands() ? 1 : next.size();
+        for (int i = 0; i < together; i++) {
+            begin(next, i, together);
         }
     }
 
-    private void begin(Parts.Part part, int index) {
+    /** @param together how many parts run at the same time */
+    private void begin(List<Parts.Part> all, int index, int together) {
+        Parts.Part part = all.get(index);
         Request request = part.transaction() ? Dispatcher.EXEC : part.requests().getFirst();
         SideRun run = new SideRun(context, client.peer(), part.database(), client.protocolVersion(), new SideRun.Task() {
             @Override
@@ -85,6 +89,8 @@ final class PartedCommand {
                 if (--missing == 0) {
                     // Not from within a turn's end, which goes over the connections that have answered.
                     context.loop.execute(PartedCommand.this::goOn);
+                } else if (index + together < all.size()) {
+                    context.loop.execute(() -> begin(all, index + together, together));
                 }
             }
         });

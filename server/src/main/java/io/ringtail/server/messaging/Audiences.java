@@ -3,6 +3,8 @@ package io.ringtail.server.messaging;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.node.Announcer;
+import io.ringtail.engine.record.Key;
+import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.config.EventFlags;
 import io.ringtail.server.session.Topic;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Who listens to what in the whole cluster: this node's clients, and what the other nodes have announced of theirs.
@@ -24,6 +27,12 @@ final class Audiences {
     static final long HERE = 0;
 
     private static final String EVENT_CHANNELS = "__key";
+    private static final String CHANNELS_BY_EVENT = "__keyevent@";
+
+    /** The letters and the channels that stand for no event of a client's command. */
+    private static final String OTHER_FLAGS = "KExe";
+
+    private static final List<String> OTHER_EVENTS = List.of(":expired", ":hexpired", ":evicted");
     private static final Topic.Kind[] KINDS = Topic.Kind.values();
 
     private final Map<Topic.Kind, Map<String, Audience>> byKind = new EnumMap<>(Topic.Kind.class);
@@ -38,6 +47,10 @@ final class Audiences {
     private long bytes;
     private int eventTopics;
     private volatile String eventFlags = "";
+    private volatile boolean wantsCommandEvents;
+
+    /** Topics that may hear events of commands on any key. Changed under the monitor. */
+    private final AtomicInteger anyKeyTopics = new AtomicInteger();
 
     /** @param bytesMax beyond which topics of other members are not kept */
     Audiences(long bytesMax) {
@@ -77,6 +90,27 @@ final class Audiences {
         return eventFlags;
     }
 
+    /** Whether {@code expired} or {@code hexpired} events are made. */
+    boolean hearsExpiries() {
+        return eventFlags.indexOf('x') >= 0 || eventFlags.indexOf('h') >= 0;
+    }
+
+    /** False if it is certain that nobody hears an event of any command. */
+    boolean mayHearCommands() {
+        return wantsCommandEvents;
+    }
+
+    /** False if it is certain that nobody hears the events of commands on a key. */
+    boolean mayHearCommands(Key key) {
+        if (!wantsCommandEvents) {
+            return false;
+        }
+        String flags = eventFlags;
+        return (flags.indexOf('E') >= 0 && anyKeyTopics.get() > 0)
+                || (flags.indexOf('K') >= 0
+                        && !reached(StagedMessages.channelOfKey(key.database(), key.userKey())).isEmpty());
+    }
+
     Set<Long> knownMembers() {
         return known;
     }
@@ -106,18 +140,23 @@ final class Audiences {
         all.compute(topic.name(), (_, _) -> isGone ? null : after);
         int grown = (isGone ? 0 : 1) - (before == null ? 0 : 1);
         bytes += (long) grown * topic.heapBytes();
-        boolean hears = mayHearEvents(topic);
+        boolean hears = mayMatch(topic, EVENT_CHANNELS);
+        if (mayMatch(topic, CHANNELS_BY_EVENT) && OTHER_EVENTS.stream().noneMatch(topic.name()::endsWith)) {
+            anyKeyTopics.addAndGet(grown);
+        }
         eventTopics += hears ? grown : 0;
         if (hears || topic.kind() == Topic.Kind.EVENT_FLAGS) {
             String flags = EventFlags.spelt(String.join("", of(Topic.Kind.EVENT_FLAGS).keySet()));
             eventFlags = eventTopics > 0 && (flags.contains("K") || flags.contains("E")) ? flags : "";
+            wantsCommandEvents = eventFlags.chars().anyMatch(flag -> OTHER_FLAGS.indexOf(flag) < 0);
         }
     }
 
-    private static boolean mayHearEvents(Topic topic) {
+    /** Whether a topic may hear channels that begin with a prefix. */
+    private static boolean mayMatch(Topic topic, String prefix) {
         boolean isPattern = topic.kind() == Topic.Kind.PATTERN;
-        for (int i = 0; i < Math.min(topic.name().length(), EVENT_CHANNELS.length()); i++) {
-            if (topic.name().charAt(i) != EVENT_CHANNELS.charAt(i)) {
+        for (int i = 0; i < Math.min(topic.name().length(), prefix.length()); i++) {
+            if (topic.name().charAt(i) != prefix.charAt(i)) {
                 return isPattern && "*?[\\".indexOf(topic.name().charAt(i)) >= 0;
             }
         }

@@ -2,17 +2,18 @@ package io.ringtail.server.messaging;
 
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
-import io.ringtail.cluster.ring.Ring;
-import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.watch.KeyWatch;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Message;
 import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.session.Topic;
+import io.ringtail.server.session.Tracker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,6 +39,8 @@ final class KeyChanges implements KeyWatch.Listener {
     /** Stands for all keys. Other bodies are a version, or 8 bytes of an expiry time. */
     private static final Message EVERYTHING = new Message(new Topic(Topic.Kind.KEY_PREFIX, ""), new byte[0]);
 
+    private static final byte[] NO_VERSION = new byte[16];
+
     private final Messaging messaging;
     private final DataLoop links;
     private final ClusterNode node;
@@ -60,7 +63,7 @@ final class KeyChanges implements KeyWatch.Listener {
     /** Starts or stops watching, as the audiences are now. */
     synchronized void followAudiences() {
         KeyWatch running = watch;
-        if (!isClosed && (isTracked() || messaging.eventFlags().indexOf(KeyEvent.EXPIRED.kind()) >= 0)) {
+        if (!isClosed && (messaging.isTracked() || messaging.eventFlags().indexOf(KeyEvent.EXPIRED.kind()) >= 0)) {
             wantedNanos = System.nanoTime();
             if (running == null) {
                 running = node.watch(links.loop(), Messaging.TABLE_BYTES_MAX, this);
@@ -95,13 +98,10 @@ final class KeyChanges implements KeyWatch.Listener {
         }
     }
 
-    private boolean isTracked() {
-        return !messaging.audiences.of(Topic.Kind.KEY_PREFIX).isEmpty();
-    }
-
     @Override
     public void changed(Key key, long hlc, long actor) {
-        if (isTracked()) {
+        messaging.expiries().changed(key);
+        if (messaging.isTracked()) {
             Topic topic = Topic.of(Topic.Kind.KEY_PREFIX, key.userKey());
             invalidate(topic, hlc, actor);
             send(new Message(topic, ByteBuffer.allocate(16).putLong(hlc).putLong(actor).array()));
@@ -120,30 +120,35 @@ final class KeyChanges implements KeyWatch.Listener {
 
     @Override
     public void expired(Key key, long endMillis, boolean isWhole) {
-        if (isTracked()) {
+        if (messaging.isTracked()) {
             Topic topic = Topic.of(Topic.Kind.KEY_PREFIX, key.userKey());
             invalidate(topic, 0, 0);
             send(new Message(topic, ByteBuffer.allocate(8).putLong(endMillis).array()));
         }
         StagedMessages events = new StagedMessages();
         events.begin(messaging.eventFlags());
-        if (isWhole && events.wants(KeyEvent.EXPIRED) && isFirstReplica(key)) {
+        if (isWhole && events.wants(KeyEvent.EXPIRED) && messaging.expiries().reporter(key) == node.selfId()) {
             events.add(KeyEvent.EXPIRED, key.database(), key.userKey());
-            messaging.offices.getFirst().publish(events.take(), null);
+            messaging.expiries().add(key, events.take());
         }
     }
 
-    /** Of those that are up. */
-    private boolean isFirstReplica(Key key) {
-        Ring ring = node.ring();
-        Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
-        for (int index : ring.replicas(keyspace, key.token()).preference()) {
-            long memberId = ring.topology().members().get(index).id();
-            if (!node.liveness().isDown(memberId)) {
-                return memberId == node.selfId();
-            }
+    /**
+     * A command of this node has written keys. Their invalidations are ahead of all that follows its reply.
+     *
+     * @param author the command's client, if it has asked for {@code NOLOOP}
+     * @param group waits until the nodes of tracking clients have the invalidations
+     */
+    void written(Set<Topic> keys, boolean hasCleared, @Nullable Tracker author, PostOffice office, WriteGroup group) {
+        if (hasCleared) {
+            messaging.tracking().invalidateAll();
+            office.sendAbroad(EVERYTHING, messaging.audiences.reached(EVERYTHING.topic()), group);
         }
-        return false;
+        for (Topic key : keys) {
+            messaging.tracking().invalidateFor(key.name(), author);
+            office.sendAbroad(new Message(key, NO_VERSION), messaging.audiences.reached(key), group);
+        }
+        messaging.tracking().flush();
     }
 
     @Override
@@ -171,10 +176,10 @@ final class KeyChanges implements KeyWatch.Listener {
         Message change;
         while ((change = unsent.poll()) != null) {
             unsentBytes.addAndGet(-change.heapBytes());
-            office.sendAbroad(change, messaging.audiences.reached(change.topic()));
+            office.sendAbroad(change, messaging.audiences.reached(change.topic()), null);
         }
         if (hasDropped.get() && hasDropped.getAndSet(false)) {
-            office.sendAbroad(EVERYTHING, messaging.audiences.reached(EVERYTHING.topic()));
+            office.sendAbroad(EVERYTHING, messaging.audiences.reached(EVERYTHING.topic()), null);
         }
     }
 

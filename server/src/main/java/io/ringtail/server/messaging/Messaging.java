@@ -4,9 +4,9 @@ import io.netty.channel.EventLoop;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.DataLoop;
+import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
-import io.ringtail.server.command.Message;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.session.Session;
@@ -44,10 +44,11 @@ public final class Messaging {
     /** Guarded by this. */
     private String ownFlags = "";
 
-    /** Both are there from the first loop on, if the data are those of a node. */
+    /** These are there from the first loop on, if the data are those of a node. */
     private volatile @Nullable OtherNodes others;
 
     private volatile @Nullable KeyChanges changes;
+    private volatile @Nullable ExpiryEvents expiries;
 
     public Messaging(Configuration configuration, Sessions sessions) {
         this.sessions = sessions;
@@ -74,6 +75,7 @@ public final class Messaging {
         offices.add(office);
         if (links != null) {
             if (others == null) {
+                expiries = new ExpiryEvents(this, office, links);
                 changes = new KeyChanges(this, links);
                 others = new OtherNodes(this, sessions, links);
             }
@@ -96,6 +98,10 @@ public final class Messaging {
         return Objects.requireNonNull(changes);
     }
 
+    ExpiryEvents expiries() {
+        return Objects.requireNonNull(expiries);
+    }
+
     long latestHlc() {
         return others == null ? 0 : others.node.clock().nowHlc();
     }
@@ -114,10 +120,14 @@ public final class Messaging {
     }
 
     void endTurn(PostOffice office) {
-        tracking.endTurn();
+        tracking.flush();
         if (changes != null) {
             changes.endTurn(office);
         }
+    }
+
+    boolean areAllUpgraded() {
+        return others == null || others.tooOld() == null;
     }
 
     /** Throws while a member is up that knows neither messages nor scripts. */
@@ -197,9 +207,19 @@ public final class Messaging {
         return offices.get(client.loopIndex()).isCongested();
     }
 
-    /** Publishes what a command has staged, once it is committed. */
-    public void publish(Session client, List<Message> messages) {
-        offices.get(client.loopIndex()).publish(messages, client.state().unsettled.writesInTurn());
+    /** Whether a client of any node tracks keys. */
+    public boolean isTracked() {
+        return !audiences.of(Topic.Kind.KEY_PREFIX).isEmpty();
+    }
+
+    /** False if it is certain that nobody hears an event of any command. */
+    public boolean mayHearCommands() {
+        return audiences.mayHearCommands();
+    }
+
+    /** False if it is certain that nobody hears the events of commands on a key. */
+    public boolean mayHearCommands(Key key) {
+        return audiences.mayHearCommands(key);
     }
 
     /** How many clients of the cluster get a message on a channel. */

@@ -4,6 +4,8 @@ import io.netty.channel.EventLoop;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.Member;
@@ -12,18 +14,18 @@ import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.server.command.Message;
 import io.ringtail.server.loop.EventLoopLoop;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One event loop's part in publishing: passes messages to its own subscribers, to the other loops and to other nodes.
  * Confined to the loop, except {@link #publish}.
  *
- * <p>Invariant: the messages of one loop leave it in the order of their commits. Each waits until the writes of its
- * command have their quorums, so a subscriber that reads a key finds what it was told of.
+ * <p>Invariant: when {@link #publish} returns, a message is ahead of all later ones at this node's subscribers. The
+ * same holds at another node when that has answered.
  */
 public final class PostOffice {
     /** Bytes of a node's messages that wait for a quorum or for a loop. Beyond the first bound publishers wait. */
@@ -32,8 +34,7 @@ public final class PostOffice {
     private static final long BACKLOG_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
     private static final int TICK_MILLIS = 100;
 
-    private record Committed(List<Message> messages, long bytes, @Nullable WriteGroup writes) {}
-
+    public final Inbox inbox;
     final Subscribers subscribers = new Subscribers();
 
     private final Messaging messaging;
@@ -41,7 +42,6 @@ public final class PostOffice {
     private final EventLoop loop;
     private final Runnable beginTurn;
     private final @Nullable DataLoop links;
-    private final ArrayDeque<Committed> awaitingQuorum = new ArrayDeque<>();
     private final Map<Long, Mailbag> bags = new HashMap<>();
     private long published;
     private boolean hasMail;
@@ -52,6 +52,7 @@ public final class PostOffice {
         this.loop = loop;
         this.beginTurn = beginTurn;
         this.links = links;
+        inbox = new Inbox(loop);
         if (links != null) {
             links.serve(MessageType.PUBLISH, this::received);
             links.whenLinkChanges(memberId -> {
@@ -65,6 +66,11 @@ public final class PostOffice {
     /** See {@link Session#loopIndex}. */
     public int index() {
         return index;
+    }
+
+    /** From any thread. */
+    void execute(Runnable task) {
+        EventLoopLoop.execute(loop, task);
     }
 
     /** Has a turn end soon. From any thread. */
@@ -85,25 +91,25 @@ public final class PostOffice {
         return messaging.backlogBytes.get() > CONGESTED_BYTES;
     }
 
-    /** @param writes of the messages' command; null off the loop */
-    void publish(List<Message> messages, @Nullable WriteGroup writes) {
+    /** @param group waits until the nodes of the subscribers have the messages; null off the loop */
+    void publish(List<Message> messages, @Nullable WriteGroup group) {
         boolean isHere = loop.inEventLoop();
-        if (isHere && awaitingQuorum.isEmpty() && (writes == null || writes.isDone())) {
-            messages.forEach(this::route);
-            return;
-        }
-        Committed committed = new Committed(messages, messages.stream().mapToLong(Message::heapBytes).sum(), writes);
-        if (!admits(committed.bytes, messages.size())) {
-            return;
-        }
-        if (isHere) {
-            enqueue(committed);
-        } else {
-            EventLoopLoop.execute(loop, () -> enqueue(committed));
+        for (Message message : messages) {
+            List<Audience> reached = messaging.audiences.reached(message.topic());
+            deliver(message, reached);
+            if (isHere) {
+                sendAbroad(message, reached, group);
+            } else if (links != null && admits(message.heapBytes(), 1)) {
+                execute(() -> {
+                    messaging.backlogBytes.addAndGet(-message.heapBytes());
+                    sendAbroad(message, reached, null);
+                });
+            }
         }
     }
 
-    private boolean admits(long bytes, int count) {
+    /** Counts messages as backlog, or as dropped if there is too much of it. The caller takes the bytes off again. */
+    boolean admits(long bytes, int count) {
         if (messaging.backlogBytes.get() > BACKLOG_BYTES_MAX) {
             messaging.dropped.add(count);
             return false;
@@ -112,34 +118,8 @@ public final class PostOffice {
         return true;
     }
 
-    private void enqueue(Committed committed) {
-        awaitingQuorum.add(committed);
-        if (awaitingQuorum.size() == 1) {
-            routeSettled();
-        }
-    }
-
-    private void routeSettled() {
-        Committed first;
-        while ((first = awaitingQuorum.peek()) != null) {
-            if (first.writes != null && !first.writes.isDone()) {
-                first.writes.whenDone(this::routeSettled);
-                return;
-            }
-            awaitingQuorum.remove();
-            messaging.backlogBytes.addAndGet(-first.bytes);
-            first.messages.forEach(this::route);
-        }
-    }
-
-    private void route(Message message) {
-        List<Audience> reached = messaging.audiences.reached(message.topic());
-        deliver(message, reached);
-        sendAbroad(message, reached);
-    }
-
     /** To the nodes that listen, and to those that have not said yet what they listen to. */
-    void sendAbroad(Message message, List<Audience> reached) {
+    void sendAbroad(Message message, List<Audience> reached, @Nullable WriteGroup group) {
         if (links == null) {
             return;
         }
@@ -147,17 +127,51 @@ public final class PostOffice {
         for (Audience audience : reached) {
             for (long memberId : audience.memberIds) {
                 if (memberId != Audiences.HERE) {
-                    bag(links, memberId).add(message, published);
+                    bag(links, memberId).add(message, published, group);
                 }
             }
         }
         for (Member member : links.node().ring().topology().members()) {
             if (member.id() != links.node().selfId() && !messaging.audiences.knownMembers().contains(member.id())) {
-                bag(links, member.id()).add(message, published);
+                bag(links, member.id()).add(message, published, null);
             }
         }
         if (hasMail) {
             beginTurn.run();
+        }
+    }
+
+    /** Has a group wait until the events of expiries that a member has noticed so far have arrived. */
+    void awaitExpiryEvents(long memberId, WriteGroup group) {
+        DataLoop over = Objects.requireNonNull(links);
+        group.began();
+        if (memberId == over.node().selfId()) {
+            messaging.expiries().whenDelivered(() -> execute(group::ended));
+        } else {
+            execute(() -> askAfterExpiries(over, memberId, group));
+        }
+    }
+
+    private static void askAfterExpiries(DataLoop over, long memberId, WriteGroup group) {
+        // The member has to get the writes first: a write over an expired key makes it notice the expiry.
+        over.quorums().endTurn();
+        MessageWriter out = Calls.begin(new MessageWriter(), MessageType.PUBLISH).writeByte(Mailbag.AFTER_EXPIRIES);
+        Calls.Callback answer = new Calls.Callback() {
+            @Override
+            public void replied(long member, MessageType type, MessageReader body) {
+                group.ended();
+            }
+
+            @Override
+            public void failed(long member, boolean timedOut) {
+                group.ended();
+            }
+        };
+        boolean isAsked = over.reaches(memberId)
+                && over.calls().version(memberId) >= ProtocolVersion.MESSAGES
+                && over.calls().send(memberId, out, Mailbag.patienceMillis(over), answer);
+        if (!isAsked) {
+            group.ended();
         }
     }
 
@@ -171,10 +185,11 @@ public final class PostOffice {
             return;
         }
         for (PostOffice office : messaging.offices) {
-            if (office == this) {
-                subscribers.deliver(message, reached);
+            if (office.loop.inEventLoop()) {
+                office.inbox.drain();
+                office.subscribers.deliver(message, reached);
             } else if (!office.subscribers.isEmpty() && admits(message.heapBytes(), 1)) {
-                EventLoopLoop.execute(office.loop, () -> {
+                office.inbox.add(() -> {
                     messaging.backlogBytes.addAndGet(-message.heapBytes());
                     office.subscribers.deliver(message, reached);
                 });
@@ -183,7 +198,8 @@ public final class PostOffice {
     }
 
     private void received(ReplyPath from, long id, MessageReader in) {
-        if ((in.readByte() & Mailbag.AFTER_LOSS) != 0) {
+        int flags = in.readByte();
+        if ((flags & Mailbag.AFTER_LOSS) != 0) {
             messaging.tracking().invalidateAll();
         }
         while (in.remaining() > 0) {
@@ -195,7 +211,10 @@ public final class PostOffice {
                 case PATTERN, EVENT_FLAGS -> throw new MalformedMessageException("a message without a channel");
             }
         }
-        if (id != 0) {
+        if (id != 0 && (flags & Mailbag.AFTER_EXPIRIES) != 0) {
+            messaging.expiries().whenDelivered(() -> execute(() -> acknowledge(from, id)));
+        } else if (id != 0) {
+            messaging.tracking().flush();
             acknowledge(from, id);
         }
     }
@@ -212,15 +231,20 @@ public final class PostOffice {
     /** Called before the turn's requests go to other nodes, and its replies to clients. */
     public void endTurn() {
         messaging.endTurn(this);
-        if (hasMail) {
+        while (hasMail) {
             hasMail = false;
-            bags.values().forEach(Mailbag::send);
+            sendAll();
         }
+    }
+
+    /** A client that stops waiting may publish, and so add mail or a bag. */
+    private void sendAll() {
+        List.copyOf(bags.values()).forEach(Mailbag::send);
     }
 
     private void tick(DataLoop over) {
         over.loop().schedule(() -> tick(over), TICK_MILLIS);
-        bags.values().forEach(Mailbag::send);
+        sendAll();
         Topology topology = over.node().ring().topology();
         bags.entrySet().removeIf(bag -> bag.getValue().isIdle() && topology.indexOf(bag.getKey()) < 0);
     }

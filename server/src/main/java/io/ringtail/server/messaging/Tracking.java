@@ -143,6 +143,11 @@ public final class Tracking {
     synchronized void invalidate(String key, long ownHlc) {
         Map.Entry<Long, OwnWrites> own = ownWrites.lowerEntry(ownHlc);
         Tracker author = own != null && ownHlc <= own.getValue().throughHlc ? own.getValue().author : null;
+        invalidateFor(key, author);
+    }
+
+    /** @param author a {@code NOLOOP} client that has made the change, and is not told */
+    synchronized void invalidateFor(String key, @Nullable Tracker author) {
         tellReaders(key, author);
         for (Tracker tracker : broadcasting) {
             // The prefixes of a client do not overlap, so only the one just before the key can match.
@@ -204,20 +209,21 @@ public final class Tracking {
         }
     }
 
-    void endTurn() {
+    /** Pushes the invalidations that were gathered. They are ahead of all later messages when it returns. */
+    void flush() {
         if (hasUnsent) {
             sendUnsent();
         }
     }
 
     private synchronized void sendUnsent() {
-        hasUnsent = false;
         if (owesAll) {
             owesAll = false;
             byClientId.values().forEach(tracker -> send(tracker, null));
         }
         unsent.forEach((broadcast, keys) -> send(broadcast.to, keys));
         unsent.clear();
+        hasUnsent = false;
     }
 
     private void send(Tracker tracker, @Nullable Collection<String> keys) {
@@ -229,6 +235,7 @@ public final class Tracking {
                 tracker.session.connection().push(Pushes.brokenRedirect(redirect));
             }
         } else if (to.protocolVersion() == 3 || (redirect != 0 && to.isSubscribed())) {
+            messaging.offices.get(to.loopIndex()).inbox.drain();
             to.connection().push(Pushes.invalidation(to.protocolVersion(), keys));
         }
     }

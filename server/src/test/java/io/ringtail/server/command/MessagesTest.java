@@ -159,14 +159,7 @@ class MessagesTest {
         try (RealRedis redis = RealRedis.start(directory)) {
             List<String> expected = readUntil(afterEvents(redis.port(), redis.port()), "{e}m\" \"del");
             assertThat(readUntil(afterEvents(alone.port(0), alone.port(0)), "{e}m\" \"del")).isEqualTo(expected);
-            // Two nodes run the commands, and their messages may overtake each other.
-            RespSocket listener = afterEvents(cluster.port(0), cluster.port(1));
-            List<String> heard = new ArrayList<>();
-            while (heard.size() < expected.size() + 2) {
-                heard.add(listener.read());
-            }
-            heard.removeIf(each -> each.contains("{e}m") && each.contains("del"));
-            assertThat(heard).containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(readUntil(afterEvents(cluster.port(0), cluster.port(1)), "{e}m\" \"del")).isEqualTo(expected);
         }
     }
 

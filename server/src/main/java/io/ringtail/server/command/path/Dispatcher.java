@@ -181,7 +181,7 @@ public final class Dispatcher {
 
     private Outcome start(Command command, Session session, Request request, ReplyWriter reply, boolean isDistributed) {
         if (command.has(CommandFlag.PUBLISHES)) {
-            if (session.state().unsettled.hasWrites()) {
+            if (!session.state().unsettled.mayPublish()) {
                 return Outcome.BEHIND;
             }
             if (services.pause().holds(true) || services.messaging().isCongested(session)) {

@@ -22,6 +22,7 @@ import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Transaction;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ final class Placement {
     private final Runner runner;
     private final Plan plan;
     private final Delegation delegation;
+    private final Predicate<Key> mayBeHeard;
 
     Placement(CommandTable table, Call call, Runner runner, Delegation delegation) {
         this.table = table;
@@ -52,6 +54,7 @@ final class Placement {
         this.runner = runner;
         this.plan = new Plan(table, call);
         this.delegation = delegation;
+        this.mayBeHeard = runner.services.messaging()::mayHearCommands;
     }
 
     /** Runs a command that needs no place: on a node alone, or on a worker. */
@@ -320,15 +323,19 @@ final class Placement {
 
     // ---- pipelines
 
-    private static boolean canRunBeside(Command command, Session session) {
-        return session.transaction() == null && command.usesNamedKeysOnly() && !command.has(CommandFlag.BLOCKING);
+    /** The plan has the command's keys. Commands whose events may be heard run one after the other. */
+    private boolean canRunBeside(Command command, Session session) {
+        return session.transaction() == null && command.usesNamedKeysOnly() && !command.has(CommandFlag.BLOCKING)
+                && plan.find(mayBeHeard) == null;
     }
 
     /** See {@link Dispatcher#slotToRunBeside}. */
     int slotToRunBeside(Command command, Session session, Request request) {
-        return command.takes(request.count()) && canRunBeside(command, session)
-                ? plan.clear().addKeys(command, request, session.database()).slot()
-                : Plan.SEVERAL_SLOTS;
+        if (!command.takes(request.count()) || !command.usesNamedKeysOnly()) {
+            return Plan.SEVERAL_SLOTS;
+        }
+        plan.clear().addKeys(command, request, session.database());
+        return canRunBeside(command, session) ? plan.slot() : Plan.SEVERAL_SLOTS;
     }
 
     /**

@@ -11,10 +11,10 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.UsedKeys;
 import io.ringtail.server.messaging.Messaging;
+import io.ringtail.server.messaging.Outgoing;
 import io.ringtail.server.metrics.ThreadMetrics;
 import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
@@ -125,11 +125,11 @@ final class Runner {
             }
             call.run(command);
             execution.endReading();
-            publish(session, call.messages());
+            publish(Outgoing.of(messaging, execution, session, call.messages(), false));
             return true;
         }
         boolean isPlain = writes && command.has(CommandFlag.READS_FIRST) && !execution.mayBlock()
-                && session.tracker() == null && !call.messages().wantsEvents();
+                && session.tracker() == null && !isListenedTo();
         if (!isPlain) {
             return attemptExclusive(command, transaction, writes);
         }
@@ -159,7 +159,6 @@ final class Runner {
             Preparation.prepare(services.table(), call, command, transaction);
         }
         boolean hasScripts = queue == null ? command.has(CommandFlag.SCRIPT) : queue.hasScripts();
-        StagedMessages messages;
         boolean hasEntered = execution.enter();
         Tracker tracker = session.tracker();
         long afterHlc = tracker != null && tracker.noLoop && writes ? messaging.tracking().writes(tracker) : -1;
@@ -168,7 +167,7 @@ final class Runner {
                 scripts.beginAttempt();
             }
             if (writes) {
-                execution.admit(command.has(CommandFlag.READS_FIRST) && !call.messages().wantsEvents());
+                execution.admit(command.has(CommandFlag.READS_FIRST) && !isListenedTo());
             }
             if (queue == null) {
                 handle(command);
@@ -176,7 +175,9 @@ final class Runner {
                 queue.stage();
             }
             execution.endReading();
+            Outgoing outgoing = Outgoing.of(messaging, execution, session, call.messages(), writes);
             execution.commit();
+            publish(outgoing);
             if (tracker != null && transaction != null) {
                 TrackedReads.committed(services, tracker, transaction);
             }
@@ -186,7 +187,9 @@ final class Runner {
             }
             throw e;
         } finally {
-            messages = hasScripts ? scripts.endAttempt() : call.messages();
+            if (hasScripts) {
+                scripts.endAttempt();
+            }
             if (tracker != null && afterHlc >= 0) {
                 messaging.tracking().wrote(tracker, afterHlc);
             }
@@ -198,7 +201,6 @@ final class Runner {
             // Even if it has changed nothing: its reply may tell of a write that the log has yet to take.
             session.wrote(true);
         }
-        publish(session, messages);
         if (queue != null) {
             queue.finish();
         }
@@ -214,9 +216,14 @@ final class Runner {
         }
     }
 
-    private void publish(Session session, StagedMessages messages) {
-        if (messages.count() > 0) {
-            messaging.publish(session, messages.take());
+    /** Whether a write may have something {@link Outgoing}, for which its changes have to be staged. */
+    private boolean isListenedTo() {
+        return call.messages().wantsEvents() || (execution.isDistributed() && messaging.isTracked());
+    }
+
+    private static void publish(@Nullable Outgoing outgoing) {
+        if (outgoing != null) {
+            outgoing.publish();
         }
     }
 
@@ -293,7 +300,7 @@ final class Runner {
     boolean isWatched(Session session) {
         return session.replyMode() != ReplyMode.ON
                 || session.tracker() != null
-                || call.messages().wantsEvents()
+                || isListenedTo()
                 || services.slowLog().wants(QUICK_NANOS)
                 || !services.sessions().monitors().isEmpty();
     }

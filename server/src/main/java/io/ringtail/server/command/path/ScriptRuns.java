@@ -83,11 +83,8 @@ final class ScriptRuns {
         }
     }
 
-    /** Returns the messages that the attempt has staged. */
-    StagedMessages endAttempt() {
-        StagedMessages staged = call.messages();
+    void endAttempt() {
         call.messages(ownMessages);
-        return staged;
     }
 
     /** Has the keys of a command fetched together, so that its handler does not start again for each. */
