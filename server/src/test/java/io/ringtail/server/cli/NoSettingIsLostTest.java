@@ -14,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,8 +41,8 @@ class NoSettingIsLostTest {
             cache=''
             class_path() { reply=$JARS; }
             mkdir data && mkfifo data/named
-            echo 'timeout 77' > data/named &
-            run server <(printf 'dir data\\ninclude nam*\\npidfile pid\\nlogfile a.log\\ndaemonize yes\\n') \\
+            timeout 170 sh -c 'echo timeout 77 > data/named' > /dev/null 2>&1 &
+            run server <(printf 'dir data\\ninclude nam*\\npidfile pid\\nlogfile a.log\\n') --daemonize yes \\
               --include /dev/stdin --config <(echo memory-limit 128mb) --port "$PORT" --node-port 0 \\
               --cluster-client-port off --aclfile <(echo 'user app on >pw ~* +@all') <<< 'requirepass x'
             """;
@@ -56,7 +58,9 @@ class NoSettingIsLostTest {
         Process launcher = builder.redirectErrorStream(true).start();
         String said = new String(launcher.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(launcher.waitFor()).as(said).isZero();
-        long pid = Long.parseLong(Files.readString(dir.resolve("data/pid")).strip());
+        Matcher background = Pattern.compile("Process (\\d+) goes on").matcher(said);
+        assertThat(background.find()).as(said).isTrue();
+        long pid = Long.parseLong(background.group(1));
         ProcessHandle server = ProcessHandle.of(pid).orElseThrow();
         try (Jedis client = new Jedis("127.0.0.1", port, 60_000)) {
             assertThat(client.auth("x")).isEqualTo("OK");
@@ -64,6 +68,7 @@ class NoSettingIsLostTest {
             assertThat(client.aclUsers()).contains("app");
             assertThat(Files.readString(Path.of("/proc/" + pid + "/cmdline"))).contains("-Xmx256m");
             assertThat(dir.resolve("data/a.log")).exists();
+            assertThat(dir.resolve("data/pid")).hasContent(Long.toString(pid));
         } finally {
             server.destroyForcibly();
         }

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
  */
 class DocumentedCommandsTest {
     private static final String OWN = "RT.";
-    private static final int COMMANDS_OF_REDIS = 241;
+    private static final int COMMANDS_OF_REDIS = 250;
     /** Those that are here and came with later versions of Redis. */
-    private static final int LATER_COMMANDS = 15;
+    private static final int LATER_COMMANDS = 6;
     private static final Pattern COMMAND = Pattern.compile("`([A-Z][A-Z_-]+)`");
     private static final Pattern OWN_HEADING = Pattern.compile("(?m)^## (RT\\.[A-Z]+)$");
 
