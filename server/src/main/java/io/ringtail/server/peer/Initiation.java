@@ -300,6 +300,8 @@ final class Initiation implements PeerSocket.User {
 
     @Override
     public void closed() {
-        fail("the connection broke in the handshake; do tls-cluster and the certificates agree?", false);
+        String failure = socket == null ? null : socket.tlsFailure();
+        fail("the connection broke in the handshake"
+                + (failure == null ? "; do tls-cluster and the certificates agree?" : ": " + failure), false);
     }
 }

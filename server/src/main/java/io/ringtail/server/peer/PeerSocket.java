@@ -69,6 +69,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     private @Nullable DelayLine delayed;
     private PeerMetrics.@Nullable Link counts;
     private @Nullable Pass pass;
+    private @Nullable String tlsFailure;
     private long peerId;
     private int handshakeBytes;
     private boolean closing;
@@ -182,6 +183,11 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         reader.payloadSizeMax(network.options().frameBytesMax());
         counts.connects.increment();
         counts.connectedMillis = System.currentTimeMillis();
+    }
+
+    /** Why TLS has ended the connection; null if it has not. */
+    @Nullable String tlsFailure() {
+        return tlsFailure;
     }
 
     boolean isEstablished() {
@@ -534,6 +540,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         String failure = Tls.failure(cause);
         if (failure != null) {
+            tlsFailure = tlsFailure == null ? failure : tlsFailure;
             fail(failure);
         } else if (cause instanceof IOException) {
             LOG.debug("the connection with {} broke: {}", this, cause.toString());

@@ -4,11 +4,12 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.ringtail.server.tls.PemFiles;
+import io.ringtail.server.tls.Authorities;
+import io.ringtail.server.tls.CertifiedKey;
+import io.ringtail.server.tls.TrustCheck;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -49,12 +50,12 @@ public record ClientTls(
         SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
         if (check == Check.NOTHING) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-        } else if (authorities != null) {
-            builder.trustManager(PemFiles.certificates(authorities));
+        } else {
+            builder.trustManager(
+                    TrustCheck.of(authorities == null ? null : Authorities.read(List.of(authorities)).certificates()));
         }
         if (certificate != null && key != null) {
-            List<X509Certificate> chain = PemFiles.certificates(certificate);
-            builder.keyManager(PemFiles.key(key, keyPassword, chain.getFirst().getPublicKey()), chain);
+            builder.keyManager(CertifiedKey.read(certificate, key, keyPassword, "--key-pass"));
         } else if (certificate != null || key != null) {
             throw new IOException("a certificate and its key have to be given together");
         }

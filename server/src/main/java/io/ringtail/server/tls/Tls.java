@@ -1,6 +1,7 @@
 package io.ringtail.server.tls;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
@@ -9,8 +10,11 @@ import io.netty.handler.ssl.SslProvider;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +59,14 @@ public final class Tls implements AutoCloseable {
         return settings.isYes(Settings.TLS_CLUSTER) || settings.isYes(Settings.TLS_REPLICATION);
     }
 
+    /** The file and the directory of authorities, as far as they are set. */
+    public static List<Path> authorityPlaces(Configuration settings) {
+        return Stream.of(Settings.TLS_CA_CERT_FILE, Settings.TLS_CA_CERT_DIR)
+                .filter(settings::differs)
+                .map(settings::path)
+                .toList();
+    }
+
     /** Reads the files, if TLS is on. */
     public synchronized void open() throws IOException {
         if (configuration.differs(Settings.TLS_PORT) || isBetweenNodes(configuration)) {
@@ -84,10 +97,12 @@ public final class Tls implements AutoCloseable {
 
     private void use(TlsContexts read) {
         contexts = read;
-        Instant end = read.certificate().getNotAfter().toInstant();
-        LOG.info("TLS by {} with the certificate of {}, valid until {}",
+        X509Certificate certificate = read.own().chain().getFirst();
+        Instant end = certificate.getNotAfter().toInstant();
+        LOG.info("TLS for clients by {} with the certificate of {}, valid until {}",
                 read.provider() == SslProvider.JDK ? "the JDK" : OpenSsl.versionString(),
-                read.certificate().getSubjectX500Principal(), end);
+                certificate.getSubjectX500Principal(), end);
+        read.skipped().forEach(files -> LOG.warn("tls-ca-cert-dir: not trusted: {}", files));
         if (end.isBefore(Instant.now())) {
             LOG.warn("the certificate in {} has expired", configuration.path(Settings.TLS_CERT_FILE));
         }
@@ -119,8 +134,15 @@ public final class Tls implements AutoCloseable {
     private static List<String> stampsOf(Configuration settings) {
         return FILES.stream().filter(settings::differs)
                 .map(setting -> settings.path(setting).toFile())
-                .map(file -> file.lastModified() + " " + file.length() + " " + file.canRead())
+                .flatMap(Tls::withContents)
+                .map(file -> file + " " + file.lastModified() + " " + file.length() + " " + file.canRead())
                 .toList();
+    }
+
+    /** A file that is overwritten does not change the time of its directory. */
+    private static Stream<File> withContents(File place) {
+        File[] files = Objects.requireNonNullElse(place.listFiles(), new File[0]);
+        return Stream.concat(Stream.of(place), Stream.of(files).sorted());
     }
 
     /** The context for clients as of now, so it is asked for with each connection; null while TLS is off. */
@@ -132,7 +154,7 @@ public final class Tls implements AutoCloseable {
     /** The private key of the certificate, in PKCS #8; null while TLS is off. */
     public byte @Nullable [] encodedKey() {
         TlsContexts now = contexts;
-        return now == null ? null : now.key().getEncoded();
+        return now == null ? null : now.own().key().getEncoded();
     }
 
     /** For a connection that a client has made. TLS must be on. */
@@ -151,7 +173,10 @@ public final class Tls implements AutoCloseable {
     }
 
     private static SslHandler handler(TlsContexts now, SslContext context, ByteBufAllocator allocator) {
-        SslHandler handler = context.newHandler(allocator);
+        // Only the JDK checks certificates, and so refuses a side that is still writing.
+        SslHandler handler = context instanceof JdkSslContext
+                ? new LingeringSslHandler(context.newEngine(allocator))
+                : context.newHandler(allocator);
         SSLParameters parameters = handler.engine().getSSLParameters();
         parameters.setUseCipherSuitesOrder(now.prefersOwnCiphers());
         handler.engine().setSSLParameters(parameters);

@@ -1,6 +1,6 @@
 package io.ringtail.server.tls;
 
-import static io.ringtail.server.tls.PemFiles.element;
+import static io.ringtail.server.tls.Der.element;
 
 import io.ringtail.server.session.Topic;
 import java.io.IOException;

@@ -149,7 +149,7 @@ class TlsTest {
         int wrapperBytes = 26;
         Path file = Files.writeString(directory.resolve("older"),
                 SelfSigned.pem("RSA PRIVATE KEY", Arrays.copyOfRange(wrapped, wrapperBytes, wrapped.length)));
-        assertThat(PemFiles.key(file, "", pair.getPublic())).isEqualTo(pair.getPrivate());
+        assertThat(PemFiles.key(file, "", "tls-key-file-pass")).isEqualTo(pair.getPrivate());
     }
 
     @Test
