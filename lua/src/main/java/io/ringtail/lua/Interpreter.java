@@ -181,7 +181,8 @@ public final class Interpreter {
 
     private ScriptException failure(LuaError error, String name) {
         String place = machine.place();
-        return new ScriptException(message(error) + (place == null ? "" : " script: " + name + ", on " + place + "."));
+        String where = place == null ? "" : " script: " + name + ", on " + place + ".";
+        return new ScriptException(message(error) + where, error.isOutOfMemory());
     }
 
     private String message(LuaError error) {

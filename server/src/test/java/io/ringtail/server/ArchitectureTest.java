@@ -287,6 +287,7 @@ class ArchitectureTest {
                 .and().areNotInterfaces()
                 .and().areNotEnums()
                 .and(describe("are no package-info", type -> !type.getSimpleName().equals("package-info")))
+                .and(describe("are not sealed", type -> !type.reflect().isSealed()))
                 .should().haveModifier(com.tngtech.archunit.core.domain.JavaModifier.FINAL)
                 .orShould().haveModifier(com.tngtech.archunit.core.domain.JavaModifier.ABSTRACT)
                 .check(CODE);

@@ -2,7 +2,6 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.leader.Submission;
 import io.ringtail.cluster.quorum.Acceptances;
-import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.ring.TokenRanges;
@@ -57,13 +56,6 @@ public final class ClientState {
     /** What the current command reads at. */
     @Nullable ConsistencyLevel fetchLevel() {
         return attempt.readLevel != null ? attempt.readLevel : readLevel;
-    }
-
-    /** One step of a led transaction or script has met what one Redis would not have: none of it is committed. */
-    public void failWhole(QuorumException cause) {
-        if (attempt.isLed && !String.valueOf(cause.getMessage()).startsWith("ERR")) {
-            fetched.failure = cause;
-        }
     }
 
     /** See {@link Fetched#lacksLocks}. */

@@ -300,7 +300,7 @@ public final class DataView {
     }
 
     private void writeState(Key key, Record made) {
-        overlay.write(key, made, siblings.isWhole() && (overlay.guard == null || !overlay.isAlone));
+        overlay.write(key, made, siblings.isWhole() && (!overlay.staysStaged() || !overlay.isAlone));
         if (!siblings.isWhole() && overlay.isAlone) {
             // The store keeps what was pruned from the context, and the next state has to be made of that.
             overlay.commitEarly();
@@ -383,7 +383,7 @@ public final class DataView {
      */
     public PausingCursor scan(int database, long fromToken, long throughToken) {
         overlay.commitEarly();
-        return overlay.guard == null
+        return !overlay.staysStaged()
                 ? overlay.source.scan(database, fromToken, throughToken)
                 : new StagedScan(this, overlay, database, fromToken, throughToken);
     }

@@ -210,6 +210,14 @@ public final class Execution implements AutoCloseable {
         overlay.submitter = readsFirst && isDistributed ? led : null;
     }
 
+    /**
+     * Says whether more writes of a transaction are to come. A worker then commits nothing early, as long as the
+     * changes fit into memory: one of those writes may fail the whole.
+     */
+    public void holdsChanges(boolean holds) {
+        overlay.holdsChanges(holds && section.mayBlock);
+    }
+
     /** One command of a transaction has ended well: {@link #rollBack} goes back no further. */
     public void keep() {
         overlay.changes.keep();
@@ -281,6 +289,11 @@ public final class Execution implements AutoCloseable {
         if (fetcher != null) {
             fetcher.release(gone);
         }
+    }
+
+    /** Throws if a write of a key would be refused now. Only on an event loop of a cluster. */
+    public void checkWritable(Key key) {
+        Objects.requireNonNull(peers).quorums().checkWritable(key, client.writeLevel());
     }
 
     /** Throws unless all nodes can read collections of a type. Only on an event loop of a cluster. */

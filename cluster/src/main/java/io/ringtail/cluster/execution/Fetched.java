@@ -1,7 +1,6 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.leader.Shard;
-import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.nio.ByteBuffer;
@@ -77,8 +76,6 @@ final class Fetched {
 
     boolean wantsVerifying;
 
-    /** See {@link ClientState#failWhole}. */
-    @Nullable QuorumException failure;
 
     /** Keys that the command has found expired, and that other clocks may not. */
     final List<Key> ended = new ArrayList<>(0);
@@ -167,7 +164,6 @@ final class Fetched {
         }
         gatherings.clear();
         ended.clear();
-        failure = null;
         lacksLocks = false;
         wantsVerifying = false;
         index = null;

@@ -151,9 +151,6 @@ final class LedCommit implements ChangeSink {
             // A command of a transaction that runs behind its commit.
             return;
         }
-        if (of.failure != null) {
-            throw of.failure;
-        }
         Ending ending = new Ending(client);
         if (ending.isOver()) {
             throw Restart.Reason.LATER.restart();

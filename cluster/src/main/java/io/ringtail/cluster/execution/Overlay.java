@@ -32,6 +32,7 @@ final class Overlay {
 
     private final Section section;
     private boolean commitsAtOnce;
+    private boolean holdsChanges;
     boolean hasCommitted;
 
     Overlay(Section section, Source source, Commit commit) {
@@ -55,7 +56,17 @@ final class Overlay {
     }
 
     boolean mayCommitEarly() {
-        return isAlone && guard == null;
+        return isAlone && !staysStaged();
+    }
+
+    /** See {@link Execution#holdsChanges}. It has no effect after an early commit. */
+    void holdsChanges(boolean holds) {
+        holdsChanges = holds && !hasCommitted;
+    }
+
+    /** Whether {@link #commitEarly} does nothing, so that readers have to look at the staged changes. */
+    boolean staysStaged() {
+        return guard != null || holdsChanges;
     }
 
     void attach(Suspension of) {
@@ -168,17 +179,20 @@ final class Overlay {
             throw new QuorumException("OOM the changes of a script, of a command beside a long script, or of SWAPDB"
                     + " may take " + GUARDED_BYTES_MAX + " bytes (see memory-limit)");
         }
+        if (holdsChanges && changes.bytes() > GUARDED_BYTES_MAX) {
+            holdsChanges = false;
+        }
         if (commitsAtOnce || !commit.hasRoom(changes.count(), changes.bytes())) {
             commitEarly();
         }
     }
 
     /**
-     * Has the source show the staged changes, unless there is a guard. Only a worker does that: a pinned command may
-     * wait for the disk.
+     * Has the source show the staged changes, unless they {@linkplain #staysStaged stay staged}. Only a worker does
+     * that: a pinned command may wait for the disk.
      */
     void commitEarly() {
-        if (changes.count() > 0 && guard == null) {
+        if (changes.count() > 0 && !staysStaged()) {
             section.checkMayWait();
             pin();
             changes.commit(commit);
@@ -207,6 +221,7 @@ final class Overlay {
         detach();
         hasCommitted = false;
         commitsAtOnce = false;
+        holdsChanges = false;
         submitter = null;
         changes.clear();
         return committed;

@@ -90,7 +90,7 @@ public final class Budget {
 
     public void allocateString(long size) {
         if (size > MAX_STRING_BYTES && size <= limitBytes) {
-            throw LuaError.of("not enough memory: a string has at most " + MAX_STRING_BYTES + " bytes");
+            throw LuaError.outOfMemory("a string has at most " + MAX_STRING_BYTES + " bytes");
         }
         allocate(STRING_BYTES + size);
     }
@@ -150,6 +150,6 @@ public final class Budget {
     }
 
     private LuaError exhausted() {
-        return LuaError.of("not enough memory: a script may use " + limitBytes + " bytes");
+        return LuaError.outOfMemory("a script may use " + limitBytes + " bytes");
     }
 }

@@ -12,8 +12,15 @@ public final class LuaError extends RuntimeException {
     /** How many calls below the current one the error is blamed on; negative for none. */
     final int level;
 
+    private final boolean isOutOfMemory;
+
     private LuaError(@Nullable Object value, int level) {
+        this(value, level, false);
+    }
+
+    private LuaError(@Nullable Object value, int level, boolean isOutOfMemory) {
         super(null, null, false, false);
+        this.isOutOfMemory = isOutOfMemory;
         this.value = value;
         this.level = level;
     }
@@ -21,6 +28,15 @@ public final class LuaError extends RuntimeException {
     /** An error with exactly this value. */
     public static LuaError of(@Nullable Object value) {
         return new LuaError(value, -1);
+    }
+
+    /** The script has met the limit of its memory. */
+    static LuaError outOfMemory(String limit) {
+        return new LuaError("not enough memory: " + limit, -1, true);
+    }
+
+    public boolean isOutOfMemory() {
+        return isOutOfMemory;
     }
 
     /** An operation of the language has failed. */

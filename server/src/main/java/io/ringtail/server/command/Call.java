@@ -149,7 +149,7 @@ public final class Call {
     /** Throws if a script has called the command, and cannot take a reply that needs so much memory. */
     public void checkReplySize(long bytes) {
         if (inScript() && bytes > scriptBytes) {
-            throw new CommandException("ERR the reply is too large: a script may use " + scriptBytes + " bytes");
+            throw new CommandFailure("ERR the reply is too large: a script may use " + scriptBytes + " bytes");
         }
     }
 
@@ -295,7 +295,7 @@ public final class Call {
 
     public static void checkSize(String what, int size, int limit) {
         if (size > limit) {
-            throw new CommandException("ERR " + what + " is too long: " + size + " bytes, the limit is " + limit);
+            throw new CommandFailure("ERR " + what + " is too long: " + size + " bytes, the limit is " + limit);
         }
     }
 
@@ -466,7 +466,8 @@ public final class Call {
     /** Checks that an element of a collection can have a name of that size. */
     public static void checkElement(Key of, int size) {
         if (of.userKeySize() + size > MemberKeys.MAX_SIZE) {
-            throw new CommandException("ERR element is too long: key and element together have " + (of.userKeySize() + size)
+            throw new CommandFailure("ERR element is too long: key and element together have " + (of.userKeySize()
+                    + size)
                     + " bytes, the limit is " + MemberKeys.MAX_SIZE);
         }
     }
@@ -539,7 +540,8 @@ public final class Call {
             throw new CommandException("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
         }
         if (size > keptValueSize) {
-            throw new CommandException("ERR a value of " + size + " bytes cannot be kept: this server has memory for values of up to "
+            throw new CommandFailure("ERR a value of " + size
+                    + " bytes cannot be kept: this server has memory for values of up to "
                     + keptValueSize + " bytes (see memory-limit)");
         }
     }

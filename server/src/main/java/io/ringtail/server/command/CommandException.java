@@ -3,8 +3,11 @@ package io.ringtail.server.command;
 /**
  * An error reply. Thrown from anywhere in a handler before its first write of data; the dispatcher takes back what was
  * written to the reply and writes the message. Carries no stack trace.
+ *
+ * <p>This class itself is for errors that Redis gives too: in a transaction they leave the other commands done. All
+ * other errors are a {@link CommandFailure}.
  */
-public final class CommandException extends RuntimeException {
+public sealed class CommandException extends RuntimeException permits CommandFailure {
     private static final long serialVersionUID = 1L;
 
     public static final CommandException SYNTAX = new CommandException("ERR syntax error");

@@ -113,7 +113,7 @@ public final class CommandTable {
         Command command = resolve(request);
         if (command == null || !command.takes(request.count())) {
             // The node that has forwarded it is of a later version.
-            throw new CommandException("ERR this node does not carry out a command it was forwarded");
+            throw new CommandFailure("ERR this node does not carry out a command it was forwarded");
         }
         return command;
     }

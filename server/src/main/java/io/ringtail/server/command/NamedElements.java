@@ -63,7 +63,7 @@ public record NamedElements(CollectionType type, int first, int step) {
 
     public static void checkBytes(Key key, long elements) {
         if (elements * key.userKeySize() > MAX_KEY_BYTES) {
-            throw new CommandException("ERR " + elements + " elements of a key of " + key.userKeySize()
+            throw new CommandFailure("ERR " + elements + " elements of a key of " + key.userKeySize()
                     + " bytes are too many for one command: at most " + MAX_KEY_BYTES + " bytes of keys");
         }
     }

@@ -18,7 +18,7 @@ public record Ranks(long from, long to) {
     /** The count for the header of a reply that may have two items for each. */
     public int replyCount() {
         if (count() > Integer.MAX_VALUE / 2) {
-            throw new CommandException("ERR " + count() + " elements are too many for one reply");
+            throw new CommandFailure("ERR " + count() + " elements are too many for one reply");
         }
         return (int) count();
     }

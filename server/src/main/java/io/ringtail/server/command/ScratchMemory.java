@@ -16,7 +16,7 @@ public final class ScratchMemory {
     public byte[] keep(byte[] element) {
         bytes += ELEMENT_BYTES + element.length;
         if (bytes > limitBytes) {
-            throw new CommandException("ERR the elements of this command take more than " + limitBytes
+            throw new CommandFailure("ERR the elements of this command take more than " + limitBytes
                     + " bytes of memory (see memory-limit and proto-max-bulk-len)");
         }
         return element;

@@ -55,7 +55,7 @@ public final class StagedMessages {
     public void add(Message message) {
         bytes += message.heapBytes();
         if (bytes > BYTES_MAX) {
-            throw new CommandException("OOM one command publishes at most " + BYTES_MAX + " bytes (see memory-limit)");
+            throw new CommandFailure("OOM one command publishes at most " + BYTES_MAX + " bytes (see memory-limit)");
         }
         messages.add(message);
     }

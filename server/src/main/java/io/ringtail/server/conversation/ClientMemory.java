@@ -2,7 +2,7 @@ package io.ringtail.server.conversation;
 
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.protocol.BufferMemory;
-import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.loop.RateLimitedLog;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Sessions;
@@ -88,7 +88,7 @@ public final class ClientMemory {
             public @Nullable String refusal(long bytes) {
                 String refusal = ClientMemory.this.refusal(client, 0, bytes);
                 if (refusal != null) {
-                    throw new CommandException(refusal);
+                    throw new CommandFailure(refusal);
                 }
                 return null;
             }

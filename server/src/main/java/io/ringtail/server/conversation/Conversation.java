@@ -1007,10 +1007,20 @@ public final class Conversation implements Connection, TurnMember, HeldReply.Own
                 context.loop.execute(() -> workDone(work, Outcome.ANSWERED, 0));
             }
         });
-        if (!taken) {
-            answerError("ERR too many commands wait for the disk", Access.NONE);
-            context.loop.execute(() -> workDone(work, Outcome.ANSWERED, 0));
+        if (taken) {
+            return;
         }
+        // In a transaction only EXEC comes here. If it has committed already, it must not be refused.
+        Transaction transaction = session.transaction();
+        if (transaction != null && transaction.begun() != null) {
+            context.loop.execute(() -> workDone(work, Outcome.POSTPONED, 0));
+            return;
+        }
+        if (transaction != null) {
+            session.endTransaction();
+        }
+        answerError("ERR too many commands wait for the disk", Access.NONE);
+        context.loop.execute(() -> workDone(work, Outcome.ANSWERED, 0));
     }
 
     private void workDone(Request work, Outcome outcome, long position) {

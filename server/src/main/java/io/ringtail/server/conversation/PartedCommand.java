@@ -55,8 +55,7 @@ final class PartedCommand {
             if (logged != null) {
                 context.dispatcher.logIfSlow(client, logged, System.nanoTime() - startNanos);
             }
-            byte[] reply = parts.reply();
-            client.connection().answerForwarded(reply, 0, reply.length);
+            parts.answer(client.connection());
             return;
         }
         replies = new byte[next.size()][];

@@ -4,7 +4,7 @@ import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.protocol.BufferMemory;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
-import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +77,7 @@ final class ReplyMemory implements BufferMemory {
         neededBytes += bytes;
         if (request != null && looks < LOOKS && !budget.hasRoomFor(bytes) && neededBytes <= budget.limitBytes() && isRead(request)) {
             missingBytes = neededBytes;
-            throw new CommandException(budget.refusal(bytes));
+            throw new CommandFailure(budget.refusal(bytes));
         }
         return shared.refusal(bytes);
     }

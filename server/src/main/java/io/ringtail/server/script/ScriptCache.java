@@ -1,7 +1,7 @@
 package io.ringtail.server.script;
 
 import io.ringtail.lua.Script;
-import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
@@ -48,7 +48,7 @@ public final class ScriptCache {
         if (put(script, latestVersion, isLoaded)) {
             changed.accept(script.sha());
         } else if (isLoaded) {
-            throw new CommandException("OOM loaded scripts may take " + bytesMax + " bytes: use SCRIPT FLUSH");
+            throw new CommandFailure("OOM loaded scripts may take " + bytesMax + " bytes: use SCRIPT FLUSH");
         }
     }
 

@@ -7,6 +7,7 @@ import io.ringtail.lua.Interpreter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
@@ -97,7 +98,7 @@ public final class Scripts {
 
     public static void checkCodeSize(long size) {
         if (size > CODE_BYTES_MAX) {
-            throw new CommandException("ERR the code is too long: " + size + " bytes, the limit is " + CODE_BYTES_MAX);
+            throw new CommandFailure("ERR the code is too long: " + size + " bytes, the limit is " + CODE_BYTES_MAX);
         }
     }
 

@@ -48,6 +48,12 @@ public interface Parts {
     /** The reply to the whole. */
     byte[] reply();
 
+    /** All parts are done. On the client's event loop. */
+    default void answer(Connection client) {
+        byte[] reply = reply();
+        client.answerForwarded(reply, 0, reply.length);
+    }
+
     static boolean isError(byte[] reply) {
         return reply[0] == '-';
     }

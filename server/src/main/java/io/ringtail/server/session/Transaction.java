@@ -3,6 +3,7 @@ package io.ringtail.server.session;
 import io.ringtail.protocol.Request;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands between {@code MULTI} and {@code EXEC}. Made by {@code MULTI}, filled by the dispatcher, run by
@@ -20,6 +21,7 @@ public final class Transaction {
     private long bytes;
     private boolean failed;
     private boolean writes;
+    private @Nullable Parts begun;
 
     /** Adds a copy of {@code request}; false, and nothing added, when the transaction would be too large. */
     public boolean add(Request request, boolean isWrite) {
@@ -51,6 +53,15 @@ public final class Transaction {
 
     public boolean failed() {
         return failed;
+    }
+
+    /** What {@code EXEC} has begun and has to go on with; null unless the transaction is run in several steps. */
+    public @Nullable Parts begun() {
+        return begun;
+    }
+
+    public void begun(Parts parts) {
+        begun = parts;
     }
 
     /** Whether one of the commands writes. */

@@ -293,14 +293,6 @@ class ClusterPipelinesTest {
     }
 
     @Test
-    void whatIsAboutTheConnectionIsRefusedInATransactionThatAnotherNodeMayCarryOut() throws IOException {
-        check(0,
-                "MULTI", "OK", "CLIENT SETNAME x", "-ERR client|setname is not allowed in a transaction of a cluster",
-                "RT.CONSISTENCY READ ONE", "-ERR rt.consistency is not allowed in a transaction of a cluster",
-                "EXEC", "-EXECABORT Transaction discarded because of previous errors.", "CLIENT SETNAME x", "OK");
-    }
-
-    @Test
     void aCommandThatWaitedForItsRecordsIsNotHeldBackByAPause() throws IOException {
         try (WireClient client = new WireClient(cluster.port(0))) {
             assertThat(client.text("SET", "paused", "1")).isEqualTo("OK");

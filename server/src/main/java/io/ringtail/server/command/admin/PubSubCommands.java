@@ -12,6 +12,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.HelpText;
@@ -92,7 +93,7 @@ final class PubSubCommands {
         int size = call.request().size(index);
         int sizeMax = kind == Topic.Kind.PATTERN ? PATTERN_BYTES_MAX : Topic.NAME_BYTES_MAX;
         if (size > sizeMax) {
-            throw new CommandException("ERR name is too long: " + size + " bytes, the limit is " + sizeMax);
+            throw new CommandFailure("ERR name is too long: " + size + " bytes, the limit is " + sizeMax);
         }
         return Topic.of(kind, call.bytes(index));
     }

@@ -14,6 +14,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
@@ -115,7 +116,7 @@ final class ScriptCommands {
         Scripts.checkCodeSize(size);
         if (call.session().transaction() != null) {
             if (size > IN_TRANSACTION_BYTES) {
-                throw new CommandException("ERR MULTI loads scripts of up to " + IN_TRANSACTION_BYTES + " bytes");
+                throw new CommandFailure("ERR MULTI loads scripts of up to " + IN_TRANSACTION_BYTES + " bytes");
             }
         } else if (!call.execution().mayBlock() && (size > ON_LOOP_BYTES || !scripts.isWarm())) {
             throw Restart.Reason.WORKER.restart();

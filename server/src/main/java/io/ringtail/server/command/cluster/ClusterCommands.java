@@ -19,6 +19,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
@@ -122,7 +123,7 @@ public final class ClusterCommands {
         String refusal = cluster == null ? null : cluster.node().refusal();
         if (refusal != null) {
             // A node that is no member would answer from its own store.
-            throw new CommandException(refusal);
+            throw new CommandFailure(refusal);
         }
         long from = (long) slot << SLOT_SHIFT;
         return call.data().scan(call.database(), from, from + (1L << SLOT_SHIFT) - 1);

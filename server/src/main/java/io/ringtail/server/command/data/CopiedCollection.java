@@ -7,7 +7,7 @@ import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.NamedElements;
 
 /**
@@ -41,7 +41,8 @@ final class CopiedCollection {
         source.forEach((name, nameOffset, nameSize, value, offset, size) -> {
             copy.bytes += OVERHEAD + nameSize + size;
             if (copy.bytes > MAX_BYTES) {
-                throw new CommandException("ERR the " + type.title() + " is too large for this command: its elements take more than "
+                throw new CommandFailure("ERR the " + type.title()
+                        + " is too large for this command: its elements take more than "
                         + MAX_BYTES + " bytes");
             }
             byte[] both = new byte[nameSize + size];

@@ -9,6 +9,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Numbers;
@@ -25,7 +26,7 @@ final class CounterCommands {
     private static final CommandException NOT_FINITE =
             new CommandException("ERR increment would produce NaN or Infinity");
 
-    private static final CommandException NO_FLOATS = new CommandException(
+    private static final CommandException NO_FLOATS = new CommandFailure(
             "ERR fractions are not counted where conflicts are kept as siblings: increments made at the same time could not be added up exactly");
 
     private CounterCommands() {}

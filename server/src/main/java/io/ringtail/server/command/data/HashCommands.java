@@ -14,6 +14,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
@@ -292,7 +293,7 @@ final class HashCommands {
             throw OUT_OF_RANGE;
         }
         if (-wanted > MAX_REPEATED) {
-            throw new CommandException("ERR at most " + MAX_REPEATED + " fields are answered at a time");
+            throw new CommandFailure("ERR at most " + MAX_REPEATED + " fields are answered at a time");
         }
         boolean found = call.open(HASH);
         List<byte[]> fields = !found || wanted == 0 ? List.of() : RandomElements.choose(call.collection(), Math.abs(wanted), false);

@@ -1,7 +1,7 @@
 package io.ringtail.server.command.data;
 
 import io.ringtail.protocol.ReplyWriter;
-import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import java.util.Arrays;
 
 /**
@@ -33,7 +33,8 @@ final class KeyBatch {
 
     void add(byte[] source, int offset, int keySize) {
         if (!hasRoomFor(keySize)) {
-            throw new CommandException("ERR the " + (instead.equals("SCAN") ? "keys" : "members") + " are too many for one reply; use " + instead);
+            throw new CommandFailure("ERR the " + (instead.equals("SCAN") ? "keys" : "members")
+                    + " are too many for one reply; use " + instead);
         }
         if (size + keySize > bytes.length) {
             bytes = Arrays.copyOf(bytes, (int) Math.min(MAX_BYTES, Math.max(size + keySize, 2L * bytes.length)));

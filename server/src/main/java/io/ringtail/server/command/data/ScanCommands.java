@@ -11,6 +11,7 @@ import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
 import java.util.Locale;
@@ -157,7 +158,8 @@ final class ScanCommands {
     static void checkRoom(KeyBatch batch, int size, long place) {
         if (!batch.hasRoomFor(size)) {
             long behind = ScanCursor.behind(place);
-            throw new CommandException("ERR more than " + KeyBatch.MAX_BYTES + " bytes lie at one place of this scan and are not answered; "
+            throw new CommandFailure("ERR more than " + KeyBatch.MAX_BYTES
+                    + " bytes lie at one place of this scan and are not answered; "
                     + (behind == 0 ? "it was the last" : "cursor " + behind + " goes on behind it"));
         }
     }

@@ -15,6 +15,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.NamedElements;
@@ -164,7 +165,7 @@ final class SetCommands {
         ReplyWriter reply = call.reply();
         List<byte[]> taken = found && wanted > 0 ? RandomElements.choose(set, Math.min(wanted, MAX_TAKEN + 1), true) : List.of();
         if (taken.size() > MAX_TAKEN) {
-            throw new CommandException("ERR at most " + MAX_TAKEN + " members are taken out at a time");
+            throw new CommandFailure("ERR at most " + MAX_TAKEN + " members are taken out at a time");
         }
         NamedElements.checkBytes(call.key(1), taken.size());
         if (several) {

@@ -19,6 +19,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.NamedElements;
@@ -136,7 +137,7 @@ final class SetWalkCommands {
      */
     private static MemberStream[] streams(Call call, int first, int count) {
         if (count > MAX_SETS) {
-            throw new CommandException("ERR at most " + MAX_SETS + " sets are joined at a time");
+            throw new CommandFailure("ERR at most " + MAX_SETS + " sets are joined at a time");
         }
         MemberStream[] streams = new MemberStream[count];
         for (int i = 0; i < count; i++) {
@@ -150,7 +151,7 @@ final class SetWalkCommands {
     private static MemberStream[] gathered(Call call) {
         int count = call.count() - 2;
         if (count > MAX_SETS) {
-            throw new CommandException("ERR at most " + MAX_SETS + " sets are joined at a time");
+            throw new CommandFailure("ERR at most " + MAX_SETS + " sets are joined at a time");
         }
         Key[] keys = new Key[count];
         Record[] headers = new Record[count];
@@ -171,7 +172,8 @@ final class SetWalkCommands {
                 bytes += MEMBER_OVERHEAD + member.length;
             }
             if (bytes > MAX_GATHERED_BYTES) {
-                throw new CommandException("ERR the sets are too large for this command: their members are more than " + MAX_GATHERED_BYTES + " bytes");
+                throw new CommandFailure("ERR the sets are too large for this command: their members are more than "
+                        + MAX_GATHERED_BYTES + " bytes");
             }
             streams[i] = new MemberStream.Gathered(members);
         }
@@ -193,7 +195,7 @@ final class SetWalkCommands {
         try (join) {
             while (join.next()) {
                 if (batch.count() == MAX_STORED) {
-                    throw new CommandException("ERR at most " + MAX_STORED + " members are stored at a time");
+                    throw new CommandFailure("ERR at most " + MAX_STORED + " members are stored at a time");
                 }
                 batch.add(join.array(), join.offset(), join.size());
             }
@@ -274,7 +276,7 @@ final class SetWalkCommands {
             throw OUT_OF_RANGE;
         }
         if (-wanted > MAX_REPEATED) {
-            throw new CommandException("ERR at most " + MAX_REPEATED + " members are answered at a time");
+            throw new CommandFailure("ERR at most " + MAX_REPEATED + " members are answered at a time");
         }
         ReplyWriter reply = call.reply();
         boolean found = call.open(SET);
@@ -292,7 +294,8 @@ final class SetWalkCommands {
                 byte[] member = members.get(ThreadLocalRandom.current().nextInt(members.size()));
                 bytes += member.length;
                 if (bytes > KeyBatch.MAX_BYTES) {
-                    throw new CommandException("ERR the reply is too large, its members have more than " + KeyBatch.MAX_BYTES + " bytes");
+                    throw new CommandFailure("ERR the reply is too large, its members have more than "
+                            + KeyBatch.MAX_BYTES + " bytes");
                 }
                 reply.bulk(member);
             }

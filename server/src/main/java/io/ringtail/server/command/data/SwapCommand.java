@@ -5,7 +5,7 @@ import static io.ringtail.server.command.CommandFlag.WRITE;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.NamedElements;
@@ -33,7 +33,7 @@ final class SwapCommand {
 
     private static void swap(Call call) {
         if (!call.data().isAlone()) {
-            throw new CommandException("ERR SWAPDB is not allowed in cluster mode");
+            throw new CommandFailure("ERR SWAPDB is not allowed in cluster mode");
         }
         long first = call.integer(1, Integer.MIN_VALUE, "ERR invalid first DB index");
         long second = call.integer(2, Integer.MIN_VALUE, "ERR invalid second DB index");

@@ -10,7 +10,7 @@ import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.collection.OpenTrees;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ final class WholeTrees {
     /** For commands that hold all of it in memory. */
     static OpenTree checkSize(Call call, OpenTree collection) {
         if (collection.estimateBytes() > call.scratchSizeMax()) {
-            throw new CommandException("ERR the " + collection.type().title() + " is too large for this command: its"
+            throw new CommandFailure("ERR the " + collection.type().title() + " is too large for this command: its"
                     + " elements take more than " + call.scratchSizeMax() + " bytes (see memory-limit)");
         }
         return collection;

@@ -3,6 +3,8 @@ package io.ringtail.server.command.path;
 import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Locale;
@@ -15,6 +17,11 @@ public final class CommandErrors {
     private static final int MAX_ECHO_BYTES = 128;
 
     private CommandErrors() {}
+
+    /** Whether Redis gives this error too. Only such an error leaves the rest of a transaction or script done. */
+    static boolean isAsInRedis(Throwable thrown) {
+        return thrown instanceof CommandException && !(thrown instanceof CommandFailure);
+    }
 
     static String unknownCommand(Request request) {
         StringBuilder arguments = new StringBuilder();

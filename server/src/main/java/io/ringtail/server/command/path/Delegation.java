@@ -1,8 +1,10 @@
 package io.ringtail.server.command.path;
 
 import io.ringtail.cluster.execution.Forwarder;
+import io.ringtail.cluster.execution.Restart;
 import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
@@ -17,6 +19,7 @@ import io.ringtail.server.session.Transaction;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,14 @@ final class Delegation {
     private static final byte[] IN_PARTS = "-INPARTS ".getBytes(StandardCharsets.US_ASCII);
 
     private static final byte[] MOVED = ("-" + Leaders.MOVED + "\r\n").getBytes(StandardCharsets.US_ASCII);
+
+    private static final Map<String, CollectionType> TYPES_OF_GROUPS = Map.of(
+            "set", CollectionType.SET,
+            "hash", CollectionType.HASH,
+            "list", CollectionType.LIST,
+            "sorted-set", CollectionType.SORTED_SET,
+            "geo", CollectionType.SORTED_SET,
+            "stream", CollectionType.STREAM);
 
     private final CommandTable table;
     private final Call call;
@@ -79,12 +90,39 @@ final class Delegation {
         if (!session.state().unsettled.isEmpty()) {
             return Outcome.BEHIND;
         }
+        Transaction transaction = session.transaction();
+        if (transaction != null && !mayBeWritten(transaction, session.database())) {
+            return Outcome.POSTPONED;
+        }
         Parts parts = partsOf(command, session, request);
         if (parts == null) {
             throw new CommandException("CROSSSLOT Keys in request don't hash to the same slot");
         }
         session.connection().runParts(parts);
         return Outcome.AWAITED;
+    }
+
+    /** Throws before the first part if another is sure to be refused. False when that is not known yet. */
+    private boolean mayBeWritten(Transaction transaction, int firstDatabase) {
+        Plan written = new Plan(table, call);
+        int database = firstDatabase;
+        try {
+            for (Request queued : transaction.queue()) {
+                Command command = table.require(queued);
+                database = TransactionRun.databaseAfter(command, queued, database, call.databaseCount());
+                if (!command.has(CommandFlag.WRITE)) {
+                    continue;
+                }
+                CollectionType type = TYPES_OF_GROUPS.get(command.group());
+                if (type != null) {
+                    call.execution().checkVersion(type);
+                }
+                written.clear().addKeys(command, queued, database).list().forEach(call.execution()::checkWritable);
+            }
+            return true;
+        } catch (Restart e) {
+            return false;
+        }
     }
 
     private @Nullable Parts partsOf(Command command, Session session, Request request) {

@@ -101,6 +101,11 @@ public final class Dispatcher {
         if (!command.takes(request.count())) {
             return reject(session, reply, command, CommandErrors.wrongArity(command));
         }
+        Transaction transaction = TransactionRun.of(command, session);
+        if (transaction != null && transaction.begun() instanceof SplitTransaction split) {
+            // Its commands on data are committed, so nothing may refuse it any more.
+            return split.finish(runner, session, reply);
+        }
         return check(command, session, request, reply);
     }
 
@@ -165,10 +170,6 @@ public final class Dispatcher {
             return Outcome.POSTPONED;
         }
         if (transaction != null && command.isQueued()) {
-            if (isDistributed && (command.has(CommandFlag.WORKER) || command.has(CommandFlag.CONNECTION))) {
-                String error = "ERR " + command.fullName() + " is not allowed in a transaction of a cluster";
-                return reject(session, reply, command, error);
-            }
             return queue(session, transaction, command, request, reply);
         }
         if (isDistributed && execution.mayBlock() && (writes || runsQueue)) {
@@ -196,6 +197,9 @@ public final class Dispatcher {
             return session.state().unsettled.hasWrites() ? Outcome.BEHIND : Outcome.NEEDS_WORKER;
         }
         announce(session, command, request);
+        if (isDistributed && command.has(CommandFlag.RUNS_QUEUE) && SplitTransaction.isNeeded(table, session)) {
+            return SplitTransaction.begin(table, session);
+        }
         if (command.has(CommandFlag.BLOCKING) && mayWait(command, session, request)) {
             Outcome inCluster = session.state().unsettled.isEmpty() ? Outcome.MAY_WAIT : Outcome.BEHIND;
             return isDistributed ? inCluster : runOrWait(command, session, request, reply);

@@ -105,6 +105,10 @@ record Invocation(
             }
             return lua.run(code, request, FIRST_KEY, keyCount, host, out);
         } catch (ScriptException e) {
+            if (e.isOutOfMemory()) {
+                // Redis has no such limit, so the script does not expect to end here.
+                throw new ScriptAbort(e.getMessage());
+            }
             out.error(e.getMessage());
             return e.getMessage();
         }

@@ -9,6 +9,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.StagedMessages;
+import io.ringtail.server.command.service.Services;
 import io.ringtail.server.script.GivingWay;
 import io.ringtail.server.script.ScriptThreads;
 import io.ringtail.server.session.Session;
@@ -123,9 +124,15 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
     // ---- the script's thread
 
     private Runner runner() {
+        return runnerOfThread(services);
+    }
+
+    /** Only on a script thread. */
+    static Runner runnerOfThread(Services services) {
         Runner runner = RUNNERS.get();
         if (runner == null) {
-            runner = new Dispatcher(services, threads.own(services.data().workerExecution())).runner();
+            runner = new Dispatcher(services, services.scripts().threads().own(services.data().workerExecution()))
+                    .runner();
             RUNNERS.set(runner);
         }
         return runner;

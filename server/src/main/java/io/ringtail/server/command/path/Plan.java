@@ -116,8 +116,9 @@ final class Plan {
         return transaction.queue().stream().anyMatch(queued -> clears(table.require(queued)));
     }
 
+    /** A long read counts as a script: it has the same needs. */
     boolean hasScripts(Transaction transaction) {
-        return transaction.queue().stream().anyMatch(queued -> table.require(queued).has(CommandFlag.SCRIPT));
+        return transaction.queue().stream().anyMatch(queued -> TransactionRun.maySuspend(table.require(queued)));
     }
 
     private Key nextKey() {

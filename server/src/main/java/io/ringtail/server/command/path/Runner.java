@@ -232,10 +232,7 @@ final class Runner {
         String client = call.session().peer();
         return switch (thrown) {
             case CommandException _, ScriptAbort _ -> String.valueOf(thrown.getMessage());
-            case QuorumException e -> {
-                call.session().state().failWhole(e);
-                yield String.valueOf(e.getMessage());
-            }
+            case QuorumException e -> String.valueOf(e.getMessage());
             case WriteRefusedException e -> CommandErrors.writeRefused(e);
             case UncheckedIOException e -> {
                 String reason = (e.getCause() == null ? e : e.getCause()).getMessage();

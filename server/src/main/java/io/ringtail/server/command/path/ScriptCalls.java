@@ -4,7 +4,6 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
-import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.Message;
 import io.ringtail.server.command.service.Services;
@@ -125,7 +124,7 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
             call.execution().rollBack();
             List<Message> ignored = call.messages().takeFrom(published);
             out.release();
-            if (!(e instanceof CommandException)) {
+            if (!CommandErrors.isAsInRedis(e)) {
                 throw e;
             }
             error = String.valueOf(e.getMessage());

@@ -119,7 +119,7 @@ final class TransactionParts implements Parts {
             return true;
         }
         return slots.isEmpty()
-                ? command.has(CommandFlag.WRITE) || command.has(CommandFlag.SCRIPT)
+                ? command.has(CommandFlag.WRITE) || TransactionRun.maySuspend(command)
                 : slots.size() > 1 || Preparation.elementsWanted(command, request) > 1;
     }
 

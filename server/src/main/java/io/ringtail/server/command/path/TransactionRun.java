@@ -11,6 +11,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.Message;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * as any command can. What could not be taken back follows the commit, in its order: commands such as
  * {@code CONFIG SET} and {@code INFO}, which may also wait, and counting and monitoring.
  *
+ * <p>An error that Redis gives too becomes the reply of its command, and the others go on. Any other failure ends the
+ * attempt before its commit, and is the reply of {@code EXEC}.
+ *
  * <p>Made by {@link Runner}; confined to its thread.
  */
 final class TransactionRun {
@@ -55,6 +59,8 @@ final class TransactionRun {
         boolean defers;
         boolean hasScripts;
         boolean needsWorker;
+        /** The index of the last command that may write, if another one comes before it; otherwise -1. */
+        int lastOfSeveralWrites = -1;
         boolean hasBegun;
         int database;
         int protocol;
@@ -87,7 +93,7 @@ final class TransactionRun {
         reply = call.reply();
         queue = transaction.queue();
         Suspension suspension = session.state().suspension();
-        Supplier<Progress> first = () -> plan(services.table(), transaction.queue());
+        Supplier<Progress> first = () -> plan(services.table(), transaction.queue(), call.execution().isDistributed());
         progress = suspension == null ? first.get() : suspension.part(Progress.class, first);
         commands = progress.commands;
         steps = progress.steps;
@@ -97,15 +103,19 @@ final class TransactionRun {
         }
     }
 
-    private static Progress plan(CommandTable table, List<Request> queue) {
+    private static Progress plan(CommandTable table, List<Request> queue, boolean isDistributed) {
         Progress planned = new Progress();
+        int writes = 0;
         planned.commands = new Command[queue.size()];
         for (int i = 0; i < queue.size(); i++) {
             Command command = table.require(queue.get(i));
             planned.commands[i] = command;
             planned.defers |= isDeferred(command);
-            planned.hasScripts |= command.has(CommandFlag.SCRIPT);
-            planned.needsWorker |= command.has(CommandFlag.WORKER);
+            planned.hasScripts |= isDistributed ? maySuspend(command) : command.has(CommandFlag.SCRIPT);
+            planned.needsWorker |= command.has(CommandFlag.WORKER) && !isDistributed;
+            if (command.has(CommandFlag.WRITE) && ++writes > 1) {
+                planned.lastOfSeveralWrites = i;
+            }
         }
         return planned;
     }
@@ -134,7 +144,17 @@ final class TransactionRun {
         }
     }
 
-    private static boolean isDeferred(Command command) {
+    /** Whether a command of a cluster's transaction may go on at another thread: a script, or a {@link LongRead}. */
+    static boolean maySuspend(Command command) {
+        return command.has(CommandFlag.SCRIPT) || isLongRead(command);
+    }
+
+    static boolean isLongRead(Command command) {
+        return command.has(CommandFlag.WORKER) && command.has(CommandFlag.READONLY);
+    }
+
+    /** Whether a command uses no data, and so runs behind the commit. */
+    static boolean isDeferred(Command command) {
         return !command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WRITE)
                 && !command.has(CommandFlag.PUBLISHES)
                 && !IN_TURN.contains(command.fullName());
@@ -162,12 +182,13 @@ final class TransactionRun {
         reply.arrayHeader(commands.length);
         try {
             for (int i = steps.size(); i < commands.length; i++) {
+                call.execution().holdsChanges(i <= progress.lastOfSeveralWrites);
                 steps.add(stage(commands[i], queue.get(i), out));
             }
             if (misses) {
                 throw Restart.Reason.FETCH.restart();
             }
-        } catch (Restart | ScriptAbort e) {
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             progress.hasBegun = true;
             progress.database = session.database();
             progress.protocol = out.protocolVersion();
@@ -189,7 +210,11 @@ final class TransactionRun {
         String error = null;
         try {
             call.begin(command, request, out, database);
-            runner.handle(command);
+            if (isLongRead(command) && call.execution().isDistributed()) {
+                LongRead.step(services, call, command);
+            } else {
+                runner.handle(command);
+            }
             call.execution().keep();
         } catch (ScriptAbort e) {
             throw e;
@@ -209,6 +234,10 @@ final class TransactionRun {
             call.execution().rollBack();
             out.rollback(mark);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            // After a miss the next attempt decides. What a worker has committed early cannot be taken back.
+            if (!CommandErrors.isAsInRedis(e) && !misses && !call.execution().hasCommitted()) {
+                throw e;
+            }
             call.execution().rollBack();
             List<Message> ignored = call.messages().takeFrom(published);
             error = runner.errorOf(command, e);
@@ -226,6 +255,9 @@ final class TransactionRun {
             MemoryBudget memory = services.data().memory();
             long wanted = progress.keptBytes + bytes.readableBytes();
             if (!memory.hasRoomFor(wanted)) {
+                if (!call.execution().hasCommitted()) {
+                    throw new CommandFailure(memory.refusal(wanted));
+                }
                 return ("-" + memory.refusal(wanted) + "\r\n").getBytes(StandardCharsets.UTF_8);
             }
             progress.keptBytes = wanted;

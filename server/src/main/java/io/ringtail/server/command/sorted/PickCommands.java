@@ -13,6 +13,7 @@ import io.ringtail.engine.record.CollectionType;
 import io.ringtail.server.collection.OpenSortedSet;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.CountedPop;
 import io.ringtail.server.command.KeyEvent;
@@ -139,7 +140,7 @@ final class PickCommands {
         OpenSortedSet set = SortedSetCommands.open(call, READ);
         long count = set.size() == 0 ? 0 : wanted < 0 ? -wanted : Math.min(wanted, set.size());
         if (count > REPEATED_MAX) {
-            throw new CommandException("ERR at most " + REPEATED_MAX + " members are answered at a time");
+            throw new CommandFailure("ERR at most " + REPEATED_MAX + " members are answered at a time");
         }
         Listing listing = Listing.of(call.reply(), withScores);
         if (call.count() > 2) {
