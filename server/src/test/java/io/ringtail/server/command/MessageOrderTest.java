@@ -164,6 +164,39 @@ class MessageOrderTest {
         assertHeard(listeners, steps);
     }
 
+    @Test
+    void eventsKeepTheOrderOfAPipelineThatAsksForNoRepliesOnTheChannelOfTheEvent() throws IOException {
+        clients.open(cluster.port(0), "CONFIG SET notify-keyspace-events E$");
+        List<RespSocket> listeners = onEachLoop(cluster, 3, "SUBSCRIBE __keyevent@0__:incrby");
+        List<Step> steps = IntStream.range(0, 60)
+                .mapToObj(i -> new Step("INCR quiet" + i, "__keyevent@0__:incrby quiet" + i))
+                .toList();
+        List<String> commands =
+                steps.stream().map(step -> step.commands.getFirst()).toList();
+        RespSocket writer = clients.open(cluster.port(2));
+        pipeline(writer, commands.stream().limit(30));
+        writer.send("CLIENT REPLY OFF\r\n" + String.join("\r\n", commands.subList(30, 60)));
+        assertHeard(listeners, steps);
+    }
+
+    @Test
+    void aReplyWaitsForTheNodeOfASubscriberButNotWhenThatIsGone() throws IOException {
+        try (LocalCluster pair = LocalCluster.start(directory.resolve("pair"), 2, SETTINGS)) {
+            RespSocket near = clients.open(pair.port(0), "SUBSCRIBE c");
+            clients.open(pair.port(1), "SUBSCRIBE c");
+            RespSocket publisher = clients.open(pair.port(0), "DEBUG PEER DROP-TO " + pair.id(1));
+            publisher.send("PUBLISH c first");
+            assertThat(next(near)).isEqualTo("c first");
+            RespSocket other = clients.open(pair.port(0));
+            assertThat(other.ask("PUBLISH elsewhere m")).isEqualTo(":0");
+            assertThat(publisher.hasInput()).isFalse();
+            pair.stop(1);
+            assertThat(publisher.read()).isEqualTo(":2");
+            assertThat(publisher.ask("PUBLISH c second")).startsWith(":");
+            assertThat(next(near)).isEqualTo("c second");
+        }
+    }
+
     /** Has all writers send their pipelines at the same time. Then the channel {@code the} gets {@code end}. */
     private static void race(List<RespSocket> writers, int count, IntFunction<String> command) throws Exception {
         List<Callable<RespSocket>> runs = new ArrayList<>();

@@ -60,6 +60,10 @@ final class RespSocket implements AutoCloseable {
         return RespText.read(in);
     }
 
+    boolean hasInput() throws IOException {
+        return in.available() > 0;
+    }
+
     int port() {
         return socket.getPort();
     }
