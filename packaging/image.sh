@@ -56,10 +56,24 @@ make_base() {
     install -D "$file" "$root$(realpath "$(dirname "$file")")/$(basename "$file")"
     add_package_facts "$root" "$file"
   done
+  add_locale "$root"
   echo "ringtail:x:$image_user:$image_user::/data:/bin/bash" > "$root/etc/passwd"
   echo "ringtail:x:$image_user:" > "$root/etc/group"
   echo 'hosts: files dns' > "$root/etc/nsswitch.conf"
   [[ ! -r /etc/os-release ]] || cp -L /etc/os-release "$root/etc/os-release"
+}
+
+# Adds the locale that the launcher chooses to the system in directory $1. Without it Java has only ASCII for file names.
+add_locale() {
+  local locale
+  for locale in /usr/lib/locale/C.{utf8,UTF-8}; do
+    [[ -f $locale/LC_CTYPE ]] || continue
+    mkdir -p "$1/usr/lib/locale"
+    cp -RL "$locale" "$1/usr/lib/locale/"
+    add_package_facts "$1" "$locale/LC_CTYPE"
+    return
+  done
+  fail "the image needs the locale C.UTF-8, which this machine does not have in /usr/lib/locale"
 }
 
 # Prints the libraries of this machine that the files $@ are linked with.
@@ -110,7 +124,7 @@ write_layout() {
   config=$(add_blob << JSON
 {"architecture":"amd64","os":"linux","created":"$(date -u -d "@$file_time" +%FT%TZ)","config":{
 "User":"$image_user:$image_user","WorkingDir":"/data","Volumes":{"/data":{}},"ExposedPorts":{"6379/tcp":{}},
-"Env":["PATH=/usr/bin"],"Entrypoint":["/usr/bin/entrypoint"],"Cmd":["server"],
+"Env":["PATH=/usr/bin","LANG=C.UTF-8"],"Entrypoint":["/usr/bin/entrypoint"],"Cmd":["server"],
 "Labels":{"org.opencontainers.image.title":"Ringtail","org.opencontainers.image.version":"$version",
 "org.opencontainers.image.licenses":"Apache-2.0"}},"rootfs":{"type":"layers","diff_ids":[$(joined "${diff_ids[@]}")]}}
 JSON

@@ -25,7 +25,7 @@ test_image() {
   user=$(json_words User "$config")
   # The image has settings of its own, and these come on top.
   mapfile -t words < <(json_words Entrypoint "$config")
-  words+=(--timeout 77)
+  words+=(--timeout 77 --data-dir /data/größe)
   # A new volume gets the owner of the directory in the image.
   chown --reference="$root/data" "$volume"
   # Where a container sees its limit of memory, in version 1 of control groups and in version 2.
@@ -40,7 +40,7 @@ test_image() {
     || { cat "$work/log" >&2; fail "the image's server does not answer"; }
   expect 'SET' "$(within "$server" ask 6379 SET key value)" '+OK*'
   expect 'an option' "$(within "$server" ask 6379 CONFIG GET timeout)" '*77*'
-  expect 'the user of the data' "$(stat -c %u "$volume/LOCK")" "${user%:*}"
+  expect 'the user of the data' "$(stat -c %u "$volume/größe/LOCK")" "${user%:*}"
   expect 'memory-limit' "$(within "$server" ask 6379 CONFIG GET memory-limit)" "*$((200 << 20))*"
   kill "$server"
   wait "$container" || status=$?
