@@ -11,6 +11,7 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.data.NativeCode;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.Metrics;
@@ -138,6 +139,7 @@ public final class Server implements AutoCloseable {
      * @throws IOException naming the address that cannot be listened on
      */
     public int open() throws IOException {
+        NativeCode.logForbiddenCalls();
         services.security().open();
         data.secure(services.security());
         services.scripts().open();

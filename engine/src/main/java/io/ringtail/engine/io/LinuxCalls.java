@@ -24,7 +24,7 @@ final class LinuxCalls {
     static final int ENOSYS = 38;
 
     /** Stands for the address of a function that does not exist. */
-    private static final long NONE = 0;
+    static final long NONE = 0;
 
     private static final StructLayout STATE = Linker.Option.captureStateLayout();
     private static final @Nullable MethodHandle CALL = link();

@@ -1,6 +1,7 @@
 package io.ringtail.engine.sstable;
 
 import io.ringtail.engine.io.MemoryAdvice;
+import io.ringtail.engine.io.SystemCalls;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * is evicting what is read; where no table of the process has missed a page for {@value #CALM_TICKS} such times, as
  * when all fits into memory, for {@value #BELIEVED_TICKS} of them.
  *
- * <p>Where the system does not tell, because there is no such call, or the file is another's and may not be written,
- * what a thread that may wait has read lately counts as in memory, and nothing else: see {@link #readWaiting}.
+ * <p>Where the system does not tell, because the call is missing or forbidden, or the file is another's and may not be
+ * written, what a thread that may wait has read lately counts as in memory, and nothing else: see {@link #readWaiting}.
  *
  * <p>Safe for concurrent use: two threads may ask the same at once, no more.
  */
@@ -41,7 +42,7 @@ final class Residency {
     static final int MAX_BYTES = 1 << 20;
 
     private static final int MAX_PAGES = MAX_BYTES / 4096 + 2;
-    private static final @Nullable MethodHandle MINCORE = lookUp();
+    private static final @Nullable MethodHandle MINCORE = SystemCalls.isForbidden("mincore") ? null : lookUp();
     private static final long PAGE_MASK = pageSize() - 1;
     private static final ThreadLocal<MemorySegment> VECTOR =
             ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(MAX_PAGES));

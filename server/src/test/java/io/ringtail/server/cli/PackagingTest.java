@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +74,45 @@ class PackagingTest {
             assertThat(reader.remarks()).allMatch(remark -> remark.endsWith("*.conf matches no file"));
             assertThat(configuration.text(Settings.REQUIREPASS)).isEqualTo(text.equals(sample) ? "" : "a long password");
         }
+    }
+
+    /** Adds the system calls that a name of systemd's stands for. */
+    private void expand(String name, Set<String> into) throws IOException, InterruptedException {
+        if (into.add(name) && name.startsWith("@")) {
+            for (String line : output(List.of("systemd-analyze", "syscall-filter", name)).lines().toList()) {
+                if (line.matches(" +[@\\w-]+")) {
+                    expand(line.strip(), into);
+                }
+            }
+        }
+    }
+
+    @Test
+    void theUnitAllowsEverySystemCallOfTheServer() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemd-analyze")));
+        Set<String> allowed = new HashSet<>();
+        for (String line : Files.readAllLines(PACKAGING.resolve("debian/ringtail.service"))) {
+            Set<String> named = new HashSet<>();
+            if (line.startsWith("SystemCallFilter=")) {
+                for (String name : line.replaceFirst(".*=~?", "").split(" ", -1)) {
+                    expand(name, named);
+                }
+            }
+            boolean ignored = line.contains("=~") ? allowed.removeAll(named) : allowed.addAll(named);
+        }
+        // As strace -f -c lists them for the launcher and a member that serves, compacts and is backed up.
+        String used = """
+                accept4 access arch_prctl bind brk chdir chmod clock_getres clock_gettime clock_nanosleep clone clone3
+                close connect copy_file_range dup dup2 epoll_create epoll_create1 epoll_ctl epoll_pwait2 epoll_wait
+                eventfd2 execve faccessat2 fadvise64 fallocate fchdir fcntl fdatasync fgetxattr flock fsetxattr fstat
+                fsync ftruncate futex getcwd getdents64 getegid geteuid getgid getpeername getpgrp getpid getppid
+                getrandom getsockname getsockopt gettid getuid ioctl listen lseek lstat madvise mincore mkdir mmap
+                mprotect munmap newfstatat openat pipe2 prctl pread64 prlimit64 pwrite64 read readlink recvfrom
+                recvmmsg rename renameat2 rseq rt_sigaction rt_sigprocmask rt_sigreturn sched_getaffinity sched_yield
+                sendmmsg sendto set_robust_list set_tid_address setpriority setsockopt shutdown sigaltstack socket
+                socketpair stat statfs statx sysinfo timerfd_create times truncate umask uname unlink utimensat wait4
+                write writev""";
+        assertThat(used.split("\\s+")).isSubsetOf(allowed);
     }
 
     @Test
