@@ -19,6 +19,8 @@ public final class Main {
 
     /** The program, with data on this machine. */
     public static void main(String[] arguments) throws InterruptedException {
+        System.setOut(new Terminal(System.out));
+        System.setErr(new Terminal(System.err));
         logAsServersDo();
         if (System.getProperty("io.netty.jfr.enabled") == null) {
             // Netty would load JFR and define its events at each start, a quarter of all the work of one.

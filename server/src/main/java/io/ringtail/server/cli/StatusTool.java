@@ -1,11 +1,13 @@
 package io.ringtail.server.cli;
 
 import com.google.gson.JsonParseException;
+import io.ringtail.protocol.Printable;
 import io.ringtail.server.remote.RemoteServer;
 import io.ringtail.server.remote.Replies;
 import io.ringtail.server.status.Status;
 import io.ringtail.server.status.StatusScreen;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Option;
             "",
             "Columns of a node:",
             "  ANSWERS  how long other nodes wait for it",
-            "  CMD/S    commands of its own clients; work as a replica does not count",
+            "  CMD/S    commands that it runs, also as a leader; work as a replica does not count",
             "  BUSY     the part of the time in which its event loops work",
             "  OWNS     its share of the ring; a new node gets it when it is filled",
             "",
@@ -30,7 +32,8 @@ import picocli.CommandLine.Option;
 final class StatusTool extends Tool {
     private static final int CRITICAL = 2;
     private static final long WATCH_NANOS = 2_000_000_000L;
-    private static final String CLEAR_SCREEN = "\033[H\033[2J";
+    /** Bytes, because the {@link Terminal} escapes text. */
+    private static final byte[] CLEAR_SCREEN = "\033[H\033[2J".getBytes(StandardCharsets.US_ASCII);
 
     @Mixin
     ConnectionOptions connection = new ConnectionOptions();
@@ -47,8 +50,10 @@ final class StatusTool extends Tool {
             while (true) {
                 String json = Replies.text(server.call("RT.STATUS"));
                 Status status = Status.parse(json);
-                boolean clears = watches && System.console() != null;
-                System.out.print(isJson ? json + "\n" : (clears ? CLEAR_SCREEN : "") + StatusScreen.of(status));
+                if (watches && !isJson && System.console() != null) {
+                    System.out.writeBytes(CLEAR_SCREEN);
+                }
+                System.out.print(isJson ? Printable.json(json) + "\n" : StatusScreen.of(status));
                 if (!watches || System.out.checkError()) {
                     return status.findings().stream().anyMatch(Status.Finding::critical) ? CRITICAL : 0;
                 }

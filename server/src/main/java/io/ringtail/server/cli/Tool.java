@@ -1,5 +1,6 @@
 package io.ringtail.server.cli;
 
+import io.ringtail.protocol.Printable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -48,6 +49,6 @@ abstract class Tool implements Callable<Integer> {
     }
 
     private static void complain(String reason) {
-        System.err.println("ringtail: " + reason.replaceAll("\\p{Cntrl}", "?"));
+        System.err.println("ringtail: " + Printable.line(reason));
     }
 }

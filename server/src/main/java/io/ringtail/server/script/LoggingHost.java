@@ -1,6 +1,7 @@
 package io.ringtail.server.script;
 
 import io.ringtail.lua.Host;
+import io.ringtail.protocol.Printable;
 import io.ringtail.protocol.Request;
 import java.nio.ByteBuffer;
 import org.slf4j.Logger;
@@ -18,7 +19,8 @@ public interface LoggingHost extends Host {
     @Override
     default void log(int level, String message) {
         Logger log = LoggerFactory.getLogger(Scripts.class);
-        String line = message.substring(0, Math.min(message.length(), LINE_CHARS_MAX)).replaceAll("\\p{Cntrl}", " ");
+        // The log of an embedded node has the layout of its program, which escapes nothing.
+        String line = Printable.line(message.substring(0, Math.min(message.length(), LINE_CHARS_MAX)));
         switch (level) {
             case 3 -> log.warn("script: {}", line);
             case 2 -> log.info("script: {}", line);

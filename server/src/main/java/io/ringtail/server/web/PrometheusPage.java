@@ -3,6 +3,7 @@ package io.ringtail.server.web;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
+import io.ringtail.protocol.Printable;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.Services;
@@ -148,6 +149,6 @@ final class PrometheusPage {
     }
 
     private static String label(String name, String value) {
-        return name + "=\"" + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + "\"";
+        return name + "=\"" + Printable.line(value).replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     }
 }

@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.ringtail.protocol.Printable;
 import java.nio.charset.StandardCharsets;
 
 /** What a request is answered with. Immutable. */
@@ -20,7 +21,7 @@ record Response(HttpResponseStatus status, String type, String body) {
     }
 
     static Response error(HttpResponseStatus status, String reason) {
-        return new Response(status, "text/plain", reason + "\n");
+        return new Response(status, "text/plain", Printable.line(reason) + "\n");
     }
 
     FullHttpResponse encode() {

@@ -8,6 +8,7 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
+import io.ringtail.protocol.Printable;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
@@ -19,6 +20,7 @@ import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.data.InspectionCommands;
 import io.ringtail.server.command.data.ValueDigest;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.script.LoggingHost;
 import java.io.IOException;
 
 /** {@code DEBUG}, as far as tools that test a Redis server need it. Safe for concurrent use. */
@@ -149,8 +151,9 @@ final class DebugCommands {
     }
 
     private static void log(Call call) {
-        org.slf4j.LoggerFactory.getLogger(DebugCommands.class)
-                .warn("DEBUG LOG: {}", call.text(2).replace('\r', ' ').replace('\n', ' '));
+        String text = call.text(2);
+        String line = Printable.line(text.substring(0, Math.min(text.length(), LoggingHost.LINE_CHARS_MAX)));
+        org.slf4j.LoggerFactory.getLogger(DebugCommands.class).warn("DEBUG LOG: {}", line);
         call.reply().ok();
     }
 
