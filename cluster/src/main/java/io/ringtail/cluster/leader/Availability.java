@@ -11,6 +11,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -95,13 +96,15 @@ public record Availability(int unreadable, int unwritable, List<Gap> gaps) {
             refusesWrites = node.store.refusal() != null;
             doubtsClock = node.clock.refusal() != null;
             routes = node.routes;
-            leaderless = node.leaderlessCount() > 0 ? node.shards() : null;
+            Campaign campaign = node.isActive && !node.ringView.ring().hasOnly(node.selfId) ? node.campaign : null;
+            leaderless = campaign != null && campaign.missesLeadersForLong() ? node.shards() : null;
+            Set<Long> linked = campaign == null ? null : campaign.lastReached();
             ring = leaderless == null ? node.ringView.ring() : leaderless.ring;
             List<Member> members = ring.topology().members();
             for (int i = 0; i < members.size(); i++) {
                 long id = members.get(i).id();
                 boolean isSelf = id == node.selfId;
-                reached.set(i, isSelf || isUp.test(id));
+                reached.set(i, isSelf || (linked == null ? isUp.test(id) : linked.contains(id)));
                 writing.set(i, reached.get(i) && !(isSelf ? refusesWrites : node.unfit.isLasting(id)));
             }
         }

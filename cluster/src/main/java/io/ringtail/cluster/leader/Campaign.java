@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
  * <p>A leader that is not the {@link Choice} any more grants no locks, waits until its locks are free, and withdraws
  * its claim. So a planned change fails no command.
  *
- * <p>Confined to the node's first event loop, but for {@link #planSoon}.
+ * <p>Confined to the node's first event loop, but for the methods that say otherwise.
  */
 final class Campaign {
 
@@ -67,7 +67,7 @@ final class Campaign {
     private final Map<Shard, Office> offices = new LinkedHashMap<>();
     private final Set<Shard> standingFor = new HashSet<>();
     private final Set<Long> informed = new HashSet<>();
-    private Status own = Status.UNKNOWN;
+    private volatile Status own = Status.UNKNOWN;
     private Status announced = Status.UNKNOWN;
     private boolean isUnsettled = true;
     private boolean looksAtLocksSoon;
@@ -75,7 +75,7 @@ final class Campaign {
     private int lostInRow;
 
     /** 0 while every shard has a leader. */
-    private long recheckMillis;
+    private volatile long recheckMillis;
 
     private long recheckNanos;
     private long durablePosition;
@@ -119,6 +119,16 @@ final class Campaign {
     private void recheckIn(long millis) {
         recheckMillis = millis;
         recheckNanos = at.nanosIn(millis);
+    }
+
+    /** For any thread: the members that the first loop has reached a moment ago. */
+    Set<Long> lastReached() {
+        return own.reached();
+    }
+
+    /** For any thread: whether shards have been without a leader for longer than an election takes. */
+    boolean missesLeadersForLong() {
+        return recheckMillis > RECHECK_MILLIS;
     }
 
     void linkChanged(long memberId) {

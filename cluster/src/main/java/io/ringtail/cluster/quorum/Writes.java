@@ -105,7 +105,6 @@ final class Writes {
     /** Counts for INFO. Written by the loop, read by anyone as of about now. */
     long revised;
 
-    long failed;
     /**
      * Records sent to another data center once for several replicas; messages of such that a replica had to be sent
      * itself after all.
@@ -1487,7 +1486,6 @@ final class Writes {
         if (successful) {
             group.ended();
         } else {
-            failed++;
             operation.tellFailed();
             group.failed(operation.replyIndex, error(operation));
         }

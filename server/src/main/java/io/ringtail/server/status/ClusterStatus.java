@@ -15,6 +15,7 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transfer.Rebalancer;
+import io.ringtail.protocol.Printable;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.client.Reply;
@@ -49,6 +50,7 @@ public final class ClusterStatus {
 
     private final Topology topology;
     private final Map<String, NodeReport> reports;
+    private final boolean hasMajority;
     private final Findings findings;
 
     private ClusterStatus(ClusterNode node, Map<String, NodeReport> reports) {
@@ -60,10 +62,9 @@ public final class ClusterStatus {
         long up = topology.members().stream()
                 .filter(member -> !liveness.isDown(member.id()) && !liveness.isSuspected(member.id()))
                 .count();
-        findings = new Findings(
-                2 * up <= topology.members().size() ? Findings.Changes.NONE
-                        : Rebalancer.canDoWithout(ring, liveness::isDown) ? Findings.Changes.ALL
-                        : Findings.Changes.NO_REMOVAL);
+        hasMajority = 2 * up > topology.members().size();
+        findings = new Findings(!hasMajority ? Findings.Changes.NONE
+                : Rebalancer.canDoWithout(ring, liveness::isDown) ? Findings.Changes.ALL : Findings.Changes.NO_REMOVAL);
     }
 
     /** @param reporter asked only on a member of a cluster */
@@ -72,7 +73,7 @@ public final class ClusterStatus {
                     ClusterNode node = NodeIds.member(services);
                     Map<String, NodeReport> reports = reporter.get().gather();
                     Status status = new ClusterStatus(node, reports).of(figures(table, call));
-                    call.reply().verbatim("txt", Status.JSON.toJson(status));
+                    call.reply().verbatim("txt", Printable.json(Status.JSON.toJson(status)));
                 })
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, STALE, WORKER, SKIP_SLOWLOG, ALLOW_BUSY)
                 .docs("ringtail", "0.1.0", "O(N^2), N members", "Describes the state of the cluster, in JSON.", "");
@@ -120,7 +121,7 @@ public final class ClusterStatus {
                 findings.all(),
                 nodes,
                 IntStream.of(topology.owners()).mapToObj(owner -> indexes[owner]).toList(),
-                movement.change(reports.values()),
+                movement.change(reports.values(), !hasMajority),
                 hotKeys,
                 BigKeys.largest(all(NodeReport::bigKeys)),
                 reports.values().stream().mapToInt(NodeReport::searchedPercent).min().orElse(0),

@@ -45,7 +45,15 @@ final class Movement {
         return Optional.ofNullable(transition.isLeaving(id) ? "leaving" : receivers.contains(id) ? "filling" : null);
     }
 
-    Status.@Nullable Change change(Collection<NodeReport> reports) {
+    /** @param isHeldUp whether so many nodes are down that no step can end */
+    Status.@Nullable Change change(Collection<NodeReport> reports, boolean isHeldUp) {
+        Status.Change change = change(reports);
+        return change == null || !isHeldUp ? change : new Status.Change(
+                change.title(), "held up until more nodes are up", change.paused(), change.percent(), -1,
+                change.moving());
+    }
+
+    private Status.@Nullable Change change(Collection<NodeReport> reports) {
         if (!transition.isMoving()) {
             boolean isPlanned = !toMove.isEmpty() || Recount.isPlanned(topology) || !transition.departures().isEmpty();
             String progress = (transition.paused() ? "paused" : "waiting for the next step")

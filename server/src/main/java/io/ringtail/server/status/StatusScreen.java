@@ -1,5 +1,6 @@
 package io.ringtail.server.status;
 
+import io.ringtail.protocol.Printable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,7 +25,7 @@ public final class StatusScreen {
         screen.lists(status);
         // Names of clusters and hosts are not escaped, and the server may be anything.
         return screen.lines.stream()
-                .map(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?").stripTrailing() + "\n")
+                .map(line -> Printable.line(line).stripTrailing() + "\n")
                 .collect(Collectors.joining());
     }
 
@@ -44,7 +45,7 @@ public final class StatusScreen {
         if (change != null) {
             lines.add("UNDER WAY " + change.title() + ": " + change.progress());
             if (change.paused()) {
-                lines.add("          To go on: RT.TRANSFERS RESUME");
+                lines.add("          To go on: RT.TRANSFERS RESUME, while a majority of the nodes is up");
             }
         }
     }
