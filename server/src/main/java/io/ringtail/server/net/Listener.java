@@ -99,6 +99,9 @@ public final class Listener {
      */
     public int reserve() throws IOException {
         reserved = ReservedAddresses.of(services.configuration());
+        if (reserved.clusterClientPort() != reserved.port()) {
+            services.maps().ownPortOfClusterClients(reserved.clusterClientPort());
+        }
         return reserved.port();
     }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterMaps {
     private final DataSource data;
     private volatile @Nullable ClusterMap last;
+    private volatile int ownPort;
 
     public ClusterMaps(DataSource data) {
         this.data = data;
@@ -33,13 +34,14 @@ public final class ClusterMaps {
         return made;
     }
 
-    /**
-     * Whether a client is to behave as for a cluster: it has come by the port that {@code CLUSTER} tells such clients.
-     */
+    /** Names the port of clients that know clusters. Not called if they share the port of all clients. */
+    public void ownPortOfClusterClients(int port) {
+        ownPort = port;
+    }
+
+    /** Whether a client is to behave as for a cluster: it has come by the port that only such clients use. */
     public boolean knowsClusters(Session session) {
-        ClusterView cluster = data.cluster();
-        String local = session.local();
-        return cluster != null && local.substring(local.lastIndexOf(':') + 1).equals(Integer.toString(cluster.node().clusterClientPort()));
+        return ownPort != 0 && data.cluster() != null && session.local().endsWith(":" + ownPort);
     }
 
     /**
