@@ -15,7 +15,9 @@ import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.data.ClusterDataSource;
+import io.ringtail.server.config.Settings;
 import io.ringtail.server.security.Security;
+import io.ringtail.server.security.WithheldSecret;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -81,6 +83,9 @@ public final class BackupCommands {
         long millis = Math.max(node.clock().nowMillis(), HybridLogicalClock.millis(store.maxHlc()));
         MessageWriter out = new MessageWriter().beginBare().writeLong(store.nodeId());
         byte[] users = Security.withoutClusterSecret(services.data().users().read());
+        if (services.configuration().differs(Settings.CLUSTER_SECRET)) {
+            users = WithheldSecret.mark(users);
+        }
         new Backup.State(millis, node.ring().topology(), services.data().functions().read(), users).write(out);
         call.reply().bulk(out.toByteArray());
     }

@@ -21,6 +21,7 @@ import io.ringtail.engine.record.MergingCursor;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.data.NodeFile;
+import io.ringtail.server.security.WithheldSecret;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -99,6 +100,7 @@ public final class Restore implements Closeable {
             nodes.put(store.nodeId(), store);
         }
         Topology topology = topology(state.topology(), members, replication);
+        StartCommands commands = new StartCommands(topology.clusterName(), WithheldSecret.isMarked(state.users()));
         long records = fill(Ring.of(topology), List.copyOf(nodes.values()), out);
         for (int i = 0; i < members.size(); i++) {
             Path directory = made.resolve(names.get(i));
@@ -106,20 +108,15 @@ public final class Restore implements Closeable {
             new TopologyFile(BackupDirectory.FILES, directory, id).save(RegisterState.after(topology));
             NodeFile.functions(BackupDirectory.FILES, directory, id).write(state.functions());
             NodeFile.users(BackupDirectory.FILES, directory, id).write(state.users());
+            commands.prepare(directory);
         }
         publish(made);
         out.accept(String.format(Locale.ROOT, "restored %,d records as of %s%s. To start:", records,
                 Instant.ofEpochMilli(millis), backup.isPartial() ? ", of a backup of one node only" : ""));
         for (int i = 0; i < members.size(); i++) {
-            out.accept("  ringtail server --data-dir " + target.resolve(names.get(i)) + " --cluster-name "
-                    + topology.clusterName() + (places.isEmpty() ? "" : options(members.get(i))));
+            out.accept("  " + commands.of(target.resolve(names.get(i)), places.isEmpty() ? null : members.get(i)));
         }
-    }
-
-    private static String options(Member member) {
-        return " --bind " + member.host() + " --port " + member.clientPort() + " --node-port " + member.nodePort()
-                + (member.datacenter().isEmpty() ? "" : " --datacenter " + member.datacenter())
-                + (member.rack().isEmpty() ? "" : " --rack " + member.rack());
+        commands.advice().forEach(out);
     }
 
     private Store open(Path directory) throws IOException {
