@@ -5,6 +5,7 @@ import io.ringtail.cluster.topology.Replication;
 import io.ringtail.server.backup.BackupDirectory;
 import io.ringtail.server.backup.BackupRun;
 import io.ringtail.server.backup.Restore;
+import io.ringtail.server.config.LocalPaths;
 import io.ringtail.server.remote.Endpoint;
 import java.io.Closeable;
 import java.io.IOException;
@@ -56,8 +57,8 @@ final class BackupTools {
             sortOptions = false,
             description = "Backs up a running node or cluster. Only files that the directory lacks are fetched.")
     static final class BackupTool extends Tool {
-        @Parameters(paramLabel = "DIR", description = "for all backups of one cluster")
-        Path path = Path.of("");
+        @Parameters(paramLabel = "DIR", description = "for all backups of one cluster, on this machine")
+        String path = "";
 
         @Mixin
         ConnectionOptions source = new ConnectionOptions();
@@ -89,7 +90,7 @@ final class BackupTools {
 
         @Override
         int run() throws IOException {
-            BackupDirectory directory = new BackupDirectory(path);
+            BackupDirectory directory = new BackupDirectory(LocalPaths.parse(path));
             if (lists) {
                 directory.backups().forEach(System.out::println);
                 return 0;

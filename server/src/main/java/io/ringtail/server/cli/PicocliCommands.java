@@ -1,5 +1,7 @@
 package io.ringtail.server.cli;
 
+import io.ringtail.server.config.LocalPaths;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine;
@@ -25,6 +27,14 @@ final class PicocliCommands {
         return line.execute(arguments);
     }
 
+    private static Path localPath(String text) {
+        try {
+            return LocalPaths.parseOrFind(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(e.getMessage());
+        }
+    }
+
     private static CommandLine line(ServerCommand server, Map<String, Object> others) {
         CommandSpec root = CommandSpec.create()
                 .name("ringtail")
@@ -46,6 +56,8 @@ final class PicocliCommands {
         line.addSubcommand("backup", new BackupTools.BackupTool());
         line.addSubcommand("restore", new BackupTools.RestoreTool());
         new TreeMap<>(others).forEach(line::addSubcommand);
+        line.registerConverter(Path.class, PicocliCommands::localPath);
+        line.setCaseInsensitiveEnumValuesAllowed(true);
         // A password may begin with @.
         line.setExpandAtFiles(false);
         line.setExecutionStrategy(new CommandLine.RunLast());

@@ -16,6 +16,14 @@ public final class DataDirectory {
      */
     public static void check(String given) {
         Path existing = Path.of(given).toAbsolutePath();
+        try {
+            // A node that has data starts, whatever its directory is called.
+            if (!Files.isDirectory(existing)) {
+                Path ignored = LocalPaths.parse(given);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException("data-dir cannot be used: " + e.getMessage());
+        }
         while (!Files.exists(existing) && existing.getParent() != null) {
             existing = existing.getParent();
         }
