@@ -8,6 +8,7 @@ import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.cli.Main;
 import io.ringtail.server.migration.Export;
+import io.ringtail.server.migration.ExportTarget;
 import io.ringtail.server.migration.Importer;
 import io.ringtail.server.migration.LiveImport;
 import io.ringtail.server.migration.Progress;
@@ -85,7 +86,8 @@ public final class MigrationBenchCommand implements Callable<Integer> {
             }
             measure(table, "import into Ringtail", ours, () -> importUnderLoad(toSource, toOurs));
             Path file = other.directory().resolve("dump.rdb");
-            measure(table, "export", ours, () -> Export.run(toOurs, file, true, new Progress(System.err)));
+            measure(table, "export", ours, () ->
+                    Export.run(toOurs, file, ExportTarget.UNKNOWN, new Progress(System.err)));
             System.out.println(table);
             toOther.call("DEBUG", "RELOAD", "NOSAVE");
             toOurs.call("SELECT", 0);

@@ -2,11 +2,14 @@ package io.ringtail.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringtail.server.config.LocalPaths;
 import io.ringtail.server.migration.Export;
+import io.ringtail.server.migration.ExportTarget;
 import io.ringtail.server.migration.FileImport;
 import io.ringtail.server.migration.Importer;
 import io.ringtail.server.migration.LiveImport;
 import io.ringtail.server.migration.Progress;
+import io.ringtail.server.migration.UserImport;
 import io.ringtail.server.remote.ClientTls;
 import io.ringtail.server.remote.Endpoint;
 import io.ringtail.server.remote.RemoteServer;
@@ -50,6 +53,13 @@ final class MigrationTools {
         @Option(names = "--allow-flush", description = "let FLUSHALL of the source delete keys that were here before")
         boolean mayFlush;
 
+        @Option(
+                names = "--users",
+                paramLabel = "new|all|none",
+                description = "which users of a running server to copy. Default: new, those that Ringtail lacks;"
+                        + " all also replaces the others, and so the default user and its password")
+        UserImport.Choice users = UserImport.Choice.NEW;
+
         @Option(names = "--spool-dir", paramLabel = "DIR", description = "where data wait; default: ${DEFAULT-VALUE}")
         Path spoolDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
@@ -70,17 +80,31 @@ final class MigrationTools {
 
         @Override
         int run() throws IOException {
-            Endpoint running = source.contains("://") ? sourceEndpoint() : null;
+            Endpoint running = source.matches("(?is)(redis|valkey)s?://.*") ? sourceEndpoint() : null;
+            Path file = running == null ? sourceFile() : Path.of("");
             Progress progress = new Progress(System.out);
             try (RemoteServer server = RemoteServer.connect(destination.endpoint());
                     Importer importer = new Importer(server, mayFlush, progress)) {
                 if (running == null) {
-                    FileImport.run(Path.of(source), importer, catchStop());
+                    FileImport.run(file, importer, catchStop());
                 } else {
+                    UserImport copied = new UserImport(running, users, importer);
+                    copied.begin();
                     new LiveImport(running, importer, catchStop()).run(spoolDirectory, !once);
+                    // This comes first, because the tool's own user may lose its rights.
+                    importer.close();
+                    copied.finish();
                 }
             }
             return progress.finish() ? 0 : SOMETHING_LEFT_OUT;
+        }
+
+        private Path sourceFile() throws IOException {
+            try {
+                return LocalPaths.parseOrFind(source);
+            } catch (IllegalArgumentException e) {
+                throw new IOException("a source is redis://HOST[:PORT] or a file; " + e.getMessage(), e);
+            }
         }
 
         private Endpoint sourceEndpoint() throws IOException {
@@ -114,21 +138,29 @@ final class MigrationTools {
             footer = "Exits with 3 if something was left out.")
     static final class ExportTool extends Tool {
         @Parameters(paramLabel = "FILE", description = "such as dump.rdb; it is replaced")
-        Path file = Path.of("");
+        String file = "";
 
         @Mixin
         ConnectionOptions source = new ConnectionOptions();
 
         @Option(
+                names = "--target",
+                paramLabel = "SERVER",
+                description = "that will load the file, such as redis-7.2, redis-8.8, valkey-9.1 or ringtail")
+        @Nullable String target;
+
+        @Option(
                 names = "--drop-field-expiry",
-                description = "write fields of hashes without their expiry, for Redis before 7.4 and Valkey")
+                description = "write fields of hashes without their expiry, for Redis before 7.4 and Valkey 8")
         boolean dropsFieldEnds;
 
         @Override
         int run() throws IOException {
             Progress progress = new Progress(System.out);
+            Path path = LocalPaths.parse(file);
+            ExportTarget reader = target == null ? ExportTarget.UNKNOWN : ExportTarget.parse(target);
             try (RemoteServer server = RemoteServer.connect(source.endpoint())) {
-                Export.run(server, file, !dropsFieldEnds, progress);
+                Export.run(server, path, dropsFieldEnds ? reader.withoutFieldExpiry() : reader, progress);
             }
             return progress.finish() ? 0 : SOMETHING_LEFT_OUT;
         }

@@ -12,27 +12,34 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The server that an import writes to, through one pipeline. A request that the server can never take is left out and
- * reported. Any other failure ends the import, because later commands would build on it. Confined to one thread.
+ * reported. After a passing error {@link Repetition} says what to send again. Any other failure ends the import,
+ * because later commands would build on it. Confined to one thread.
  */
 final class Destination {
     private static final int UNANSWERED_MAX = 4096;
     private static final int UNANSWERED_BYTES_MAX = 4 << 20;
-    private static final int ATTEMPTS_MAX = 10;
-    private static final long RETRY_NANOS = 1_000_000_000L;
-    private static final Set<String> LASTING = Set.of("ERR", "WRONGTYPE", "NOGROUP", "BUSYGROUP", "BUSYKEY");
-    private static final Set<String> PASSING = Set.of("TIMEOUT", "NOREPLICAS", "CLUSTERDOWN", "MISCONF", "OOM");
 
-    private record Sent(List<byte[]> request, long database, long bytes, int attemptsLeft) {}
+    /** A write has met a passing error, and sending it again might give a wrong value. */
+    static final class UnrepeatableException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private UnrepeatableException(String message) {
+            super(message);
+        }
+    }
+
+    private record Sent(List<byte[]> request, long database, long bytes, boolean selects) {}
 
     private final RemoteServer server;
     private final Progress progress;
     private final Deque<Sent> unanswered = new ArrayDeque<>();
-    private final Deque<Sent> failed = new ArrayDeque<>();
+
+    /** The first write that has met a passing error, and all that were answered since. At most one pipeline. */
+    private final List<Repetition.Write> sinceFailure = new ArrayList<>();
 
     /** For each database, whether it had keys before the import. */
     private final List<Boolean> hadKeys = new ArrayList<>();
@@ -44,14 +51,14 @@ final class Destination {
         this.server = server;
         this.progress = progress;
         while (select(server, hadKeys.size())) {
-            hadKeys.add(server.call("RANDOMKEY") instanceof Reply.Bulk);
+            hadKeys.add(Retries.call(server, "RANDOMKEY") instanceof Reply.Bulk);
         }
     }
 
     /** Returns false if the server has no such database. */
     static boolean select(RemoteServer server, int database) throws IOException {
-        Reply reply = server.ask("SELECT", database);
-        boolean isBeyond = database > 0 && reply instanceof Reply.Failure failure && failure.prefix().equals("ERR");
+        Reply reply = Retries.ask(server, request("SELECT", database));
+        boolean isBeyond = database > 0 && Outcome.of(reply) == Outcome.REJECTED;
         return !isBeyond && database < Key.MAX_DATABASES && Replies.text(reply).equals("OK");
     }
 
@@ -59,84 +66,131 @@ final class Destination {
         return hadKeys.contains(true);
     }
 
+    /** Whom the import has logged in as; null for the default user. */
+    @Nullable String user() {
+        return server.endpoint().user();
+    }
+
+    Backoff backoff() {
+        return new Backoff(server.endpoint());
+    }
+
     void send(long database, List<byte[]> request) throws IOException {
-        send(database, request, 0);
-    }
-
-    /** For a request that may be repeated at any time up to the next {@link #drain}. */
-    void sendRepeatable(long database, List<byte[]> request) throws IOException {
-        send(database, request, ATTEMPTS_MAX);
-    }
-
-    private void send(long database, List<byte[]> request, int attemptsLeft) throws IOException {
-        enqueue(database, request, attemptsLeft);
+        enqueue(database, request);
         if (unanswered.size() >= UNANSWERED_MAX || unansweredBytes >= UNANSWERED_BYTES_MAX) {
             receiveUntil(unanswered.size() / 2);
         }
-        if (!failed.isEmpty()) {
+        if (!sinceFailure.isEmpty()) {
             drain();
         }
     }
 
-    private void enqueue(long database, List<byte[]> request, int attemptsLeft) throws IOException {
+    /** For a write that concerns many keys or none, and may run twice if nothing runs in between. */
+    void sendAlone(long database, List<byte[]> request) throws IOException {
+        Reply reply = ask(database, List.of(request)).getFirst();
+        if (reply instanceof Reply.Failure failure) {
+            settle(new Repetition.Write(database, request, Outcome.of(reply), failure.text()));
+        }
+    }
+
+    private void enqueue(long database, List<byte[]> request) throws IOException {
         if (database != selected) {
-            if (database < 0 || database >= hadKeys.size()) {
-                throw new IOException("the source uses database " + database + ", and " + server.endpoint() + " has "
-                        + hadKeys.size() + ": raise its setting databases");
-            }
+            requireDatabase(database);
             selected = database;
-            enqueue(database, request("SELECT", database), 0);
+            List<byte[]> select = request("SELECT", database);
+            server.send(select);
+            unanswered.add(new Sent(select, database, 0, true));
         }
         long bytes = 0;
         for (byte[] word : request) {
             bytes += word.length;
         }
         server.send(request);
-        unanswered.add(new Sent(request, database, bytes, attemptsLeft));
+        unanswered.add(new Sent(request, database, bytes, false));
         unansweredBytes += bytes;
+    }
+
+    private void requireDatabase(long database) throws IOException {
+        if (database < 0 || database >= hadKeys.size()) {
+            throw new IOException("the source uses database " + database + ", and " + server.endpoint() + " has "
+                    + hadKeys.size() + ": raise its setting databases");
+        }
     }
 
     private void receiveUntil(int left) throws IOException {
         while (unanswered.size() > left) {
             Sent sent = unanswered.remove();
             unansweredBytes -= sent.bytes;
-            if (server.receive() instanceof Reply.Failure failure) {
-                byte[] key = sent.request.get(Math.min(1, sent.request.size() - 1));
-                String what = Words.upperCase(sent.request, 0) + " was answered " + failure.text();
-                if (LASTING.contains(failure.prefix())) {
-                    progress.leaveOut(key, sent.database, what);
-                } else if (PASSING.contains(failure.prefix()) && sent.attemptsLeft > 0) {
-                    failed.add(sent);
-                } else {
-                    throw new IOException("the import has stopped at " + RdbFile.printable(key) + ": " + what);
+            Reply reply = server.receive();
+            if (reply instanceof Reply.Failure failure) {
+                // Without its SELECT, the writes that follow have gone to another database.
+                Outcome outcome = sent.selects ? Outcome.FATAL : Outcome.of(reply);
+                settle(new Repetition.Write(sent.database, sent.request, outcome, failure.text()));
+            } else if (!sinceFailure.isEmpty() && !sent.selects) {
+                sinceFailure.add(new Repetition.Write(sent.database, sent.request, Outcome.DONE, ""));
+            }
+        }
+    }
+
+    private void settle(Repetition.Write failed) throws IOException {
+        if (failed.outcome() == Outcome.FATAL) {
+            throw new IOException(stoppedAt(failed));
+        } else if (failed.outcome().mayPass() || !sinceFailure.isEmpty()) {
+            sinceFailure.add(failed);
+        } else {
+            leaveOut(failed);
+        }
+    }
+
+    private void leaveOut(Repetition.Write write) {
+        progress.leaveOut(Words.subject(write.request()), write.database(), answerTo(write));
+    }
+
+    private static String answerTo(Repetition.Write write) {
+        return Words.upperCase(write.request(), 0) + " was answered " + write.error();
+    }
+
+    private static String stoppedAt(Repetition.Write write) {
+        return "the import has stopped at " + RdbFile.printable(Words.subject(write.request())) + ": "
+                + answerTo(write);
+    }
+
+    /** Returns when the server has all that was sent. */
+    void drain() throws IOException {
+        Backoff backoff = backoff();
+        for (receiveUntil(0); !sinceFailure.isEmpty(); receiveUntil(0)) {
+            List<Repetition.Write> writes = List.copyOf(sinceFailure);
+            sinceFailure.clear();
+            switch (Repetition.plan(writes)) {
+                case Repetition.Stop stop -> throw new UnrepeatableException(
+                        stoppedAt(stop.failed()) + ". Sending it again might give a wrong value");
+                case Repetition.Repeat repeat -> {
+                    repeat.rejected().forEach(this::leaveOut);
+                    if (!backoff.pause()) {
+                        throw new IOException(stoppedAt(writes.getFirst()));
+                    }
+                    for (Repetition.Write write : repeat.writes()) {
+                        enqueue(write.database(), write.request());
+                    }
                 }
             }
         }
     }
 
-    /** Returns when the server has all that was sent. */
-    void drain() throws IOException {
-        for (receiveUntil(0); !failed.isEmpty(); receiveUntil(0)) {
-            LockSupport.parkNanos(RETRY_NANOS);
-            while (!failed.isEmpty()) {
-                Sent again = failed.remove();
-                enqueue(again.database, again.request, again.attemptsLeft - 1);
-            }
-        }
-    }
-
-    /** Runs requests behind all that was sent. */
+    /** Runs requests behind all that was sent, with {@link Retries}. */
     List<Reply> ask(long database, List<List<byte[]>> requests) throws IOException {
         drain();
-        server.call("SELECT", database);
-        selected = database;
-        for (List<byte[]> request : requests) {
-            server.send(request);
+        if (database != selected) {
+            requireDatabase(database);
+            Reply ignored = Retries.call(server, "SELECT", database);
+            selected = database;
         }
-        List<Reply> replies = new ArrayList<>();
-        while (replies.size() < requests.size()) {
-            replies.add(server.receive());
-        }
-        return replies;
+        return Retries.askAll(server, requests);
+    }
+
+    /** The same for a request that concerns no database. */
+    Reply askServer(List<byte[]> request) throws IOException {
+        drain();
+        return Retries.ask(server, request);
     }
 }

@@ -7,11 +7,14 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.dump.BackLength;
 import io.ringtail.server.command.dump.Crc64;
 import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.OlderPayloads;
 import io.ringtail.server.command.dump.RdbFile;
 import io.ringtail.server.command.dump.RdbWriter;
+import io.ringtail.server.migration.ExportTarget.FieldExpiry;
 import io.ringtail.server.remote.RemoteServer;
 import io.ringtail.server.remote.Replies;
 import java.io.BufferedOutputStream;
@@ -23,9 +26,8 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Writes all keys and function libraries of a server or cluster to an RDB file, of the oldest version that can hold
@@ -34,11 +36,12 @@ import java.util.Map;
 public final class Export {
     private static final String FOR_REDIS_7_0 = "REDIS0010";
     private static final String FOR_REDIS_7_4 = "REDIS0012";
+    private static final String FOR_VALKEY_9 = "VALKEY080";
     private static final int PAGE_KEYS = 1000;
     private static final int BUFFER_BYTES = 256 << 10;
 
     private final RemoteServer server;
-    private final boolean keepsFieldEnds;
+    private final ExportTarget target;
     private final Progress progress;
     private final Path directory;
     private final OutputStream out;
@@ -46,15 +49,15 @@ public final class Export {
     private int writtenDatabase = -1;
     private boolean hasFieldEnds;
 
-    private Export(RemoteServer server, boolean keepsFieldEnds, Progress progress, Path directory, FileChannel file) {
+    private Export(RemoteServer server, ExportTarget target, Progress progress, Path directory, FileChannel file) {
         this.server = server;
-        this.keepsFieldEnds = keepsFieldEnds;
+        this.target = target;
         this.progress = progress;
         this.directory = directory;
         this.out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
     }
 
-    public static void run(RemoteServer server, Path file, boolean keepsFieldEnds, Progress progress)
+    public static void run(RemoteServer server, Path file, ExportTarget target, Progress progress)
             throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null || (Files.exists(file) && !Files.isRegularFile(file))) {
@@ -66,27 +69,29 @@ public final class Export {
         Path temporary = Files.createTempFile(directory, "export-", ".tmp");
         temporary.toFile().deleteOnExit();
         try (FileChannel channel = FileChannel.open(temporary, READ, WRITE)) {
-            Export export = new Export(server, keepsFieldEnds, progress, directory, channel);
+            Export export = new Export(server, target, progress, directory, channel);
             export.writeAll();
             export.seal(channel);
             Files.move(temporary, file, ATOMIC_MOVE);
+        } catch (CommandException e) {
+            throw new IOException(server.endpoint() + " answers with a damaged value: " + e.getMessage(), e);
         } finally {
             Files.deleteIfExists(temporary);
         }
     }
 
     private void writeAll() throws IOException {
-        if (Replies.text(server.call("INFO", "server")).contains("redis_mode:cluster")) {
+        if (listsOwnSlotsOnly()) {
             throw new IOException(server.endpoint() + " lists only the keys of its own slots: use the node's port,"
                     + " not its cluster-client-port");
         }
         out.write(FOR_REDIS_7_0.getBytes(US_ASCII));
-        byte[] libraries = Replies.bytes(server.call("FUNCTION", "DUMP"));
+        byte[] libraries = Replies.bytes(Retries.call(server, "FUNCTION", "DUMP"));
         out.write(libraries, 0, libraries.length - DumpPayload.FOOTER_SIZE);
         for (; Destination.select(server, database); database++) {
             String cursor = "0";
             do {
-                Reply page = server.call("SCAN", cursor, "COUNT", PAGE_KEYS);
+                Reply page = Retries.call(server, "SCAN", cursor, "COUNT", PAGE_KEYS);
                 cursor = Replies.text(Replies.element(page, 0));
                 writeKeys(Replies.list(Replies.element(page, 1)));
                 progress.maybeTell(() -> "database " + database);
@@ -96,40 +101,101 @@ public final class Export {
         out.flush();
     }
 
+    /** Version 0.2.0 also calls its plain port a cluster's, if the node has no cluster-client-port. */
+    private boolean listsOwnSlotsOnly() throws IOException {
+        List<String> info = Replies.text(Retries.call(server, "INFO", "server")).lines().toList();
+        if (!info.contains("redis_mode:cluster")) {
+            return false;
+        }
+        Reply answer = Retries.ask(server, request("CONFIG", "GET", "port", "tls-port", "cluster-client-port"));
+        List<Reply> settings = answer instanceof Reply.Array array ? array.elements() : List.of();
+        for (int i = 0; i + 1 < settings.size(); i += 2) {
+            String value = Replies.text(settings.get(i + 1));
+            boolean isOfClusterClients = Replies.text(settings.get(i)).equals("cluster-client-port");
+            if (isOfClusterClients ? value.equals("off") : info.contains("tcp_port:" + value)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** A key that meets an error is tried again by itself, when the replies for all others have been read. */
     private void writeKeys(List<Reply> keys) throws IOException {
         for (Reply key : keys) {
             server.send(request("PEXPIRETIME", Replies.bytes(key)));
             server.send(request("DUMP", Replies.bytes(key)));
         }
-        Map<Reply, Long> undumped = new LinkedHashMap<>();
+        List<byte[]> undumped = new ArrayList<>();
         for (Reply key : keys) {
-            long endMillis = Replies.number(server.receive());
+            Reply end = server.receive();
             Reply dumped = server.receive();
-            if (endMillis == -2 || dumped instanceof Reply.Nil) {
-                continue;
-            }
-            if (dumped instanceof Reply.Bulk bulk && (keepsFieldEnds || !OlderPayloads.hasFieldEnds(bulk.bytes()))) {
-                byte[] payload = OlderPayloads.withoutActiveTimes(bulk.bytes());
-                writeHead(Replies.bytes(key), endMillis, payload[0]);
-                out.write(payload, 1, payload.length - 1 - DumpPayload.FOOTER_SIZE);
-            } else {
-                undumped.put(key, endMillis);
+            if (!(end instanceof Reply.Int millis && writeDumped(Replies.bytes(key), millis.value(), dumped))) {
+                undumped.add(Replies.bytes(key));
             }
         }
-        for (Map.Entry<Reply, Long> each : undumped.entrySet()) {
-            writeInPages(Replies.bytes(each.getKey()), each.getValue());
+        for (byte[] key : undumped) {
+            writeAlone(key);
         }
     }
 
-    private void writeInPages(byte[] key, long endMillis) throws IOException {
-        String type = Replies.text(server.call("TYPE", key));
+    /** Returns false if the value has to be read in another way. */
+    private boolean writeDumped(byte[] key, long endMillis, Reply dumped) throws IOException {
+        if (endMillis == -2 || dumped instanceof Reply.Nil) {
+            return true;
+        }
+        if (!(dumped instanceof Reply.Bulk bulk) || bulk.bytes().length <= DumpPayload.FOOTER_SIZE
+                || (OlderPayloads.hasFieldEnds(bulk.bytes()) && target.fieldExpiry() != FieldExpiry.OF_REDIS)) {
+            return false;
+        }
+        byte[] payload = OlderPayloads.withoutActiveTimes(bulk.bytes());
+        BackLength backLength = target.backLength();
+        if (backLength != null) {
+            payload = backLength.applyTo(payload);
+        } else if (BackLength.mattersFor(payload)) {
+            progress.leaveOut(key, database, "servers disagree on how to write a value of this stream, and crash on the"
+                    + " form of the others: name yours, as in --target redis-7.4, redis-8.8, valkey-9.1 or ringtail");
+            return true;
+        }
+        writeHead(key, endMillis, payload[0]);
+        out.write(payload, 1, payload.length - 1 - DumpPayload.FOOTER_SIZE);
+        return true;
+    }
+
+    private void writeAlone(byte[] key) throws IOException {
+        long endMillis = Replies.number(Retries.call(server, "PEXPIRETIME", key));
+        String type = Replies.text(Retries.call(server, "TYPE", key));
+        if (endMillis == -2 || writeInPages(key, endMillis, type)) {
+            return;
+        }
+        // A value that is too large for the server's memory stays so, and must not end the export.
+        Reply dumped = server.ask("DUMP", key);
+        for (Backoff backoff = new Backoff(server.endpoint()); Outcome.of(dumped).mayPass() && backoff.pause(); ) {
+            dumped = server.ask("DUMP", key);
+        }
+        if (!writeDumped(key, endMillis, dumped)) {
+            progress.leaveOut(key, database, "DUMP fails for this " + type
+                    + (dumped instanceof Reply.Failure failure ? ": " + failure.text() : ""));
+        }
+    }
+
+    /** Returns false for a type that cannot be read in pages. */
+    private boolean writeInPages(byte[] key, long endMillis, String type) throws IOException {
+        int typeWithEnds = switch (target.fieldExpiry()) {
+            case OF_REDIS, UNREADABLE -> DumpPayload.HASH_WITH_ENDS;
+            case OF_VALKEY -> DumpPayload.HASH_OF_VALKEY;
+            case DROPPED -> DumpPayload.HASH;
+        };
         try (PagedValue value = new PagedValue(server, key, directory)) {
-            if (!value.read(type, keepsFieldEnds)) {
-                progress.leaveOut(key, database, "DUMP fails for this " + type);
-            } else if (!value.isEmpty()) {
+            boolean isRead = value.read(type, typeWithEnds);
+            if (value.hasEnds() && target.fieldExpiry() == FieldExpiry.UNREADABLE) {
+                progress.leaveOut(key, database, "the expiry of its fields, which the target cannot read");
+                isRead = value.read(type, DumpPayload.HASH);
+            }
+            if (!value.isEmpty()) {
                 writeHead(key, endMillis, value.type());
                 value.writeTo(out);
             }
+            return isRead;
         }
     }
 
@@ -147,15 +213,18 @@ public final class Export {
         head.type(type);
         head.string(key);
         out.write(head.array(), 0, head.size());
-        hasFieldEnds |= type == DumpPayload.HASH_WITH_ENDS;
+        hasFieldEnds |= type == DumpPayload.HASH_WITH_ENDS || type == DumpPayload.HASH_OF_VALKEY;
         progress.keys++;
     }
 
     /** The version is known only now, and the checksum covers it. */
     private void seal(FileChannel file) throws IOException {
         if (hasFieldEnds) {
-            progress.say("fields of hashes expire, so the file needs Redis 7.4; see --drop-field-expiry");
-            Channels.newOutputStream(file.position(0)).write(FOR_REDIS_7_4.getBytes(US_ASCII));
+            boolean isForValkey = target.fieldExpiry() == FieldExpiry.OF_VALKEY;
+            progress.say("fields of hashes expire, so the file needs " + (isForValkey ? "Valkey 9" : "Redis 7.4")
+                    + "; see --target and --drop-field-expiry");
+            String magic = isForValkey ? FOR_VALKEY_9 : FOR_REDIS_7_4;
+            Channels.newOutputStream(file.position(0)).write(magic.getBytes(US_ASCII));
         }
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         long checksum = 0;

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
 public final class FileImport {
     private static final int MANIFEST_BYTES_MAX = 1 << 20;
     private static final Pattern LISTED = Pattern.compile("file \"?([^/\\\\\"\\x00]+)\"? seq \\d+ type ([bih])( .*)?");
+
+    /** {@code redis-cli --rdb -} cannot cut off the mark with which Redis ends a snapshot that it streams. */
+    private static final int END_MARK_SIZE = 40;
 
     private FileImport() {}
 
@@ -51,6 +55,8 @@ public final class FileImport {
                 }
             }
         }
+        importer.progress.leaveOutUsers("users and passwords, which no data file holds. Import from the running"
+                + " server, or give its aclfile or its lines 'user' and 'requirepass' to the nodes");
         if (importer.isInTransaction()) {
             importer.progress.say("the last transaction has no end, and is dropped as Redis drops it");
         }
@@ -67,6 +73,13 @@ public final class FileImport {
             RdbInput in = new RdbInput(stream, file.toString());
             if (RdbFile.isNext(in)) {
                 RdbFile.read(in, new RdbFile.Visitor() {});
+                long snapshotEnd = in.offset();
+                if (Files.size(file) == snapshotEnd + END_MARK_SIZE && HexFormat.isHexDigit(in.peek())) {
+                    if (!Words.text(in.bytes(END_MARK_SIZE)).chars().allMatch(HexFormat::isHexDigit)) {
+                        throw in.damage("neither an end mark nor a command behind the snapshot");
+                    }
+                    return new Extent(file, snapshotEnd, false);
+                }
             }
             long start = in.offset();
             long end = start;

@@ -4,14 +4,12 @@ import static io.ringtail.server.remote.RemoteServer.request;
 
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.Numbers;
-import io.ringtail.server.command.dump.OlderPayloads;
 import io.ringtail.server.command.dump.RdbFile;
 import io.ringtail.server.command.dump.RdbInput;
 import io.ringtail.server.command.dump.Rebuilding;
 import io.ringtail.server.remote.RemoteServer;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +46,7 @@ public final class Importer implements Closeable {
         this.progress = progress;
         destination = new Destination(server, progress);
         expiries = new HeldExpiries(destination);
-        replay = new Replay(destination, expiries, mayFlush);
+        replay = new Replay(destination, expiries, progress, mayFlush);
     }
 
     /** Called between keys. It ends the import by throwing. */
@@ -82,13 +80,13 @@ public final class Importer implements Closeable {
 
             @Override
             public void library(byte[] code) throws IOException {
-                destination.send(0, request("FUNCTION", "LOAD", "REPLACE", code));
+                destination.sendAlone(0, request("FUNCTION", "LOAD", "REPLACE", code));
             }
 
             @Override
             public void property(String name, byte[] value) throws IOException {
                 if (name.equals("lua")) {
-                    destination.send(0, request("SCRIPT", "LOAD", value));
+                    destination.sendAlone(0, request("SCRIPT", "LOAD", value));
                 } else if (name.equals("repl-stream-db") && Numbers.isLong(value, 0, value.length)) {
                     databaseOfCommands = Math.max(0, Numbers.parseLong(value, 0, value.length));
                 }
@@ -100,29 +98,22 @@ public final class Importer implements Closeable {
 
     private void restore(byte[] key, long endMillis, byte[] payload) throws IOException {
         progress.keys++;
-        boolean isLarge = payload.length > RESTORED_BYTES_MAX && Rebuilding.isCollection(payload);
-        if (!isLarge && !OlderPayloads.hasFieldEnds(payload)) {
-            destination.sendRepeatable(
-                    replay.database, request("RESTORE", key, endMillis, payload, "REPLACE", "ABSTTL"));
+        if (payload.length <= RESTORED_BYTES_MAX || !Rebuilding.isCollection(payload)) {
+            replay.restore(key, endMillis, payload);
             return;
         }
-        destination.send(replay.database, request("DEL", key));
-        try {
-            Rebuilding.of(key, payload, words -> {
-                try {
-                    replay.apply(words);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
+        // With no other writes under way, a failure concerns this key, which can be built anew.
+        destination.drain();
+        for (Backoff backoff = destination.backoff(); ; ) {
+            try {
+                replay.rebuild(key, endMillis, payload);
+                destination.drain();
+                return;
+            } catch (Destination.UnrepeatableException e) {
+                if (!backoff.pause()) {
+                    throw e;
                 }
-            });
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        } catch (CommandException e) {
-            progress.leaveOut(key, replay.database, String.valueOf(e.getMessage()));
-            destination.send(replay.database, request("DEL", key));
-        }
-        if (endMillis != 0) {
-            destination.send(replay.database, request("PEXPIREAT", key, endMillis));
+            }
         }
     }
 
@@ -146,7 +137,7 @@ public final class Importer implements Closeable {
             try {
                 replay.apply(words);
             } catch (CommandException e) {
-                progress.leaveOut(words.getFirst(), replay.database, String.valueOf(e.getMessage()));
+                progress.leaveOut(Words.subject(words), replay.database, name + ": " + e.getMessage());
             }
         }
     }

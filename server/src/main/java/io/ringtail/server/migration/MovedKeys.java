@@ -10,12 +10,15 @@ import io.ringtail.protocol.client.Reply;
 import io.ringtail.protocol.client.ReplyDecoder;
 import io.ringtail.protocol.client.ReplyLimits;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.dump.BackLength;
 import io.ringtail.server.command.dump.OlderPayloads;
+import io.ringtail.server.command.dump.Rebuilding;
 import io.ringtail.server.remote.Endpoint;
 import io.ringtail.server.remote.RemoteServer;
 import io.ringtail.server.remote.Replies;
 import io.ringtail.server.session.Parts;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,6 +38,9 @@ final class MovedKeys implements Parts {
     private record Value(Reply dumped, long endMillis) {}
 
     private static final Value NOTHING = new Value(new Reply.Nil(), -2);
+
+    private static final String BUSY_KEY = "BUSYKEY Target key name already exists.";
+    private static final int PIPELINE_REQUESTS = 1024;
 
     private final Order order;
     private final String clusterId;
@@ -125,14 +131,14 @@ final class MovedKeys implements Parts {
 
     private @Nullable Part dumped(Value value) throws IOException {
         sent = value;
-        boolean isThere = !value.equals(NOTHING) && send(restore(value, order.replaces));
+        boolean isThere = !value.equals(NOTHING) && restore(value, order.replaces);
         return isThere && !order.copies ? dump(Stage.DELETED) : null;
     }
 
     private @Nullable Part deleted(Value last) throws IOException {
         if (last.equals(NOTHING)) {
             boolean ignored = send(request("DEL", key));
-        } else if (!last.equals(sent) && !send(restore(last, true))) {
+        } else if (!last.equals(sent) && !restore(last, true)) {
             stage = Stage.BETWEEN_KEYS;
             return Part.of(
                     database, local("RESTORE", key, Math.max(0, last.endMillis), Replies.bytes(last.dumped), "ABSTTL"));
@@ -140,14 +146,74 @@ final class MovedKeys implements Parts {
         return null;
     }
 
-    private List<byte[]> restore(Value value, boolean mayReplace) throws IOException {
+    /** Returns whether the target has the value. */
+    private boolean restore(Value value, boolean mayReplace) throws IOException {
         long ttl = value.endMillis < 0 ? 0 : Math.max(1, value.endMillis - System.currentTimeMillis());
         byte[] payload = OlderPayloads.withoutActiveTimes(Replies.bytes(value.dumped));
-        return request("RESTORE", key, ttl, payload, "REPLACE").subList(0, mayReplace ? 5 : 4);
+        if (BackLength.mattersFor(payload)) {
+            return rebuild(payload, ttl, mayReplace);
+        }
+        return send(request("RESTORE", key, ttl, payload, "REPLACE").subList(0, mayReplace ? 5 : 4));
+    }
+
+    /**
+     * Has the target build a stream by commands, in one transaction. A payload might crash it, and its version does not
+     * tell for sure which {@link BackLength} it reads.
+     */
+    private boolean rebuild(byte[] payload, long ttlMillis, boolean mayReplace) {
+        if (!mayReplace && !(send(request("WATCH", key)) && isFree(exchange(List.of(request("EXISTS", key)))))) {
+            return false;
+        }
+        List<List<byte[]>> commands = new ArrayList<>();
+        commands.add(request("DEL", key));
+        Rebuilding.of(key, payload, commands::add);
+        if (ttlMillis > 0) {
+            commands.add(request("PEXPIRE", key, ttlMillis));
+        }
+        if (!send(request("MULTI"))) {
+            return false;
+        }
+        for (int from = 0; from < commands.size(); from += PIPELINE_REQUESTS) {
+            if (exchange(commands.subList(from, Math.min(commands.size(), from + PIPELINE_REQUESTS))) == null) {
+                // The connection is left in its transaction.
+                keys.clear();
+                return false;
+            }
+        }
+        Reply done = exchange(List.of(request("EXEC")));
+        if (done instanceof Reply.Nil) {
+            noteError(BUSY_KEY);
+        }
+        return done instanceof Reply.Array results && results.elements().stream().allMatch(this::isDone);
+    }
+
+    private boolean isFree(@Nullable Reply exists) {
+        if (exists instanceof Reply.Int count && count.value() == 0) {
+            return true;
+        }
+        noteError(BUSY_KEY);
+        boolean ignored = exists != null && send(request("UNWATCH"));
+        return false;
+    }
+
+    private boolean isDone(Reply reply) {
+        if (reply instanceof Reply.Failure failure) {
+            noteError(failure.text());
+        }
+        return !(reply instanceof Reply.Failure);
+    }
+
+    private void noteError(String ofTarget) {
+        error = error == null ? "ERR Target instance replied with error: " + ofTarget : error;
     }
 
     /** Returns whether the target has carried it out. */
     private boolean send(List<byte[]> request) {
+        return exchange(List.of(request)) != null;
+    }
+
+    /** Returns the last reply; null if one of the requests has failed. */
+    private @Nullable Reply exchange(List<List<byte[]>> requests) {
         try {
             RemoteServer open = server;
             if (open == null) {
@@ -155,19 +221,23 @@ final class MovedKeys implements Parts {
                 server = open;
                 if (!order.greeting.stream().allMatch(this::send) || isThisCluster(open)) {
                     keys.clear();
-                    return false;
+                    return null;
                 }
             }
-            open.send(request);
-            if (open.receive() instanceof Reply.Failure failure) {
-                error = error == null ? "ERR Target instance replied with error: " + failure.text() : error;
-                return false;
+            for (List<byte[]> request : requests) {
+                open.send(request);
             }
-            return true;
+            Reply last = null;
+            boolean areDone = true;
+            for (int i = 0; i < requests.size(); i++) {
+                last = open.receive();
+                areDone &= isDone(last);
+            }
+            return areDone ? last : null;
         } catch (IOException e) {
             giveUp("IOERR error or timeout "
                     + (server == null ? "connecting to the client" : "reading to target instance"));
-            return false;
+            return null;
         }
     }
 

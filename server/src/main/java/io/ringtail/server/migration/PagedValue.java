@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -37,15 +38,20 @@ final class PagedValue implements Closeable {
         this.elements = Spool.temporaryFile(directory);
     }
 
-    /** Returns false for a type that cannot be read in pages. */
-    boolean read(String typeName, boolean keepsFieldEnds) throws IOException {
+    /**
+     * Returns false for a type that cannot be read in pages.
+     *
+     * @param typeWithEnds the type to write for a hash with fields that expire; that of a plain hash drops the expiry
+     */
+    boolean read(String typeName, int typeWithEnds) throws IOException {
         switch (typeName) {
             case "list" -> readList();
             case "set" -> scan("SSCAN", DumpPayload.SET);
             case "zset" -> scan("ZSCAN", TreeDump.SORTED);
             case "hash" -> {
-                if (keepsFieldEnds) {
-                    scan("HSCAN", DumpPayload.HASH_WITH_ENDS);
+                hasEnds = false;
+                if (typeWithEnds != DumpPayload.HASH) {
+                    scan("HSCAN", typeWithEnds);
                 }
                 if (!hasEnds) {
                     scan("HSCAN", DumpPayload.HASH);
@@ -61,7 +67,7 @@ final class PagedValue implements Closeable {
     private void readList() throws IOException {
         type = TreeDump.LIST;
         for (long from = 0; from == count; from += PAGE_ELEMENTS) {
-            add(Replies.list(server.call("LRANGE", key, from, from + PAGE_ELEMENTS - 1)));
+            add(Replies.list(Retries.call(server, "LRANGE", key, from, from + PAGE_ELEMENTS - 1)));
         }
     }
 
@@ -71,7 +77,7 @@ final class PagedValue implements Closeable {
         elements.truncate(0);
         String cursor = "0";
         do {
-            Reply page = server.call(command, key, cursor, "COUNT", PAGE_ELEMENTS);
+            Reply page = Retries.call(server, command, key, cursor, "COUNT", PAGE_ELEMENTS);
             cursor = Replies.text(Replies.element(page, 0));
             add(Replies.list(Replies.element(page, 1)));
         } while (!cursor.equals("0"));
@@ -79,17 +85,20 @@ final class PagedValue implements Closeable {
 
     private void add(List<Reply> page) throws IOException {
         int step = type == TreeDump.LIST || type == DumpPayload.SET ? 1 : 2;
-        for (int i = 0; type == DumpPayload.HASH_WITH_ENDS && i < page.size(); i += step) {
-            server.send(request("HPEXPIRETIME", key, "FIELDS", 1, Replies.bytes(page.get(i))));
+        boolean writesEnds = type == DumpPayload.HASH_WITH_ENDS || type == DumpPayload.HASH_OF_VALKEY;
+        List<List<byte[]>> questions = new ArrayList<>();
+        for (int i = 0; writesEnds && i < page.size(); i += step) {
+            questions.add(request("HPEXPIRETIME", key, "FIELDS", 1, Replies.bytes(page.get(i))));
         }
+        List<Reply> ends = Retries.askAll(server, questions);
         RdbWriter out = new RdbWriter(0);
         for (int i = 0; i + step <= page.size(); i += step) {
+            long end = writesEnds ? Replies.number(Replies.element(ends.get(i / step), 0)) : -1;
+            if (end == -2) {
+                continue;
+            }
+            hasEnds |= end > 0;
             if (type == DumpPayload.HASH_WITH_ENDS) {
-                long end = Replies.number(Replies.element(server.receive(), 0));
-                if (end == -2) {
-                    continue;
-                }
-                hasEnds |= end > 0;
                 out.length(Math.max(0, end));
             }
             out.string(Replies.bytes(page.get(i)));
@@ -99,9 +108,16 @@ final class PagedValue implements Closeable {
             } else if (step == 2) {
                 out.string(last);
             }
+            if (type == DumpPayload.HASH_OF_VALKEY) {
+                out.millis(end);
+            }
             count++;
         }
         Channels.newOutputStream(elements).write(out.array(), 0, out.size());
+    }
+
+    boolean hasEnds() {
+        return hasEnds;
     }
 
     boolean isEmpty() {
@@ -114,7 +130,7 @@ final class PagedValue implements Closeable {
 
     void writeTo(OutputStream out) throws IOException {
         RdbWriter head = new RdbWriter(0);
-        if (hasEnds) {
+        if (type == DumpPayload.HASH_WITH_ENDS) {
             // Ends are counted from this time on, beginning with 1.
             head.millis(1);
         }

@@ -2,7 +2,9 @@ package io.ringtail.server.migration;
 
 import io.ringtail.server.command.dump.RdbFile;
 import java.io.PrintStream;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Counts what an import or export has done and left out, and tells the operator. Confined to one thread. */
@@ -15,6 +17,9 @@ public final class Progress {
     private long toldNanos = startNanos;
     private long toldCount;
     private long leftOut;
+    private boolean hasForgottenProducers;
+    private boolean hasTrimmedPastPending;
+    private final Set<String> usersLeftOut = new HashSet<>();
 
     long keys;
     long commands;
@@ -34,8 +39,36 @@ public final class Progress {
     }
 
     void leaveOut(byte[] key, long database, String reason) {
+        leaveOut(RdbFile.printable(key) + " in database " + database, reason);
+    }
+
+    void leaveOut(String what, String reason) {
         if (++leftOut <= NAMED_MAX) {
-            say("left out: " + RdbFile.printable(key) + " in database " + database + ": " + reason);
+            say("left out: " + what + ": " + reason);
+        }
+    }
+
+    /** For users that nobody has insisted on. It does not change what {@link #finish} returns. */
+    void leaveOutUsers(String which) {
+        if (usersLeftOut.size() < NAMED_MAX && usersLeftOut.add(which)) {
+            say("left out: " + which);
+        }
+    }
+
+    /** The stream has all its entries, so this does not change what {@link #finish} returns. */
+    void forgetProducers(byte[] key, long database) {
+        if (!hasForgottenProducers) {
+            hasForgottenProducers = true;
+            say("left out: what XADD with IDMP remembers, first for " + RdbFile.printable(key) + " in database "
+                    + database + ": each entry is copied once, but Ringtail refuses IDMP and IDMPAUTO");
+        }
+    }
+
+    void trimPastPending(byte[] key, long database) {
+        if (!hasTrimmedPastPending) {
+            hasTrimmedPastPending = true;
+            say("note: a trim with ACKED has passed pending entries, first of " + RdbFile.printable(key)
+                    + " in database " + database + ": Redis may have kept some acknowledged entries behind them");
         }
     }
 
@@ -59,11 +92,13 @@ public final class Progress {
                 + String.format(Locale.ROOT, ", %,.0f a second", 1e9 * count / nanos);
     }
 
-    /** Prints the last line. Returns whether nothing was left out. */
+    /** Prints the last line. Returns whether all data are copied. */
     public boolean finish() {
+        String none = hasForgottenProducers ? "only the memory of IDMP" : "nothing";
         say("done: " + counts(keys + commands, System.nanoTime() - startNanos)
                 + (expired == 0 ? "" : "; " + expired + " had expired")
-                + "; " + (leftOut == 0 ? "nothing" : Long.toString(leftOut)) + " left out");
+                + "; " + (leftOut == 0 ? none : Long.toString(leftOut)) + " left out"
+                + (usersLeftOut.isEmpty() ? "" : ", besides users"));
         return leftOut == 0;
     }
 }

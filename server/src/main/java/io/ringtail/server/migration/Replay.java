@@ -2,11 +2,15 @@ package io.ringtail.server.migration;
 
 import static io.ringtail.server.remote.RemoteServer.request;
 
+import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.dump.DumpPayload;
+import io.ringtail.server.command.dump.OlderPayloads;
+import io.ringtail.server.command.dump.Rebuilding;
 import io.ringtail.server.remote.Replies;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +21,15 @@ import org.jspecify.annotations.Nullable;
 final class Replay {
     private final Destination destination;
     private final HeldExpiries expiries;
+    private final Progress progress;
     private final boolean mayFlush;
 
     long database;
 
-    Replay(Destination destination, HeldExpiries expiries, boolean mayFlush) {
+    Replay(Destination destination, HeldExpiries expiries, Progress progress, boolean mayFlush) {
         this.destination = destination;
         this.expiries = expiries;
+        this.progress = progress;
         this.mayFlush = mayFlush;
     }
 
@@ -43,9 +49,16 @@ final class Replay {
             case "RESTORE", "RESTORE-ASKING" -> restore(words);
             case "HPEXPIREAT" -> expireFields(words);
             case "HSETEX" -> setFields(words);
-            case "XDELEX" -> deleteEntries(words, 2);
-            case "XACKDEL" -> deleteEntries(words, 3);
-            case "XADD", "XTRIM" -> send(withPlainOptions(words));
+            case "XADD", "XTRIM" -> stream(words).addOrTrim(name.equals("XADD"));
+            case "XDELEX", "XACKDEL" -> stream(words).delete(name.equals("XACKDEL"));
+            case "XNACK" -> stream(words).release();
+            case "XCFGSET", "XIDMPRECORD" -> progress.forgetProducers(Words.at(words, 1), database);
+            case "FUNCTION" -> changeFunctions(words);
+            case "SCRIPT" -> destination.sendAlone(database, words);
+            case "FLUSHDB", "FLUSHALL" -> {
+                requireLeaveToFlush(name);
+                destination.sendAlone(database, words);
+            }
             default -> {
                 note(name, words);
                 send(words);
@@ -62,18 +75,42 @@ final class Replay {
                 expiries.copied(database, Words.at(words, 1), to, Words.at(words, 2));
             }
             case "MOVE" -> expiries.copied(database, Words.at(words, 1), Words.number(words, 2), words.get(1));
-            case "SWAPDB", "FLUSHDB", "FLUSHALL" -> {
-                if (destination.hadKeys() && !mayFlush) {
-                    throw new IOException("the source has run " + name + ", which would also hit the keys that were"
-                            + " there before the import; --allow-flush permits that");
-                }
-                if (name.equals("SWAPDB")) {
-                    // Not as something to leave out: all later commands would go to the wrong database.
-                    String ignored = Replies.text(destination.ask(database, List.of(request(name, 0, 0))).getFirst());
-                    expiries.swapped(Words.number(words, 1), Words.number(words, 2));
-                }
+            case "SWAPDB" -> {
+                requireLeaveToFlush(name);
+                // Not as something to leave out: all later commands would go to the wrong database.
+                String ignored = Replies.text(destination.askServer(request(name, 0, 0)));
+                expiries.swapped(Words.number(words, 1), Words.number(words, 2));
             }
             default -> {}
+        }
+    }
+
+    private void requireLeaveToFlush(String name) throws IOException {
+        if (destination.hadKeys() && !mayFlush) {
+            throw new IOException("the source has run " + name + ", which would also hit the keys that were"
+                    + " there before the import; --allow-flush permits that");
+        }
+    }
+
+    private StreamReplay stream(List<byte[]> words) {
+        return new StreamReplay(destination, progress, database, words);
+    }
+
+    /** Each change is sent in a form that may run twice. */
+    private void changeFunctions(List<byte[]> words) throws IOException {
+        switch (Words.upperCase(words, 1)) {
+            case "LOAD" -> destination.sendAlone(database, request("FUNCTION", "LOAD", "REPLACE", words.getLast()));
+            case "RESTORE" -> {
+                String policy = Words.find(words, 3, "FLUSH") < 0 ? "REPLACE" : "FLUSH";
+                destination.sendAlone(database, request("FUNCTION", "RESTORE", Words.at(words, 2), policy));
+            }
+            case "DELETE" -> {
+                if (destination.askServer(words) instanceof Reply.Failure failure
+                        && !failure.text().equals("ERR Library not found")) {
+                    throw new CommandException(failure.text());
+                }
+            }
+            default -> destination.sendAlone(database, words);
         }
     }
 
@@ -118,14 +155,52 @@ final class Replay {
     private void restore(List<byte[]> words) throws IOException {
         String unit = Words.find(words, 4, "ABSTTL") < 0 ? "PX" : "PXAT";
         long end = Words.number(words, 2) == 0 ? 0 : end(words, 2, unit, null);
-        send(request("RESTORE", words.get(1), end, Words.at(words, 3), "REPLACE", "ABSTTL"));
+        if (Words.at(words, 3).length <= DumpPayload.FOOTER_SIZE) {
+            throw new CommandException("ERR Bad data format");
+        }
+        restore(words.get(1), end, words.get(3));
     }
 
-    /** Of several fields, some may not have met the condition. */
+    /** @param endMillis 0 for never; it has passed {@link HeldExpiries}, and the ends of fields do so here */
+    void restore(byte[] key, long endMillis, byte[] payload) throws IOException {
+        if (OlderPayloads.hasFieldEnds(payload)) {
+            rebuild(key, endMillis, payload);
+            return;
+        }
+        if (OlderPayloads.hasProducers(payload)) {
+            progress.forgetProducers(key, database);
+        }
+        send(request("RESTORE", key, endMillis, payload, "REPLACE", "ABSTTL"));
+    }
+
+    /** Restores a collection by many short commands. */
+    void rebuild(byte[] key, long endMillis, byte[] payload) throws IOException {
+        send(request("DEL", key));
+        try {
+            Rebuilding.of(key, payload, words -> {
+                try {
+                    apply(words);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } catch (CommandException e) {
+            progress.leaveOut(key, database, String.valueOf(e.getMessage()));
+            send(request("DEL", key));
+        }
+        if (endMillis != 0) {
+            send(request("PEXPIREAT", key, endMillis));
+        }
+    }
+
+    /** Of several fields, some may not have met the condition. Redis 8 takes it behind the fields, too. */
     private void expireFields(List<byte[]> words) throws IOException {
         int count = Words.find(words, 3, "FIELDS") + 1;
         int last = count + Math.clamp(Words.number(words, count), 0, words.size() - count - 1);
-        String condition = last == count + 1 ? "FIELDS" : Words.upperCase(words, 3);
+        int option = last + 1 < words.size() ? last + 1 : 3;
+        String condition = last == count + 1 ? "FIELDS" : Words.upperCase(words, option);
         for (byte[] field : words.subList(count + 1, last + 1)) {
             if (condition.equals("FIELDS")
                     || isMet(condition, expiries.endOf(database, words.get(1), field), Words.number(words, 2))) {
@@ -144,53 +219,35 @@ final class Replay {
         };
     }
 
+    /** Redis 8 takes options before and behind the fields, and a field may have the name of an option. */
     private void setFields(List<byte[]> words) throws IOException {
-        int fields = Words.find(words, 2, "FIELDS");
-        int time = Words.find(words, 2, "PXAT") + 1;
-        if (time == 0 || time > fields) {
-            send(words);
-            return;
-        }
-        for (int i = fields + 2; i + 1 < words.size(); i += 2) {
-            long end = end(words, time, "PXAT", words.get(i));
-            send(request("HSETEX", words.get(1), "PXAT", end, "FIELDS", 1, words.get(i), words.get(i + 1)));
-        }
-    }
-
-    /** With another option than KEEPREF the command is sent as it is, and reported as unknown. */
-    private void deleteEntries(List<byte[]> words, int options) throws IOException {
-        int ids = Words.upperCase(words, options).equals("KEEPREF") ? options + 1 : options;
-        if (!Words.upperCase(words, ids).equals("IDS") || Words.number(words, ids + 1) != words.size() - ids - 2L) {
-            send(words);
-            return;
-        }
-        for (byte[] id : words.subList(ids + 2, words.size())) {
-            if (options == 2 || wasPending(words.get(1), words.get(2), id)) {
-                send(request("XDEL", words.get(1), id));
-            }
-        }
-    }
-
-    private boolean wasPending(byte[] key, byte[] group, byte[] id) throws IOException {
-        return Replies.number(destination.ask(database, List.of(request("XACK", key, group, id))).getFirst()) > 0;
-    }
-
-    /**
-     * Redis logs a trimming as exact and leaves its LIMIT in, which no client may send. KEEPREF is the default, and
-     * IDMP a condition.
-     */
-    private static List<byte[]> withPlainOptions(List<byte[]> words) {
-        int i = 2;
-        while (i < words.size()) {
+        List<byte[]> plain = request(words.getFirst(), Words.at(words, 1));
+        List<byte[]> pairs = List.of();
+        int time = -1;
+        for (int i = 2; i < words.size(); i++) {
             switch (Words.upperCase(words, i)) {
-                case "NOMKSTREAM" -> i++;
-                case "MAXLEN", "MINID" -> i += Set.of("=", "~").contains(Words.upperCase(words, i + 1)) ? 3 : 2;
-                case "IDMP" -> words.subList(i, Math.min(words.size(), i + 3)).clear();
-                case "LIMIT", "IDMPAUTO" -> words.subList(i, Math.min(words.size(), i + 2)).clear();
-                case "KEEPREF" -> words.remove(i);
-                default -> i = words.size();
+                case "FIELDS" -> {
+                    long count = Words.number(words, ++i);
+                    if (count < 1 || count > (words.size() - i - 1) / 2) {
+                        throw CommandException.SYNTAX;
+                    }
+                    pairs = words.subList(i + 1, i + 1 + 2 * (int) count);
+                    i += pairs.size();
+                }
+                case "EX", "PX", "EXAT", "PXAT" -> time = ++i;
+                case "KEEPTTL" -> plain.add(words.get(i));
+                case "FNX", "FXX", "NX", "XX" -> {}
+                default -> throw CommandException.SYNTAX;
             }
         }
-        return words;
+        if (time < 0 || pairs.isEmpty()) {
+            plain.addAll(request("FIELDS", pairs.size() / 2));
+            plain.addAll(pairs);
+            send(plain);
+        }
+        for (int i = 0; time >= 0 && i < pairs.size(); i += 2) {
+            long end = end(words, time, Words.upperCase(words, time - 1), pairs.get(i));
+            send(request("HSETEX", words.get(1), "PXAT", end, "FIELDS", 1, pairs.get(i), pairs.get(i + 1)));
+        }
     }
 }

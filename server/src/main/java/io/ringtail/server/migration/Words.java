@@ -1,5 +1,6 @@
 package io.ringtail.server.migration;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringtail.server.command.CommandException;
@@ -62,6 +63,21 @@ final class Words {
     static String upperCase(List<byte[]> words, int index) {
         byte[] word = at(words, index);
         return new String(word, 0, Math.min(word.length, OPTION_SIZE_MAX), US_ASCII).toUpperCase(Locale.ROOT);
+    }
+
+    /** One character for each byte. */
+    static String text(byte[] word) {
+        return new String(word, ISO_8859_1);
+    }
+
+    static byte[] bytes(String text) {
+        return text.getBytes(ISO_8859_1);
+    }
+
+    /** The key that a command changes, for a report; the command's name if it has no arguments. */
+    static byte[] subject(List<byte[]> words) {
+        String name = upperCase(words, 0);
+        return words.get(Math.min(name.equals("BITOP") || name.equals("XGROUP") ? 2 : 1, words.size() - 1));
     }
 
     static long number(List<byte[]> words, int index) {

@@ -57,7 +57,7 @@ public final class DumpPayload {
     static final int HASH_LISTPACK = 16;
     static final int SET_LISTPACK = 20;
     /** In versions of Valkey. */
-    static final int HASH_OF_VALKEY = 22;
+    public static final int HASH_OF_VALKEY = 22;
     public static final int HASH_WITH_ENDS = 24;
     static final int HASH_LISTPACK_WITH_ENDS = 25;
     /** The greatest type byte that is known to stand for a value. */

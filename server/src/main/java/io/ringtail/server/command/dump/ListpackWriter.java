@@ -10,7 +10,12 @@ final class ListpackWriter {
     private static final int UNKNOWN_COUNT = 0xFFFF;
 
     private final EntryBytes out = new EntryBytes().add(new byte[HEADER_SIZE]);
+    private final BackLength backLength;
     private int count;
+
+    ListpackWriter(BackLength backLength) {
+        this.backLength = backLength;
+    }
 
     ListpackWriter number(long value) {
         int start = out.size();
@@ -37,9 +42,14 @@ final class ListpackWriter {
         endEntry(out.add(value).size() - start);
     }
 
-    /** From two bytes on, Redis 7 takes the next width one size early. */
+    /** @param entry as {@link PackedElements#nextEncoded} returns it */
+    void encoded(byte[] entry) {
+        out.add(entry);
+        endEntry(entry.length);
+    }
+
     private void endEntry(int size) {
-        int width = size < 0x80 ? 1 : Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(size + 1), 7);
+        int width = backLength.width(size);
         for (int i = width - 1; i >= 0; i--) {
             out.addByte((size >>> (7 * i) & 0x7F) | (i == width - 1 ? 0 : 0x80));
         }

@@ -28,6 +28,15 @@ public final class OlderPayloads {
         return out.finish().copy();
     }
 
+    /** Whether it is a stream that remembers what producers have sent with {@code XADD … IDMP}. */
+    public static boolean hasProducers(byte[] payload) throws IOException {
+        if (payload[0] != StreamDump.WITH_PRODUCERS && payload[0] != StreamDump.WITH_RELEASED) {
+            return false;
+        }
+        RdbInput in = new RdbInput(payload);
+        return ValueExtent.skipStream(in.u8(), in, _ -> {});
+    }
+
     /** Whether it is a hash with fields that expire. */
     public static boolean hasFieldEnds(byte[] payload) {
         return payload[0] == DumpPayload.HASH_WITH_ENDS

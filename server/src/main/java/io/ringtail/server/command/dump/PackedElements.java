@@ -163,6 +163,12 @@ final class PackedElements {
         return Arrays.copyOfRange(entry, entryOffset, entryOffset + entrySize);
     }
 
+    /** The next entry of a listpack as it stands there, without its back length. */
+    byte[] nextEncoded() {
+        int begin = at;
+        return Arrays.copyOfRange(array, begin, begin + listpackEntry());
+    }
+
     long nextLong() {
         step();
         check(Numbers.isLong(entry, entryOffset, entrySize));
@@ -225,7 +231,8 @@ final class PackedElements {
         };
     }
 
-    private void listpackEntry() {
+    /** Returns the size of the entry without its back length. */
+    private int listpackEntry() {
         int begin = at;
         int first = u8();
         if (first < 0x80) {
@@ -248,9 +255,10 @@ final class PackedElements {
             }
         }
         int size = at - begin;
-        int backwards = size < 1 << 7 ? 1 : size < 1 << 14 ? 2 : size < 1 << 21 ? 3 : size < 1 << 28 ? 4 : 5;
+        int backwards = BackLength.NARROW.width(size);
         need(backwards + 1);
-        // At the largest size of each width, some versions write one byte more, which is 0.
+        // Where the wide form differs, it has one byte more in front, which is 0.
         at += array[at] == 0 ? backwards + 1 : backwards;
+        return size;
     }
 }

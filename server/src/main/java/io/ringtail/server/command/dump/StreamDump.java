@@ -89,7 +89,8 @@ final class StreamDump {
     private static byte[] node(OpenStream stream, long first, long end) {
         StreamId firstId = stream.idAt(first);
         byte[][] common = everyOther(stream.fieldsAt(first), 0);
-        ListpackWriter out = new ListpackWriter().number(end - first).number(0).number(common.length);
+        ListpackWriter out = new ListpackWriter(BackLength.WIDE);
+        out.number(end - first).number(0).number(common.length);
         Stream.of(common).forEach(out::string);
         out.number(0);
         for (long index = first; index < end; index++) {

@@ -63,8 +63,12 @@ final class ValueExtent {
         }
     }
 
-    /** @param activeTimes told the offset of each consumer's active time */
-    static void skipStream(int type, RdbInput in, LongConsumer activeTimes) throws IOException {
+    /**
+     * Returns whether the stream remembers producers of {@code XADD … IDMP}.
+     *
+     * @param activeTimes told the offset of each consumer's active time
+     */
+    static boolean skipStream(int type, RdbInput in, LongConsumer activeTimes) throws IOException {
         boolean hasCounts = type >= StreamDump.WITH_COUNTS;
         Item ids = () -> counted(in, () -> in.skip(StreamId.SIZE));
         Item times = () -> {
@@ -84,11 +88,14 @@ final class ValueExtent {
                 ids.skip();
             }
         });
-        if (type >= StreamDump.WITH_PRODUCERS) {
-            in.skipLengths(2);
-            counted(in, in::skipString, () -> counted(in, in::skipString, () -> in.skipLengths(2)));
-            in.skipLengths(2);
+        if (type < StreamDump.WITH_PRODUCERS) {
+            return false;
         }
+        in.skipLengths(2);
+        boolean hasProducers = in.peek() != 0;
+        counted(in, in::skipString, () -> counted(in, in::skipString, () -> in.skipLengths(2)));
+        in.skipLengths(2);
+        return hasProducers;
     }
 
     /** The module's id, then tagged items: 1 and 2 are integers, 3 a float, 4 a double, 5 a string, 0 the end. */

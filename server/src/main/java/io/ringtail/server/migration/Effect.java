@@ -1,0 +1,52 @@
+package io.ringtail.server.migration;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.List;
+
+/** What a write that {@link Replay} sends does to keys. It decides whether the write may run twice. Pure. */
+enum Effect {
+    /** Gives one key a value and an expiry that do not depend on what the key held. */
+    OVERWRITES,
+
+    /** Gives parts of one key values that do not depend on what those parts held. */
+    SETS,
+
+    /** Removes named parts of one key. With the last part the key goes, and so does its expiry. */
+    REMOVES,
+
+    /** Changes one key by what it holds. */
+    UPDATES,
+
+    /** May read and change any key that is among its arguments. */
+    JOINS,
+
+    /** May read and change any key of any database. */
+    UNBOUNDED;
+
+    static Effect of(List<byte[]> request) {
+        if (request.size() < 2) {
+            return UNBOUNDED;
+        }
+        return switch (Words.upperCase(request, 0)) {
+            case "RESTORE" -> OVERWRITES;
+            case "DEL", "UNLINK" -> request.size() == 2 ? OVERWRITES : JOINS;
+            case "SET" -> Words.find(request, 3, "KEEPTTL") < 0 ? OVERWRITES : SETS;
+            case "HSET", "HMSET", "SADD", "PFADD", "SETBIT", "SETRANGE", "XCLAIM", "XACK" -> SETS;
+            case "HSETEX" -> request.size() > 2 && Words.upperCase(request, 2).equals("KEEPTTL") ? UPDATES : SETS;
+            // Redis logs these only for a key that exists, so the second run finds the key as the first one did.
+            case "PEXPIREAT", "PERSIST", "HPEXPIREAT", "HPERSIST" -> SETS;
+            case "ZADD" -> request.size() > 2 && isOption(request.get(2)) ? UPDATES : SETS;
+            case "HDEL", "HGETDEL", "SREM", "ZREM", "XDEL", "ZREMRANGEBYSCORE", "ZREMRANGEBYLEX" -> REMOVES;
+            case "INCR", "INCRBY", "DECR", "DECRBY", "APPEND", "SETNX", "HSETNX", "HINCRBY", "ZINCRBY" -> UPDATES;
+            case "LPUSH", "RPUSH", "LPOP", "RPOP", "LSET", "LREM", "LTRIM", "LINSERT", "ZPOPMIN", "ZPOPMAX" -> UPDATES;
+            case "XADD", "XTRIM", "XSETID" -> UPDATES;
+            case "EVAL", "EVALSHA", "FCALL", "SORT", "MOVE", "COPY", "SWAPDB" -> UNBOUNDED;
+            default -> JOINS;
+        };
+    }
+
+    private static boolean isOption(byte[] word) {
+        return word.length <= 4 && new String(word, US_ASCII).matches("(?i)NX|XX|GT|LT|CH|INCR");
+    }
+}

@@ -1,0 +1,45 @@
+package io.ringtail.server.migration;
+
+import io.ringtail.protocol.client.Reply;
+
+/** What a reply of Ringtail says has become of a request: {@code docs/consistency.md}, under Errors. Pure. */
+enum Outcome {
+    DONE,
+
+    /** Nothing was changed, and the same request on the same data will fail again. */
+    REJECTED,
+
+    /** Nothing was changed, and the request may succeed later. */
+    POSTPONED,
+
+    /** The request may have taken effect, and may succeed later. */
+    UNKNOWN,
+
+    /** No later request will fare better, as when the user lacks a permission. */
+    FATAL;
+
+    /** A client has only the text. Where the text does not say that nothing was changed, the outcome is unknown. */
+    static Outcome of(Reply reply) {
+        if (!(reply instanceof Reply.Failure failure)) {
+            return DONE;
+        }
+        String text = failure.text();
+        return switch (failure.prefix()) {
+            case "ERR" -> text.startsWith("ERR too many commands wait") ? POSTPONED : REJECTED;
+            case "WRONGTYPE", "NOGROUP", "BUSYGROUP", "BUSYKEY" -> REJECTED;
+            case "CLUSTERDOWN", "OOM", "BUSY", "LOADING", "TRYAGAIN" -> POSTPONED;
+            case "NOREPLICAS" ->
+                text.endsWith("nothing was written") || text.contains(" are needed to ") ? POSTPONED : UNKNOWN;
+            case "TIMEOUT", "MISCONF" -> UNKNOWN;
+            default -> FATAL;
+        };
+    }
+
+    boolean mayPass() {
+        return this == POSTPONED || this == UNKNOWN;
+    }
+
+    boolean changedNothing() {
+        return this == POSTPONED || this == REJECTED;
+    }
+}

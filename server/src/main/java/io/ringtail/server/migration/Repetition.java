@@ -1,0 +1,138 @@
+package io.ringtail.server.migration;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.ringtail.server.remote.RemoteServer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides which writes of a pipeline to send again after some have met a passing error. The writes behind a failed one
+ * have run already, so it is not enough to repeat the failed one: all later writes of its key are repeated with it.
+ * That gives the right value if, among the writes that may have taken effect,
+ *
+ * <ol>
+ *   <li>one overwrites the key: the repetition begins there; or
+ *   <li>all set parts of the key, or all remove parts of it.
+ * </ol>
+ *
+ * Pure.
+ */
+final class Repetition {
+    /** @param error the text of the reply; empty if the write is done */
+    record Write(long database, List<byte[]> request, Outcome outcome, String error) {}
+
+    sealed interface Plan {}
+
+    /** @param rejected writes that have failed for good, and not because of a write before them */
+    record Repeat(List<Write> writes, List<Write> rejected) implements Plan {}
+
+    /** @param failed the write whose key cannot be brought to its right value */
+    record Stop(Write failed) implements Plan {}
+
+    private record Name(long database, String key) {}
+
+    private Repetition() {}
+
+    /** @param sent in their order, from the first that has met a passing error to the last that was sent */
+    static Plan plan(List<Write> sent) {
+        List<Write> writes =
+                sent.stream().flatMap(write -> byKey(write).stream()).toList();
+        int changingCount = changingCount(writes);
+        BitSet repeated = new BitSet();
+        repeated.set(changingCount, writes.size());
+        Map<Name, List<Integer>> indexesOfFailedKeys = new LinkedHashMap<>();
+        for (int i = 0; i < changingCount; i++) {
+            Write write = writes.get(i);
+            if (Effect.of(write.request) == Effect.UNBOUNDED) {
+                return new Stop(sent.getFirst());
+            }
+            List<Name> names = names(write);
+            if (write.outcome.mayPass() || names.stream().anyMatch(indexesOfFailedKeys::containsKey)) {
+                repeated.set(i);
+                for (Name name : names) {
+                    indexesOfFailedKeys
+                            .computeIfAbsent(name, _ -> new ArrayList<>())
+                            .add(i);
+                }
+            }
+        }
+        List<Write> rejected = new ArrayList<>();
+        for (int i = repeated.nextClearBit(0); i < writes.size(); i = repeated.nextClearBit(i + 1)) {
+            if (writes.get(i).outcome == Outcome.REJECTED) {
+                rejected.add(writes.get(i));
+            }
+        }
+        for (List<Integer> indexes : indexesOfFailedKeys.values()) {
+            int start = startOf(indexes.stream().map(writes::get).toList());
+            if (start < 0) {
+                return new Stop(firstFailure(writes, indexes));
+            }
+            indexes.subList(0, start).forEach(repeated::clear);
+        }
+        return new Repeat(repeated.stream().mapToObj(writes::get).toList(), rejected);
+    }
+
+    /** The writes behind so many have changed nothing, so they can be sent again whatever they are. */
+    private static int changingCount(List<Write> writes) {
+        int count = writes.size();
+        while (count > 0 && writes.get(count - 1).outcome.changedNothing()) {
+            count--;
+        }
+        return count;
+    }
+
+    /** The index from which the writes of one key can be repeated; -1 if they cannot. */
+    private static int startOf(List<Write> ofKey) {
+        List<Effect> effects = ofKey.subList(0, changingCount(ofKey)).stream()
+                .map(write -> Effect.of(write.request))
+                .toList();
+        if (effects.contains(Effect.JOINS)) {
+            return -1;
+        }
+        if (effects.contains(Effect.OVERWRITES)) {
+            return effects.lastIndexOf(Effect.OVERWRITES);
+        }
+        Set<Effect> kinds = effects.isEmpty() ? Set.of() : EnumSet.copyOf(effects);
+        return kinds.size() > 1 || kinds.contains(Effect.UPDATES) ? -1 : 0;
+    }
+
+    private static Write firstFailure(List<Write> writes, List<Integer> indexes) {
+        return indexes.stream()
+                .map(writes::get)
+                .filter(write -> write.outcome.mayPass())
+                .findFirst()
+                .orElse(writes.getFirst());
+    }
+
+    private static List<Name> names(Write write) {
+        int end = Effect.of(write.request) == Effect.JOINS ? write.request.size() : 2;
+        return write.request.subList(1, end).stream()
+                .map(word -> new Name(write.database, new String(word, ISO_8859_1)))
+                .distinct()
+                .toList();
+    }
+
+    /** A command that overwrites several keys counts as one command for each. */
+    private static List<Write> byKey(Write write) {
+        List<byte[]> words = write.request;
+        String name = Words.upperCase(words, 0);
+        boolean sets = name.equals("MSET") && words.size() % 2 == 1;
+        if (words.size() < 3 || !(sets || name.equals("DEL") || name.equals("UNLINK"))) {
+            return List.of(write);
+        }
+        List<Write> parts = new ArrayList<>();
+        for (int i = 1; i < words.size(); i += sets ? 2 : 1) {
+            List<byte[]> part = sets
+                    ? RemoteServer.request("SET", words.get(i), words.get(i + 1))
+                    : RemoteServer.request(name, words.get(i));
+            parts.add(new Write(write.database, part, write.outcome, write.error));
+        }
+        return parts;
+    }
+}

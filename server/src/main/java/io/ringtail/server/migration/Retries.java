@@ -1,0 +1,61 @@
+package io.ringtail.server.migration;
+
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.remote.RemoteServer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Runs requests that may run twice and in any order, such as reads, and repeats those that meet a passing error. An
+ * error that does not pass in time is thrown. Stateless.
+ */
+final class Retries {
+    private Retries() {}
+
+    /** Every error reply is thrown. */
+    static Reply call(RemoteServer server, Object... words) throws IOException {
+        List<byte[]> request = RemoteServer.request(words);
+        Reply reply = ask(server, request);
+        if (reply instanceof Reply.Failure failure) {
+            throw failed(server, request, failure);
+        }
+        return reply;
+    }
+
+    /** A lasting error reply is returned. */
+    static Reply ask(RemoteServer server, List<byte[]> request) throws IOException {
+        return askAll(server, List.of(request)).getFirst();
+    }
+
+    /** The replies, in the order of the requests. Lasting error replies are among them. */
+    static List<Reply> askAll(RemoteServer server, List<List<byte[]>> requests) throws IOException {
+        List<Reply> replies = new ArrayList<>(Collections.nCopies(requests.size(), new Reply.Nil()));
+        int[] open = IntStream.range(0, requests.size()).toArray();
+        Backoff backoff = new Backoff(server.endpoint());
+        while (true) {
+            for (int index : open) {
+                server.send(requests.get(index));
+            }
+            for (int index : open) {
+                replies.set(index, server.receive());
+            }
+            open = IntStream.of(open)
+                    .filter(index -> Outcome.of(replies.get(index)).mayPass())
+                    .toArray();
+            if (open.length == 0) {
+                return replies;
+            }
+            if (!backoff.pause()) {
+                throw failed(server, requests.get(open[0]), (Reply.Failure) replies.get(open[0]));
+            }
+        }
+    }
+
+    private static IOException failed(RemoteServer server, List<byte[]> request, Reply.Failure failure) {
+        return new IOException(
+                server.endpoint() + " answers " + Words.upperCase(request, 0) + " with " + failure.text());
+    }
+}
