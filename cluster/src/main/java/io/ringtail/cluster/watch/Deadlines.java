@@ -4,6 +4,7 @@ import io.ringtail.engine.record.Key;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -15,20 +16,29 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: no deadline before the {@linkplain #horizon horizon} has been dropped.
  */
 final class Deadlines {
-    private static final int ENTRY_BYTES = 200;
+    private static final int ENTRY_BYTES = 260;
 
-    /** When an encoded key expires, as a whole or in part. Ordered by time, then by key. */
-    record Deadline(long millis, ByteBuffer key, boolean isWhole) implements Comparable<Deadline> {
-        static final Deadline NEVER = new Deadline(Long.MAX_VALUE, ByteBuffer.allocate(0), false);
+    /**
+     * When an encoded key expires, as a whole or in part. Ordered by time, then by key.
+     *
+     * @param writtenHlc with {@code writer}, the version of the record that says so
+     * @param expected what expires then, and what expires last if that is later. Empty if only the store can tell
+     */
+    record Deadline(long millis, ByteBuffer key, long writtenHlc, long writer, List<Expiry> expected)
+            implements Comparable<Deadline> {
+        static final Deadline NEVER = before(Long.MAX_VALUE);
 
-        static Deadline of(long millis, Key key, boolean isWhole) {
-            return new Deadline(millis, ByteBuffer.wrap(Arrays.copyOf(key.bytes(), key.size())), isWhole);
+        /** Comes before all deadlines of a time. */
+        static Deadline before(long millis) {
+            return new Deadline(millis, ByteBuffer.allocate(0), 0, 0, List.of());
         }
 
-        Key decoded() {
-            byte[] encoded = new byte[key.limit()];
-            key.get(0, encoded);
-            return new Key().setEncoded(encoded, 0, encoded.length);
+        Deadline inDoubt() {
+            return new Deadline(millis, key, writtenHlc, writer, List.of());
+        }
+
+        Expiry.@Nullable Kind expectedKind() {
+            return expected.isEmpty() ? null : expected.getFirst().kind();
         }
 
         @Override
@@ -45,6 +55,22 @@ final class Deadlines {
 
     Deadlines(long bytesMax) {
         this.bytesMax = bytesMax;
+    }
+
+    static ByteBuffer copyOf(Key key) {
+        return ByteBuffer.wrap(Arrays.copyOf(key.bytes(), key.size()));
+    }
+
+    static Key decode(ByteBuffer key) {
+        return new Key().setEncoded(key.array(), 0, key.limit());
+    }
+
+    /** Keeps the time of a key's deadline, but has the store tell what expires. */
+    void doubt(Key key) {
+        Deadline known = find(key);
+        if (known != null && remove(known)) {
+            add(known.inDoubt());
+        }
     }
 
     /** Of two deadlines of one key the earlier stays. */

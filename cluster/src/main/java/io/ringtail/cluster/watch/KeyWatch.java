@@ -7,17 +7,15 @@ import io.ringtail.cluster.watch.Deadlines.Deadline;
 import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
-import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
-import io.ringtail.engine.record.ShownElements;
-import io.ringtail.engine.record.ValuePart;
-import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The store does nothing when a key expires: readers compare times. So the watch keeps {@link Deadlines}. It learns
  * them from writes, and from a walk over the store at its start. It walks again when it gets near deadlines that it had
- * no room for. At a deadline it reads the key, because a merge may have kept another expiry than the one written.
+ * no room for. At a deadline an {@link ExpiryCheck} reads the key, because a merge may have kept another expiry than
+ * the one written.
  */
 public final class KeyWatch {
     private static final int TICK_MILLIS = 10;
@@ -40,6 +39,7 @@ public final class KeyWatch {
     private static final int SLOTS_PER_TASK = 256;
 
     private static final int DEADLINES_PER_TASK = 4096;
+    private static final int OVERWRITTEN_MAX = 256;
 
     /** Called on any thread, also under the store's write lock. Keys may be elements, and are valid during the call. */
     public interface Listener {
@@ -47,8 +47,8 @@ public final class KeyWatch {
 
         void cleared();
 
-        /** A key has expired, or, unless {@code isWhole}, only an element or a sibling of it. */
-        void expired(Key key, long endMillis, boolean isWhole);
+        /** Once for each key and moment. The key is never that of an element. */
+        void expired(Key key, Expiry expiry);
 
         /** The store could not be read, so expiries may have been missed. */
         void failed(IOException cause);
@@ -64,8 +64,16 @@ public final class KeyWatch {
     private volatile boolean isWalking;
     private volatile boolean isPaused;
 
+    private final RecentKeys<Expiry> reported;
+
+    /** See {@link ExpiryCheck}. The field that was written last usually expires last. */
+    private final RecentKeys<ByteBuffer> witnesses;
+
     // Guarded by this.
     private final Deadlines deadlines;
+
+    /** Fields that were written again between their deadline and the sweep. */
+    private final ArrayDeque<Deadline> overwritten = new ArrayDeque<>();
 
     /** @param bytesMax of the deadlines that are kept in memory */
     public KeyWatch(Store store, WallClock clock, Loop loop, long bytesMax, Listener listener) {
@@ -74,6 +82,8 @@ public final class KeyWatch {
         this.loop = loop;
         this.listener = listener;
         this.deadlines = new Deadlines(bytesMax);
+        this.reported = new RecentKeys<>(bytesMax / 4);
+        this.witnesses = new RecentKeys<>(bytesMax / 16);
         this.ofStore = new KeyListener() {
             @Override
             public void changed(Key key, Record written) {
@@ -93,7 +103,7 @@ public final class KeyWatch {
 
     public void start() {
         store.addKeyListener(ofStore);
-        beginWalk(new Deadline(clock.millis(), ByteBuffer.allocate(0), false));
+        beginWalk(Deadline.before(clock.millis()));
         tick();
     }
 
@@ -109,48 +119,86 @@ public final class KeyWatch {
 
     /** Has a key that this node may not hold reported at a time. */
     public synchronized void remind(Key key, long endMillis) {
-        deadlines.add(Deadline.of(endMillis, key, false));
+        List<Expiry> expected = List.of(new Expiry(Expiry.Kind.OTHER, endMillis));
+        deadlines.add(new Deadline(endMillis, Deadlines.copyOf(key), 0, 0, expected));
     }
 
     private void noteWrite(Key key, Record written) {
-        boolean hasEnds = written.hasEnds();
-        Deadline known;
-        boolean wasDue;
-        synchronized (this) {
-            known = deadlines.find(key);
-            if (known == null && !hasEnds) {
-                return;
-            }
-            long nowMillis = clock.millis();
-            long writtenMillis = Math.min(nowMillis, HybridLogicalClock.millis(written.maxHlc()));
-            wasDue = known != null && known.millis() <= writtenMillis;
-            if (known != null && (wasDue || hasEnds || !written.isCausal())) {
-                boolean ignored = deadlines.remove(known);
-            }
-            // What repair brings may have expired long ago.
-            deadlines.add(next(key, written, nowMillis - LATE_MILLIS));
-        }
-        if (known != null && wasDue) {
-            listener.expired(key, known.millis(), known.isWhole());
+        List<Expiry> passed = replaceDeadline(key, written);
+        for (int i = 0; i < passed.size(); i++) {
+            report(key, passed.get(i));
         }
     }
 
-    /** The first moment after another at which a reader sees less of a record. */
-    private static Deadline next(Key key, Record record, long afterMillis) {
-        if (!record.hasEnds() || (record.isCausal() && !record.isLive(afterMillis))) {
-            return Deadline.NEVER;
+    /** Returns what had expired before the write, and has not been looked at. The store cannot tell it any more. */
+    private synchronized List<Expiry> replaceDeadline(Key key, Record written) {
+        Deadline known = deadlines.find(key);
+        if (known == null && !written.hasEnds()) {
+            return List.of();
         }
-        long first = record.expireAtMillis() > afterMillis ? record.expireAtMillis() : Long.MAX_VALUE;
-        if (record.collectionType() == CollectionType.HASH) {
-            ShownElements fields = new ShownElements().of(record, afterMillis);
-            while (fields.next()) {
-                first = fields.endMillis() > afterMillis ? Math.min(first, fields.endMillis()) : first;
+        long nowMillis = clock.millis();
+        // What repair brings may have expired long ago.
+        Deadline next = Forecast.next(key, written, nowMillis - LATE_MILLIS);
+        if (key.hasSubkey() && next != Deadline.NEVER) {
+            witnesses.put(Deadlines.copyOf(ExpiryCheck.owner(key)), next.key(), key.size());
+        }
+        if (known == null) {
+            deadlines.add(next);
+            return List.of();
+        }
+        if (Long.compareUnsigned(written.maxHlc(), known.writtenHlc()) < 0) {
+            // A hint or a repair has brought an older write.
+            deadlines.add(next.inDoubt());
+            return List.of();
+        }
+        long writtenMillis = Math.min(nowMillis, HybridLogicalClock.millis(written.maxHlc()));
+        // A writer that keeps the deadline, or sets an expiry alone, has seen the key alive.
+        boolean wasDue = known.millis() <= writtenMillis
+                && known.millis() != next.millis()
+                && (written.isCausal() || written.hasValue());
+        if (wasDue || written.hasEnds() || !written.isCausal()) {
+            boolean ignored = deadlines.remove(known);
+            deadlines.add(next);
+        } else {
+            deadlines.doubt(key);
+        }
+        if (wasDue && key.hasSubkey()) {
+            noteOverwritten(known);
+        }
+        return wasDue && !key.hasSubkey()
+                ? known.expected().stream().filter(each -> each.millis() <= writtenMillis).toList()
+                : List.of();
+    }
+
+    private void noteOverwritten(Deadline field) {
+        if (field.expectedKind() == Expiry.Kind.FIELDS && overwritten.size() < OVERWRITTEN_MAX) {
+            overwritten.add(field);
+        }
+    }
+
+    /** Many fields may expire at one moment, and a late write may bring a deadline again. Each is reported once. */
+    private void report(Key key, Expiry expiry) {
+        synchronized (this) {
+            if (isReported(key, expiry.millis())) {
+                return;
+            }
+            if (expiry.kind() != Expiry.Kind.OTHER) {
+                reported.put(nameAt(key, expiry.millis()), expiry, 0);
+            }
+            if (expiry.kind() == Expiry.Kind.LAST_FIELDS) {
+                // The header of a large hash is still there, and may have an expiry.
+                deadlines.doubt(key);
             }
         }
-        boolean isWhole = !key.hasSubkey() && !record.isLive(first);
-        // The writer goes on with the record, which shows what it holds at the moment asked for last.
-        boolean ignored = record.isLive(afterMillis);
-        return first == Long.MAX_VALUE ? Deadline.NEVER : Deadline.of(first, key, isWhole);
+        listener.expired(key, expiry);
+    }
+
+    private boolean isReported(Key key, long millis) {
+        return reported.get(nameAt(key, millis)) != null;
+    }
+
+    private static ByteBuffer nameAt(Key key, long millis) {
+        return ByteBuffer.allocate(key.size() + Long.BYTES).put(key.bytes(), 0, key.size()).putLong(millis).flip();
     }
 
     private synchronized void tick() {
@@ -170,56 +218,87 @@ public final class KeyWatch {
 
     /** Has the keys that are due looked at, on another thread. */
     public void sweepSoon() {
-        if (due() != null && isSweeping.compareAndSet(false, true) && !loop.offload(this::sweep)) {
+        if (hasWork() && isSweeping.compareAndSet(false, true) && !loop.offload(this::sweep)) {
             isSweeping.set(false);
         }
     }
 
-    private synchronized @Nullable Deadline due() {
-        return !isStopped && deadlines.first().millis() <= clock.millis() ? deadlines.first() : null;
+    private synchronized boolean hasWork() {
+        return !overwritten.isEmpty() || due(clock.millis()) != null;
+    }
+
+    private synchronized @Nullable Deadline due(long nowMillis) {
+        return !isStopped && deadlines.first().millis() <= nowMillis ? deadlines.first() : null;
+    }
+
+    private synchronized @Nullable Deadline takeOverwritten() {
+        return overwritten.poll();
     }
 
     private void sweep() {
+        long nowMillis = clock.millis();
+        // A command that is under way may have written fields and not yet their header, or may put off an expiry.
+        store.writeLock().lock();
+        store.writeLock().unlock();
         Record record = new Record();
         try (StoreSession data = store.session()) {
+            ExpiryCheck check = new ExpiryCheck(data, witnesses);
             Deadline due;
-            for (int i = 0; i < DEADLINES_PER_TASK && (due = due()) != null; i++) {
-                lookAt(data, due, record);
+            for (int i = 0; i < OVERWRITTEN_MAX && (due = takeOverwritten()) != null; i++) {
+                lookAtOverwritten(check, due);
+            }
+            for (int i = 0; i < DEADLINES_PER_TASK && (due = due(nowMillis)) != null; i++) {
+                lookAt(check, due, record);
             }
         } finally {
             isSweeping.set(false);
         }
     }
 
-    private void lookAt(StoreSession data, Deadline due, Record record) {
-        Key key = due.decoded();
-        boolean isHeld = false;
+    private void lookAtOverwritten(ExpiryCheck check, Deadline due) {
+        Key hash = ExpiryCheck.owner(Deadlines.decode(due.key()));
         try {
-            isHeld = data.get(key, record, ValuePart.NONE, true) == Lookup.FOUND;
+            if (check.wasInHash(hash, due)) {
+                report(hash, new Expiry(Expiry.Kind.FIELDS, due.millis()));
+            }
         } catch (IOException e) {
             listener.failed(e);
         }
-        // So the listener hears of the expiry wholly before or after a command that writes the key.
-        store.writeLock().lock();
+    }
+
+    private void lookAt(ExpiryCheck check, Deadline due, Record record) {
+        Key key = Deadlines.decode(due.key());
+        Key owner = ExpiryCheck.owner(key);
         try {
-            report(key, due, record, isHeld);
-        } finally {
-            store.writeLock().unlock();
+            Deadline next = Forecast.next(key, check.read(key, record), due.millis());
+            Expiry.Kind kind = isReported(owner, due.millis()) ? null : check.find(key, record, due, clock.millis());
+            if (kind == null) {
+                boolean ignored = pass(due, next);
+                return;
+            }
+            // So the listener hears of the expiry wholly before or after a command that writes the key.
+            store.writeLock().lock();
+            try {
+                boolean isRefilled = kind == Expiry.Kind.LAST_FIELDS && key.hasSubkey() && check.hasChanged(owner);
+                if (pass(due, next)) {
+                    report(owner, new Expiry(isRefilled ? Expiry.Kind.FIELDS : kind, due.millis()));
+                }
+            } finally {
+                store.writeLock().unlock();
+            }
+        } catch (IOException | UncheckedIOException e) {
+            boolean ignored = pass(due, Deadline.NEVER);
+            listener.failed(new IOException(e));
         }
     }
 
-    private void report(Key key, Deadline due, Record record, boolean isHeld) {
-        synchronized (this) {
-            if (!deadlines.remove(due)) {
-                // A write has come in between, and has dealt with it.
-                return;
-            }
-            deadlines.add(isHeld ? next(key, record, due.millis()) : Deadline.NEVER);
+    /** Goes on to a key's next deadline. Returns false if a write has come in between, and has dealt with it. */
+    private synchronized boolean pass(Deadline due, Deadline next) {
+        boolean isWaiting = deadlines.remove(due);
+        if (isWaiting) {
+            deadlines.add(next);
         }
-        // Compaction may have removed the key since it expired.
-        Deadline found = isHeld ? next(key, record, due.millis() - 1) : due;
-        boolean isConfirmed = found.millis() == due.millis() && (!isHeld || record.isLive(due.millis() - 1));
-        listener.expired(key, due.millis(), isConfirmed && found.isWhole());
+        return isWaiting;
     }
 
     private void beginWalk(Deadline from) {
@@ -243,7 +322,7 @@ public final class KeyWatch {
             while (!isStopped && cursor.next()) {
                 Record record = cursor.record();
                 if (record.hasEnds() && Long.compareUnsigned(record.maxHlc(), throughHlc) <= 0) {
-                    addFrom(from, next(cursor.key(), record, from.millis() - 1));
+                    addFrom(from, Forecast.next(cursor.key(), record, from.millis() - 1));
                 }
             }
         } catch (UncheckedIOException e) {

@@ -38,7 +38,7 @@ class KeyWatchTest implements KeyWatch.Listener {
 
     /** The smaller bound holds twenty deadlines, so the watch has to walk again and again. */
     @ParameterizedTest
-    @ValueSource(ints = {4500, 1 << 20})
+    @ValueSource(ints = {5700, 1 << 20})
     void everyKeyThatExpiresIsReportedOnceAndNoOther(int bytesMax) throws IOException {
         long seed = Long.getLong("seed", System.nanoTime());
         Random random = new Random(seed);
@@ -79,8 +79,9 @@ class KeyWatchTest implements KeyWatch.Listener {
     }
 
     @Override
-    public void expired(Key key, long endMillis, boolean isWhole) {
-        assertThat(isWhole).isTrue();
+    public void expired(Key key, Expiry expiry) {
+        long endMillis = expiry.millis();
+        assertThat(expiry.kind()).isEqualTo(Expiry.Kind.KEY);
         assertThat(nowMillis()).isBetween(endMillis, endMillis + 30);
         expired.add(new String(key.userKey(), StandardCharsets.US_ASCII) + " at " + endMillis);
     }

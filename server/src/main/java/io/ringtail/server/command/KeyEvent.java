@@ -40,6 +40,7 @@ public enum KeyEvent {
     HINCRBYFLOAT('h'),
     HDEL('h'),
     HEXPIRE('h'),
+    HEXPIRED('h'),
     HPERSIST('h'),
     ZADD('z'),
     ZINCR('z'),

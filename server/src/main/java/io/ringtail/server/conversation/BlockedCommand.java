@@ -46,6 +46,7 @@ final class BlockedCommand {
     private final long arrivalMillis;
     private final List<Usher.Place> places = new ArrayList<>();
     private final List<Want> wants = new ArrayList<>();
+    private final List<ExpiryAlarm> alarms = new ArrayList<>(0);
     private final ArrayDeque<Offer> offers = new ArrayDeque<>(1);
     private Request request;
     private @Nullable Future<?> timer;
@@ -146,6 +147,11 @@ final class BlockedCommand {
                 offers.add(new Offer(source, told));
                 goOn();
             }));
+            if (readsAsGroup()) {
+                Request pttl = Request.of(ascii("PTTL"), request.bytes(sources[i]));
+                alarms.add(new ExpiryAlarm(
+                        context.loop, places.getLast(), replied -> beside(pttl, false, (_, _) -> {}, replied)));
+            }
         }
         client.blocked(!places.isEmpty());
         running(false);
@@ -220,6 +226,9 @@ final class BlockedCommand {
 
     private void foundNothing() {
         if (lastWord == null && !isOver) {
+            if (readsAsGroup()) {
+                alarms.get(offers.element().source).reset();
+            }
             offers.remove().told.accept(false);
         }
         running(false);
@@ -285,6 +294,7 @@ final class BlockedCommand {
         client.blocked(false);
         places.forEach(Usher.Place::leave);
         places.clear();
+        alarms.forEach(ExpiryAlarm::cancel);
         wants.forEach(want -> context.services.waiting().blockingKeys.remove(want, readsAsGroup()));
         wants.clear();
         if (timer != null) {

@@ -3,11 +3,10 @@ package io.ringtail.server.messaging;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.watch.Expiry;
 import io.ringtail.cluster.watch.KeyWatch;
 import io.ringtail.engine.record.Key;
-import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Message;
-import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.session.Topic;
 import io.ringtail.server.session.Tracker;
 import java.io.IOException;
@@ -22,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns what happens in this node's store into invalidations and {@code expired} events. It runs a {@link KeyWatch}
+ * Turns what happens in this node's store into invalidations and the events of expiries. It runs a {@link KeyWatch}
  * only while some client of the cluster wants either. Safe for concurrent use.
  *
  * <p>Every replica reports every change that it merges. A report by the coordinator alone would not do: a client could
@@ -44,6 +43,7 @@ final class KeyChanges implements KeyWatch.Listener {
     private final Messaging messaging;
     private final DataLoop links;
     private final ClusterNode node;
+    private final ExpiryReporter reporter;
     private final Queue<Message> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicLong unsentBytes = new AtomicLong();
     private final AtomicBoolean hasDropped = new AtomicBoolean();
@@ -58,12 +58,13 @@ final class KeyChanges implements KeyWatch.Listener {
         this.messaging = messaging;
         this.links = links;
         this.node = links.node();
+        this.reporter = new ExpiryReporter(messaging, links);
     }
 
     /** Starts or stops watching, as the audiences are now. */
     synchronized void followAudiences() {
         KeyWatch running = watch;
-        if (!isClosed && (messaging.isTracked() || messaging.eventFlags().indexOf(KeyEvent.EXPIRED.kind()) >= 0)) {
+        if (!isClosed && (messaging.isTracked() || reporter.isWanted())) {
             wantedNanos = System.nanoTime();
             if (running == null) {
                 running = node.watch(links.loop(), Messaging.TABLE_BYTES_MAX, this);
@@ -119,18 +120,13 @@ final class KeyChanges implements KeyWatch.Listener {
     }
 
     @Override
-    public void expired(Key key, long endMillis, boolean isWhole) {
+    public void expired(Key key, Expiry expiry) {
         if (messaging.isTracked()) {
             Topic topic = Topic.of(Topic.Kind.KEY_PREFIX, key.userKey());
             invalidate(topic, 0, 0);
-            send(new Message(topic, ByteBuffer.allocate(8).putLong(endMillis).array()));
+            send(new Message(topic, ByteBuffer.allocate(8).putLong(expiry.millis()).array()));
         }
-        StagedMessages events = new StagedMessages();
-        events.begin(messaging.eventFlags());
-        if (isWhole && events.wants(KeyEvent.EXPIRED) && messaging.expiries().reporter(key) == node.selfId()) {
-            events.add(KeyEvent.EXPIRED, key.database(), key.userKey());
-            messaging.expiries().add(key, events.take());
-        }
+        reporter.expired(key, expiry.kind());
     }
 
     /**

@@ -142,6 +142,12 @@ public final class Usher implements Executor {
             renewalSecond = second;
         }
 
+        /** Has its line get an offer now. */
+        public void renewNow() {
+            renewSoon();
+            maybeRenew();
+        }
+
         private void maybeRenew() {
             long now = findPrimary();
             if (now != primary) {

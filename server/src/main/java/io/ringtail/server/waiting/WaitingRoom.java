@@ -84,7 +84,17 @@ public final class WaitingRoom implements KeyListener {
         wake(line);
     }
 
+    /** Only the first in the line of a stream minds its expiry. So the next one gets an offer when the first leaves. */
     synchronized void leave(Want want, Ticket ticket) {
+        Line line = lines.getOrDefault(want.key(), Map.of()).get(want);
+        boolean isFirst = line != null && line.guests.firstKey().equals(ticket);
+        remove(want, ticket);
+        if (line != null && isFirst && !line.isOffering && want.type() == CollectionType.STREAM) {
+            wake(line);
+        }
+    }
+
+    private void remove(Want want, Ticket ticket) {
         Map<Want, Line> ofKey = lines.getOrDefault(want.key(), Map.of());
         Line line = ofKey.get(want);
         if (line != null && line.guests.remove(ticket) != null && line.guests.isEmpty()) {
@@ -136,9 +146,9 @@ public final class WaitingRoom implements KeyListener {
     private synchronized void answered(Line line, Ticket ticket, boolean leaves) {
         line.isOffering = false;
         if (leaves) {
-            leave(line.want, ticket);
+            remove(line.want, ticket);
         }
-        if (leaves || line.hasChanged) {
+        if (leaves || line.hasChanged || !line.guests.containsKey(ticket)) {
             wake(line);
         }
     }
