@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,11 +76,16 @@ final class ExpiryEvents {
 
     /** The first of a key's replicas that is up; this node if none is. */
     long reporter(Key key) {
+        return reporter(key, Set.of());
+    }
+
+    /** The same without some members. */
+    long reporter(Key key, Set<Long> skipped) {
         Ring ring = node.ring();
         Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
         for (int index : ring.replicas(keyspace, key.token()).preference()) {
             long memberId = ring.topology().members().get(index).id();
-            if (!node.liveness().isDown(memberId)) {
+            if (!node.liveness().isDown(memberId) && !skipped.contains(memberId)) {
                 return memberId;
             }
         }

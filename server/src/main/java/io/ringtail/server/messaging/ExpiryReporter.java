@@ -7,9 +7,11 @@ import io.ringtail.cluster.watch.Expiry;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.StagedMessages;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -19,7 +21,8 @@ import java.util.stream.Collectors;
  * expire, and only its {@linkplain ExpiryEvents#reporter reporter} publishes. Safe for concurrent use.
  *
  * <p>A node counts as down only some seconds after it has died. So the other replicas keep an expiry while they cannot
- * reach its reporter, until that node is back or one of them takes its place.
+ * reach its reporter, until that node is back or one of them takes its place. And a node that returns does not
+ * watch its store before it has learned that somebody listens. So its stand-in goes on until it has told that node.
  */
 final class ExpiryReporter {
     private static final int TICK_MILLIS = 100;
@@ -46,12 +49,21 @@ final class ExpiryReporter {
     /** A copy for all threads, because only the loop may ask its links. */
     private volatile Set<Long> unreached = Set.of();
 
+    /** Members whose link has changed since they were told who listens here. Confined to the loop. */
+    private final Set<Long> untold = new HashSet<>();
+
+    /** Those of them that have been down meanwhile. */
+    private final Set<Long> returning = ConcurrentHashMap.newKeySet();
+
     /** Made before the node starts. */
     ExpiryReporter(Messaging messaging, DataLoop links) {
         this.messaging = messaging;
         this.links = links;
         this.node = links.node();
-        links.whenLinkChanges(_ -> lookAtLinks());
+        links.whenLinkChanges(memberId -> {
+            untold.add(memberId);
+            lookAtLinks();
+        });
         links.loop().schedule(this::tick, TICK_MILLIS);
     }
 
@@ -67,7 +79,7 @@ final class ExpiryReporter {
         if (!isWanted()) {
             return;
         }
-        long reporter = messaging.expiries().reporter(key);
+        long reporter = messaging.expiries().reporter(key, returning);
         if (reporter == node.selfId()) {
             publish(key, kind);
         } else if (unreached.contains(reporter) && keptBytes.get() < KEPT_BYTES_MAX) {
@@ -99,7 +111,14 @@ final class ExpiryReporter {
         };
     }
 
+    /** A member has learned who listens here. On the loop. */
+    void told(long memberId) {
+        untold.remove(memberId);
+        returning.remove(memberId);
+    }
+
     private void lookAtLinks() {
+        untold.stream().filter(node.liveness()::isDown).forEach(returning::add);
         unreached = node.ring().topology().members().stream()
                 .map(Member::id)
                 .filter(id -> id != node.selfId() && !links.reaches(id))
@@ -118,7 +137,7 @@ final class ExpiryReporter {
             if (first == null) {
                 return false;
             }
-            long reporter = messaging.expiries().reporter(first.key);
+            long reporter = messaging.expiries().reporter(first.key, returning);
             if (reporter == node.selfId()) {
                 publish(first.key, first.kind);
             } else if (unreached.contains(reporter) && System.nanoTime() - first.sinceNanos < KEPT_NANOS_MAX) {

@@ -40,10 +40,11 @@ final class KeyChanges implements KeyWatch.Listener {
 
     private static final byte[] NO_VERSION = new byte[16];
 
+    final ExpiryReporter reporter;
+
     private final Messaging messaging;
     private final DataLoop links;
     private final ClusterNode node;
-    private final ExpiryReporter reporter;
     private final Queue<Message> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicLong unsentBytes = new AtomicLong();
     private final AtomicBoolean hasDropped = new AtomicBoolean();

@@ -66,6 +66,7 @@ final class OtherNodes implements Announcer.Table<Topic> {
     /** Until now the member may have changed keys without knowing that they are tracked here. */
     @Override
     public void told(long memberId) {
+        messaging.changes().reporter.told(memberId);
         messaging.tracking().invalidateAll();
     }
 
