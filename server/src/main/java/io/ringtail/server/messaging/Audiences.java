@@ -4,6 +4,7 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.node.Announcer;
 import io.ringtail.engine.record.Key;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.config.EventFlags;
 import io.ringtail.server.session.Topic;
@@ -90,9 +91,12 @@ final class Audiences {
         return eventFlags;
     }
 
-    /** Whether {@code expired} or {@code hexpired} events are made. */
+    /** Whether {@code notify-keyspace-events} asks for an event that an expiry causes, and somebody listens. */
     boolean hearsExpiries() {
-        return eventFlags.indexOf('x') >= 0 || eventFlags.indexOf('h') >= 0;
+        String flags = eventFlags;
+        return flags.indexOf(KeyEvent.EXPIRED.kind()) >= 0
+                || flags.indexOf(KeyEvent.HEXPIRED.kind()) >= 0
+                || flags.indexOf(KeyEvent.DEL.kind()) >= 0;
     }
 
     /** False if it is certain that nobody hears an event of any command. */

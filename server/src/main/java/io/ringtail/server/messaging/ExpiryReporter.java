@@ -67,16 +67,8 @@ final class ExpiryReporter {
         links.loop().schedule(this::tick, TICK_MILLIS);
     }
 
-    /** Whether {@code notify-keyspace-events} asks for an event that an expiry causes, and somebody listens. */
-    boolean isWanted() {
-        String flags = messaging.eventFlags();
-        return flags.indexOf(KeyEvent.EXPIRED.kind()) >= 0
-                || flags.indexOf(KeyEvent.HEXPIRED.kind()) >= 0
-                || flags.indexOf(KeyEvent.DEL.kind()) >= 0;
-    }
-
     void expired(Key key, Expiry.Kind kind) {
-        if (!isWanted()) {
+        if (!messaging.audiences.hearsExpiries()) {
             return;
         }
         long reporter = messaging.expiries().reporter(key, returning);

@@ -65,7 +65,7 @@ final class KeyChanges implements KeyWatch.Listener {
     /** Starts or stops watching, as the audiences are now. */
     synchronized void followAudiences() {
         KeyWatch running = watch;
-        if (!isClosed && (messaging.isTracked() || reporter.isWanted())) {
+        if (!isClosed && (messaging.isTracked() || messaging.audiences.hearsExpiries())) {
             wantedNanos = System.nanoTime();
             if (running == null) {
                 running = node.watch(links.loop(), Messaging.TABLE_BYTES_MAX, this);

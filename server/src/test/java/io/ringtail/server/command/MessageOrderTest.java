@@ -280,6 +280,22 @@ class MessageOrderTest {
         }
     }
 
+    @Test
+    void aHashThatEndsWithItsLastFieldIsDeletedBeforeItsKeyIsWrittenAgain() throws IOException {
+        List<RespSocket> listeners = listeners("K$g");
+        List<RespSocket> pool = onEachLoop(cluster, 3);
+        List<Step> steps = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            String key = "emptied" + i;
+            String commands = "MULTI; HSET # f v; HPEXPIRE # 1 FIELDS 1 f; EXEC";
+            Step step = new Step(commands.replace("#", key), key + " del; " + key + " set");
+            pipeline(pool.get(i % pool.size()), step.commands.stream());
+            Clients.await(pool.get((i + 3) % pool.size()), "SET " + key + " 1 NX", "OK");
+            steps.add(step);
+        }
+        assertHeard(listeners, steps);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"strict:", "sloppy:"})
     void anInvalidationIsAheadOfAllThatFollowsTheReplyToItsWrite(String keyspace) throws IOException {
