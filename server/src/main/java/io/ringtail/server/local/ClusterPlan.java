@@ -186,12 +186,21 @@ record ClusterPlan(
 
     /** What a server is given for its data, as the option says it. */
     String memoryLimit() {
-        String value = DEFAULT_MEMORY;
+        return option("--memory-limit", DEFAULT_MEMORY);
+    }
+
+    /** What the servers were given as {@code --requirepass}; empty for nothing. */
+    String password() {
+        return option("--requirepass", "");
+    }
+
+    private String option(String name, String otherwise) {
+        String value = otherwise;
         for (int i = 0; i < options.size(); i++) {
-            if (options.get(i).equals("--memory-limit") && i + 1 < options.size()) {
+            if (options.get(i).equals(name) && i + 1 < options.size()) {
                 value = options.get(i + 1);
-            } else if (options.get(i).startsWith("--memory-limit=")) {
-                value = options.get(i).substring("--memory-limit=".length());
+            } else if (options.get(i).startsWith(name + "=")) {
+                value = options.get(i).substring(name.length() + 1);
             }
         }
         return value;

@@ -190,9 +190,14 @@ public final class LocalCluster implements AutoCloseable {
             if (report.members() >= members) {
                 return;
             }
+            if (report.members() == 0 && node.refusesLogin()) {
+                throw new IOException("node " + node.number() + " runs, and asks for a password: put that of the user"
+                        + " 'default' into REDISCLI_AUTH, and repeat the command");
+            }
             last = report.toString();
             if (System.nanoTime() - deadline > 0) {
-                throw new IOException("node " + node.number() + " is no member yet of a cluster of " + members + ": " + last);
+                throw new IOException("node " + node.number() + " is no member yet of a cluster of " + members
+                        + ": " + last + "; the end of " + node.log() + ":\n" + node.lastWords());
             }
             Polling.pause();
         }

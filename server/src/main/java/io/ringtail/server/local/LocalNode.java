@@ -1,6 +1,7 @@
 package io.ringtail.server.local;
 
 import io.ringtail.protocol.client.BlockingClient;
+import io.ringtail.protocol.client.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -139,9 +140,33 @@ final class LocalNode {
         return state.name().toLowerCase(Locale.ROOT);
     }
 
-    /** A connection to its client port. */
+    /**
+     * A connection to its client port. It logs in with the password of the plan or, since a command may have changed
+     * that, with {@code REDISCLI_AUTH}. If neither is right, the node says so in its next reply.
+     */
     BlockingClient connect() throws IOException {
-        return new BlockingClient(port(), ASK_TIMEOUT_MILLIS);
+        BlockingClient client = new BlockingClient(port(), ASK_TIMEOUT_MILLIS);
+        try {
+            for (String password : List.of(plan.password(), System.getenv().getOrDefault("REDISCLI_AUTH", ""))) {
+                if (!password.isEmpty() && !(client.call("AUTH", password) instanceof Reply.Failure)) {
+                    break;
+                }
+            }
+            return client;
+        } catch (IOException e) {
+            client.close();
+            throw e;
+        }
+    }
+
+    /** Whether it serves clients, and {@link #connect} has no password for it. */
+    boolean refusesLogin() {
+        try (BlockingClient client = connect()) {
+            return client.call("PING") instanceof Reply.Failure failure && failure.text().startsWith("NOAUTH");
+        } catch (IOException e) {
+            // It does not serve yet.
+            return false;
+        }
     }
 
     /** The id it has in the cluster, as it said itself once; null when it has not yet. */
