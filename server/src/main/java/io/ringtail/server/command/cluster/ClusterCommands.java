@@ -399,6 +399,10 @@ public final class ClusterCommands {
         }
         Seed other = new Seed(call.text(2), (int) nodePort);
         ChangeOutcome outcome = cluster.onControlLoop(answer -> cluster.node().membership().meet(other, answer));
+        String trouble = cluster.traffic().troubles.of(other.host(), other.port());
+        if (outcome instanceof ChangeOutcome.Refused refused && trouble != null) {
+            throw new CommandException("ERR " + refused.reason() + "; the last attempt to connect: " + trouble);
+        }
         ClusterChanges.throwUnlessDecided(outcome);
         call.reply().ok();
     }
