@@ -3,6 +3,7 @@ package io.ringtail.server.cli;
 import io.ringtail.server.remote.ClientTls;
 import io.ringtail.server.remote.Endpoint;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -20,10 +21,10 @@ final class ConnectionOptions {
     @Option(names = {"-a", "--pass", "--password"}, paramLabel = "TEXT", description = "default: REDISCLI_AUTH")
     @Nullable String password;
 
-    @Option(names = "--tls", description = "connect with TLS; the next five options imply it")
+    @Option(names = "--tls", description = "connect with TLS; certificates, --sni and --insecure imply it")
     boolean tls;
 
-    @Option(names = "--cacert", paramLabel = "FILE", description = "the authorities to trust")
+    @Option(names = {"--cacert", "--cacertdir"}, paramLabel = "PATH", description = "the authorities to trust")
     @Nullable Path authorities;
 
     @Option(names = "--cert", paramLabel = "FILE", description = "the client's certificate")
@@ -31,6 +32,9 @@ final class ConnectionOptions {
 
     @Option(names = "--key", paramLabel = "FILE", description = "its private key")
     @Nullable Path key;
+
+    @Option(names = "--key-pass", paramLabel = "TEXT", description = "decrypts it; default: RINGTAIL_KEY_PASS")
+    @Nullable String keyPassword;
 
     @Option(names = "--sni", paramLabel = "NAME", description = "in the server's certificate, if not its host")
     @Nullable String serverName;
@@ -42,7 +46,13 @@ final class ConnectionOptions {
     int timeoutSeconds = 60;
 
     Endpoint endpoint() {
-        ClientTls files = new ClientTls(authorities, certificate, key, "", serverName, check(isInsecure));
+        ClientTls files = new ClientTls(
+                Stream.ofNullable(authorities).toList(),
+                certificate,
+                key,
+                keyPassword(key, keyPassword, "--key-pass", "RINGTAIL_KEY_PASS"),
+                serverName,
+                check(isInsecure));
         return new Endpoint(
                 host,
                 port,
@@ -50,6 +60,13 @@ final class ConnectionOptions {
                 password == null ? System.getenv("REDISCLI_AUTH") : password,
                 tls || !files.equals(ClientTls.USUAL) ? files : null,
                 Math.clamp(1000L * timeoutSeconds, 1000, Integer.MAX_VALUE));
+    }
+
+    /** @param given by the option; the variable of the environment counts without it */
+    static ClientTls.KeyPassword keyPassword(
+            @Nullable Path key, @Nullable String given, String option, String variable) {
+        String text = given == null ? System.getenv().getOrDefault(variable, "") : given;
+        return key == null ? ClientTls.KeyPassword.NONE : new ClientTls.KeyPassword(text, option + " or " + variable);
     }
 
     static ClientTls.Check check(boolean isInsecure) {

@@ -18,6 +18,7 @@ import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,6 +73,9 @@ final class MigrationTools {
         @Option(names = "--source-key", paramLabel = "FILE", description = "as --key")
         @Nullable Path key;
 
+        @Option(names = "--source-key-pass", paramLabel = "TEXT", description = "default: RINGTAIL_SOURCE_KEY_PASS")
+        @Nullable String keyPassword;
+
         @Option(names = "--source-sni", paramLabel = "NAME", description = "as --sni")
         @Nullable String serverName;
 
@@ -113,8 +117,13 @@ final class MigrationTools {
             if (!url.matches()) {
                 throw new IOException("a source is written redis://[[USER]:PASSWORD@]HOST[:PORT], without a database");
             }
-            ClientTls files =
-                    new ClientTls(authorities, certificate, key, "", serverName, ConnectionOptions.check(isInsecure));
+            ClientTls files = new ClientTls(
+                    Stream.ofNullable(authorities).toList(),
+                    certificate,
+                    key,
+                    ConnectionOptions.keyPassword(key, keyPassword, "--source-key-pass", "RINGTAIL_SOURCE_KEY_PASS"),
+                    serverName,
+                    ConnectionOptions.check(isInsecure));
             String password = url.group("password");
             return new Endpoint(
                     url.group("host"),

@@ -11,10 +11,12 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
+import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.remote.ClientTls;
 import io.ringtail.server.remote.Endpoint;
 import io.ringtail.server.remote.RemoteServer;
+import io.ringtail.server.tls.Tls;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -95,13 +97,13 @@ public final class MigrateCommand {
         if (!settings.isYes(Settings.TLS_CLUSTER)) {
             return null;
         }
-        boolean hasFile = settings.differs(Settings.TLS_CA_CERT_FILE);
         boolean hasOwn = settings.differs(Settings.TLS_CLIENT_CERT_FILE);
+        Setting password = hasOwn ? Settings.TLS_CLIENT_KEY_FILE_PASS : Settings.TLS_KEY_FILE_PASS;
         return new ClientTls(
-                settings.path(hasFile ? Settings.TLS_CA_CERT_FILE : Settings.TLS_CA_CERT_DIR),
+                Tls.authorityPlaces(settings),
                 settings.path(hasOwn ? Settings.TLS_CLIENT_CERT_FILE : Settings.TLS_CERT_FILE),
                 settings.path(hasOwn ? Settings.TLS_CLIENT_KEY_FILE : Settings.TLS_KEY_FILE),
-                settings.text(hasOwn ? Settings.TLS_CLIENT_KEY_FILE_PASS : Settings.TLS_KEY_FILE_PASS),
+                new ClientTls.KeyPassword(settings.text(password), password.name()),
                 null,
                 ClientTls.Check.AUTHORITY);
     }

@@ -19,22 +19,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client's side of TLS, from PEM files. Immutable.
  *
- * @param authorities whom to trust; null for those that Java trusts
+ * @param authorities the files and directories of those to trust; empty for those that Java trusts
  * @param certificate with {@code key}, for servers that ask for one
  * @param serverName that the server's certificate must have; null for the host that is connected to
  */
 public record ClientTls(
-        @Nullable Path authorities,
+        List<Path> authorities,
         @Nullable Path certificate,
         @Nullable Path key,
-        String keyPassword,
+        KeyPassword keyPassword,
         @Nullable String serverName,
         Check check) {
 
     /** What has to be right in the server's certificate. */
     public enum Check { AUTHORITY_AND_NAME, AUTHORITY, NOTHING }
 
-    public static final ClientTls USUAL = new ClientTls(null, null, null, "", null, Check.AUTHORITY_AND_NAME);
+    /** @param source names the option or the setting that gives it */
+    public record KeyPassword(String text, String source) {
+        public static final KeyPassword NONE = new KeyPassword("", "");
+
+        @Override
+        public String toString() {
+            return source;
+        }
+    }
+
+    public static final ClientTls USUAL =
+            new ClientTls(List.of(), null, null, KeyPassword.NONE, null, Check.AUTHORITY_AND_NAME);
 
     Socket handshake(Socket plain, String host) throws IOException {
         SSLSocket secure = (SSLSocket) context().getSocketFactory()
@@ -52,10 +63,10 @@ public record ClientTls(
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
         } else {
             builder.trustManager(
-                    TrustCheck.of(authorities == null ? null : Authorities.read(List.of(authorities)).certificates()));
+                    TrustCheck.of(authorities.isEmpty() ? null : Authorities.read(authorities).certificates()));
         }
         if (certificate != null && key != null) {
-            builder.keyManager(CertifiedKey.read(certificate, key, keyPassword, "--key-pass"));
+            builder.keyManager(CertifiedKey.read(certificate, key, keyPassword.text(), keyPassword.source()));
         } else if (certificate != null || key != null) {
             throw new IOException("a certificate and its key have to be given together");
         }
