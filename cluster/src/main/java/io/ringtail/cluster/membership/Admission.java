@@ -65,8 +65,7 @@ final class Admission {
         }
         int oldest = Math.max(versions.reached(), TopologyCodec.versionOf(topology));
         if (from.version() < oldest) {
-            return "this cluster has reached version " + oldest + " of the protocol between nodes, and the node speaks "
-                    + from.version() + ": upgrade it first";
+            return tooOld(oldest, from.version());
         }
         if (!message.clusterName().equals(topology.clusterName())) {
             return "this is the cluster '" + topology.clusterName() + "', not '" + message.clusterName() + "'";
@@ -85,6 +84,11 @@ final class Admission {
         return isMember || message.isEmpty()
                 ? null
                 : "a node that holds data of its own cannot join: start it with an empty data directory";
+    }
+
+    static String tooOld(int reached, int spoken) {
+        return "the cluster has reached version " + reached + " of the protocol between nodes, and the node speaks "
+                + spoken + ": upgrade it first";
     }
 
     private void answer(ReplyPath to, long id, JoinMessage.Answer answer) {

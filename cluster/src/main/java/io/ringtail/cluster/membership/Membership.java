@@ -3,6 +3,7 @@ package io.ringtail.cluster.membership;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.register.TopologyAcceptor;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.register.TopologyProposer;
@@ -165,6 +166,9 @@ public final class Membership {
                     + settings.clusterName() + "'");
             return;
         }
+        if (loaded != null && !loaded.decided().hasOnly(self) && !takesUpVersion(loaded.decided())) {
+            return;
+        }
         if (loaded == null && settings.seeds().isEmpty()) {
             loaded = TopologyAcceptor.begin(self, file, surroundings.holdsNoData(), createTopology());
         }
@@ -179,6 +183,18 @@ public final class Membership {
             enter(loaded);
         }
         tick();
+    }
+
+    /** False, and the node is refused, if its cluster has gone beyond what this program speaks. */
+    private boolean takesUpVersion(Topology topology) {
+        int version = listener.rememberedVersion(topology);
+        if (version > ProtocolVersion.NEWEST) {
+            isStopped = true;
+            listener.refused(Admission.tooOld(version, ProtocolVersion.NEWEST));
+            return false;
+        }
+        surroundings.versions().remember(version);
+        return true;
     }
 
     private Topology createTopology() {

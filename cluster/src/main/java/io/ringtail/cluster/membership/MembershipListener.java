@@ -1,5 +1,6 @@
 package io.ringtail.cluster.membership;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Topology;
 import java.io.IOException;
 
@@ -17,8 +18,13 @@ public interface MembershipListener {
     /** An epoch is in force here that was not before. */
     default void epochBegan(Topology topology) {}
 
+    /** The {@link ClusterVersion} that this node has kept from its earlier runs in a cluster. */
+    default int rememberedVersion(Topology topology) {
+        return ProtocolVersion.OLDEST;
+    }
+
     /** The cluster has several members, and its {@link ClusterVersion} is known. Told again when that rises. */
-    default void versionReached(Topology topology, int version) {}
+    default void versionReached(Topology topology, int version) throws IOException {}
 
     /** The newest topology is without this node. */
     default void forgotten(Topology topology) {}

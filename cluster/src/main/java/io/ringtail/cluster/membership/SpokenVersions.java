@@ -38,6 +38,11 @@ public final class SpokenVersions {
         return cluster.reached();
     }
 
+    /** The cluster had reached a version before this node was started. */
+    void remember(int version) {
+        cluster.raise(version);
+    }
+
     /** The newest version that all members are known to speak, whether they are up or down; 0 if one is unknown. */
     public int spokenByAll(Topology topology) {
         int version = ProtocolVersion.NEWEST;

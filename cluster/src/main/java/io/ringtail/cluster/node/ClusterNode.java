@@ -359,8 +359,13 @@ public final class ClusterNode implements RingView {
                     .filter(member -> member.id() != selfId && !gossiper.isDown(member.id()))
                     .forEach(member -> place.links().contact(member.host(), member.nodePort()));
         }
-        toldVersion = reached;
-        place.membershipListener().versionReached(topology, reached);
+        try {
+            place.membershipListener().versionReached(topology, reached);
+            toldVersion = reached;
+        } catch (IOException e) {
+            // It is tried again in a second.
+            place.storeListener().backgroundFailure("write of the cluster's version", e);
+        }
     }
 
     /** A node has said in a handshake which version is the oldest that its cluster takes. From any thread. */

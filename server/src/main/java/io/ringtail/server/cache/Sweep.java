@@ -4,7 +4,7 @@ import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.server.conversation.OwnCommands;
-import io.ringtail.server.loop.RateLimitedLog;
+import io.ringtail.server.loop.TroubleLog;
 import io.ringtail.server.session.Parts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** Evicts the keys of least worth from one cache, while a walk offers them. Confined to the evictor's thread. */
 final class Sweep {
-    private static final RateLimitedLog WARNINGS = new RateLimitedLog(LoggerFactory.getLogger(Sweep.class));
+    private static final TroubleLog TROUBLES = new TroubleLog(LoggerFactory.getLogger(Sweep.class));
     /** Deletions that are under way at a time, and the bytes of their names. */
     private static final int BATCH_KEYS = 512;
     private static final int BATCH_BYTES = 1 << 20;
@@ -30,6 +30,7 @@ final class Sweep {
     private static final int LOOK_MILLIS = 100;
 
     private final Measurement cache;
+    private final String trouble;
     private final Eviction eviction;
     private final CacheUse use;
     private final OwnCommands commands;
@@ -44,6 +45,7 @@ final class Sweep {
 
     Sweep(Measurement cache, CacheUse use, OwnCommands commands, LongAdder evicted, BooleanSupplier isStopped) {
         this.cache = cache;
+        this.trouble = "cannot evict from keyspace '" + cache.keyspace.prefix() + "'";
         this.eviction = cache.keyspace.eviction();
         this.use = use;
         this.commands = commands;
@@ -107,6 +109,9 @@ final class Sweep {
         for (int i = 0; i < replies.size(); i++) {
             count(batch.get(i), replies.get(i).join());
         }
+        if (!replies.isEmpty() && replies.stream().noneMatch(reply -> Parts.isError(reply.join()))) {
+            TROUBLES.isOver(trouble);
+        }
         batch.clear();
         batchBytes = 0;
     }
@@ -123,8 +128,7 @@ final class Sweep {
         if (Parts.isError(reply)) {
             // It may be gone all the same. The next round will know.
             goalBytes += candidate.bytes;
-            WARNINGS.warn("cannot evict from keyspace '{}': {}", cache.keyspace.prefix(),
-                    new String(reply, 1, reply.length - 1, StandardCharsets.UTF_8).strip());
+            TROUBLES.warn(trouble, new String(reply, 1, reply.length - 1, StandardCharsets.UTF_8).strip());
         } else if (reply[1] == '1') {
             cache.bytes -= candidate.bytes;
             evicted.increment();

@@ -21,6 +21,11 @@ public final class RateLimitedLog {
     }
 
     public void warn(String text, Object... arguments) {
+        boolean ignored = tryWarn(text, arguments);
+    }
+
+    /** Returns false when the warning was kept back. */
+    boolean tryWarn(String text, Object... arguments) {
         long now = System.nanoTime() / 1_000_000_000L;
         if (second.getAndSet(now) != now) {
             inSecond.set(0);
@@ -31,8 +36,9 @@ public final class RateLimitedLog {
         }
         if (inSecond.incrementAndGet() <= MAX_PER_SECOND) {
             log.warn(text, arguments);
-        } else {
-            suppressed.incrementAndGet();
+            return true;
         }
+        suppressed.incrementAndGet();
+        return false;
     }
 }

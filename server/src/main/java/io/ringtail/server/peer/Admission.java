@@ -1,7 +1,9 @@
 package io.ringtail.server.peer;
 
 import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -68,10 +70,7 @@ final class Admission implements PeerSocket.User {
         version = Math.min(offeredMax, Handshake.VERSION_MAX);
         if (version < Math.max(offeredMin, Handshake.VERSION_MIN)) {
             // What stands behind the versions may be another version's: nothing else of it is read.
-            network.warnings(Refusal.VERSION)
-                    .warn("{} speaks versions {} to {} of the protocol, this node {} to {}", socket, offeredMin,
-                            offeredMax, Handshake.VERSION_MIN, Handshake.VERSION_MAX);
-            refuse(Refusal.VERSION);
+            refuseVersions(offeredMin, offeredMax);
             return;
         }
         Handshake.Hello received = Handshake.decodeHello(bytes, offset, size);
@@ -90,6 +89,8 @@ final class Admission implements PeerSocket.User {
             refuse(Refusal.OWN_ID);
         } else if (clusterId != 0 && peer.clusterId() != 0 && clusterId != peer.clusterId()) {
             refuse(Refusal.OTHER_CLUSTER);
+        } else if (version < network.oldestVersion() && !mayAskToJoin(received)) {
+            refuseVersions(offeredMin, offeredMax);
         } else if (received.hasSecret() != network.secrets().isRequired()) {
             refuse(Refusal.SECRET_MISSING);
         } else {
@@ -97,6 +98,11 @@ final class Admission implements PeerSocket.User {
             state = State.PROOF_AWAITED;
             socket.queue(challengeBytes, 0, challengeBytes.length);
         }
+    }
+
+    /** Such a node is refused in the answer to its JOIN, which has room for words and makes it give up. */
+    private static boolean mayAskToJoin(Handshake.Hello from) {
+        return from.identity().clusterId() == 0 && from.purpose() == Handshake.Purpose.CONTROL;
     }
 
     private Handshake.Challenge challenge(Handshake.Hello from) {
@@ -150,6 +156,8 @@ final class Admission implements PeerSocket.User {
             acceptor.forget(this);
             LoopLinks chosen = acceptor.assign(from.purpose());
             target = chosen;
+            network.admitted(from);
+            network.isRefusedNoMore(subject());
             network.lookAtClock(socket, clockAheadMillis);
             if (chosen.isControl()) {
                 moved(chosen, from, accepted);
@@ -219,13 +227,30 @@ final class Admission implements PeerSocket.User {
         network.peerContacted(from.identity().nodeId());
     }
 
+    /** Without the port, which differs at each attempt. */
+    private String subject() {
+        String host = socket.channel().remoteAddress() instanceof InetSocketAddress address
+                ? address.getHostString()
+                : "an unknown address";
+        String node = hello == null ? "" : String.format(Locale.ROOT, "node %012x at ", hello.identity().nodeId());
+        return "refused the connection of " + node + host;
+    }
+
+    private void refuseVersions(int offeredMin, int offeredMax) {
+        refuse(Refusal.VERSION, Refusal.ofVersions(offeredMin, offeredMax, network.oldestVersion()));
+    }
+
     private void refuse(Refusal refusal) {
+        refuse(refusal, refusal.text());
+    }
+
+    private void refuse(Refusal refusal, String reason) {
         state = State.DONE;
         acceptor.forget(this);
         network.metrics().refused(refusal);
-        network.warnings(refusal).warn("refused the connection of {}: {}", socket, refusal.text());
+        network.warnings(refusal).warn(subject(), reason);
         socket.closeWith(Handshake.encode(
-                new Handshake.Refused(refusal.sentCode(), Handshake.VERSION_MIN, Handshake.VERSION_MAX)));
+                new Handshake.Refused(refusal.sentCode(), network.oldestVersion(), Handshake.VERSION_MAX)));
     }
 
     void tick() {

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.util.NetUtil;
+import io.ringtail.server.loop.Causes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Initiation implements PeerSocket.User {
     private static final int CONNECT_TIMEOUT_MILLIS = 1000;
-    private static final String REFUSED = "Connection refused";
 
     private enum State {
         CONNECTING,
@@ -123,7 +123,7 @@ final class Initiation implements PeerSocket.User {
             if (link != null) {
                 links.network().guard().absent(link.memberId);
             }
-            fail("cannot connect" + (cause == null ? "" : ": " + reason(cause)), false);
+            fail("cannot connect" + (cause == null ? "" : ": " + Causes.text(cause)), false);
             return;
         }
         OutgoingLink known = link;
@@ -134,7 +134,7 @@ final class Initiation implements PeerSocket.User {
         // The first time this takes a while, so it comes before the clock is read.
         NodeKey.Public ownKey = links.network().guard().known().ownKey().publicKey();
         hello = Handshake.encode(new Handshake.Hello(
-                Handshake.VERSION_MIN,
+                links.network().oldestVersion(),
                 Handshake.VERSION_MAX,
                 links.isControl() ? Handshake.Purpose.CONTROL : Handshake.Purpose.DATA,
                 links.network().secrets().isRequired(),
@@ -145,12 +145,6 @@ final class Initiation implements PeerSocket.User {
         state = State.HELLO_SENT;
         helloNanos = System.nanoTime();
         made.queue(hello, 0, hello.length);
-    }
-
-    /** Without the name of the system's function, and the address, which stands beside it. */
-    private static String reason(Throwable cause) {
-        String message = String.valueOf(cause.getMessage());
-        return message.contains(REFUSED) ? REFUSED : message;
     }
 
     @Override
@@ -179,7 +173,7 @@ final class Initiation implements PeerSocket.User {
         }
         OutgoingLink known = link;
         secret = links.network().secrets().toProve(other.nodeId());
-        if (version < Handshake.VERSION_MIN || version > Handshake.VERSION_MAX) {
+        if (version < links.network().oldestVersion() || version > Handshake.VERSION_MAX) {
             refuse(Refusal.VERSION);
         } else if (known != null && known.memberId != other.nodeId()) {
             refuse(Refusal.OTHER_NODE);
@@ -219,6 +213,7 @@ final class Initiation implements PeerSocket.User {
         links.network().lookAtClock(made, clockAheadMillis);
         if (links.isControl()) {
             links.network().metrics().troubles.note(host, port, null);
+            links.network().unreached().isOver(noContact());
         }
         OutgoingLink found = link == null ? links.linkOfContact(other.nodeId(), host, port) : link;
         found.up(made, version, clockAheadMillis);
@@ -253,8 +248,7 @@ final class Initiation implements PeerSocket.User {
             links.network().secrets().refused(answered.identity().nodeId(), secret);
         }
         if (refusal == Refusal.VERSION) {
-            text += " (it speaks " + by.versionMin() + " to " + by.versionMax() + ", this node "
-                    + Handshake.VERSION_MIN + " to " + Handshake.VERSION_MAX + ")";
+            text = Refusal.ofVersions(by.versionMin(), by.versionMax(), links.network().oldestVersion());
         }
         fail("it refuses this node: " + text, true);
     }
@@ -275,8 +269,12 @@ final class Initiation implements PeerSocket.User {
             known.attemptFailed(this, reason, wasRefused);
         } else {
             links.network().metrics().troubles.note(host, port, reason);
-            links.network().warnings().warn("no contact with {}:{}: {}", host, port, reason);
+            links.network().unreached().warn(noContact(), reason);
         }
+    }
+
+    private String noContact() {
+        return "no contact with " + host + ':' + port;
     }
 
     /** Ends it, and nobody is told. */

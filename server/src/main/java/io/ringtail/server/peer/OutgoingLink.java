@@ -29,8 +29,6 @@ final class OutgoingLink implements PeerSocket.User {
 
     private static final int PING_MILLIS = 100;
     private static final int SMALL_BYTES = 64 << 10;
-    /** The same trouble is logged so often. */
-    private static final long COMPLAINT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final LoopLinks links;
     private final PeerMetrics.Link counts;
@@ -54,8 +52,6 @@ final class OutgoingLink implements PeerSocket.User {
     private long upNanos;
     private long pingMillis;
     private long usedMillis;
-    private String complaint = "";
-    private long complaintNanos;
 
     OutgoingLink(LoopLinks links, long memberId, String host, int port, boolean lasting) {
         this.links = links;
@@ -163,7 +159,7 @@ final class OutgoingLink implements PeerSocket.User {
         upNanos = System.nanoTime();
         pingMillis = links.pulseMillis();
         usedMillis = pingMillis;
-        complaint = "";
+        links.network().unreached().isOver(noLink());
         log("link to {} is up", connected);
         links.listener().linkUp(memberId);
         links.network().peerContacted(memberId);
@@ -182,11 +178,8 @@ final class OutgoingLink implements PeerSocket.User {
         if (links.isControl()) {
             links.network().metrics().troubles.note(host, port, reason);
         }
-        long now = System.nanoTime();
-        if (!removed && (!reason.equals(complaint) || now - complaintNanos > COMPLAINT_NANOS)) {
-            complaint = reason;
-            complaintNanos = now;
-            links.network().warnings().warn("no link to node {} at {}:{}: {}", name(), host, port, reason);
+        if (!removed) {
+            links.network().unreached().warn(noLink(), reason);
         }
         if (!lasting) {
             links.forget(this);
@@ -254,6 +247,10 @@ final class OutgoingLink implements PeerSocket.User {
             retry();
             return;
         }
+        if (lasting && version < links.network().oldestVersion()) {
+            connected.fail("the cluster has gone beyond version " + version + " of the protocol, which it speaks");
+            return;
+        }
         long silentMillis = connected.silentMillis();
         if (connected.unexplainedSilenceMillis() > links.network().options().closeAfterMillis()) {
             connected.fail("nothing was heard of it for " + silentMillis + " ms");
@@ -314,7 +311,7 @@ final class OutgoingLink implements PeerSocket.User {
         }
     }
 
-    private String name() {
-        return String.format(Locale.ROOT, "%012x", memberId);
+    private String noLink() {
+        return String.format(Locale.ROOT, "no link to node %012x at %s:%d", memberId, host, port);
     }
 }

@@ -8,6 +8,7 @@ import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.loop.OffloadPool;
 import io.ringtail.server.loop.RateLimitedLog;
 import io.ringtail.server.loop.Sockets;
+import io.ringtail.server.loop.TroubleLog;
 import io.ringtail.server.tls.Tls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +53,11 @@ public final class PeerNetwork implements Links {
     private final RateLimitedLog warnings = new RateLimitedLog(LOG);
     private final RateLimitedLog strangers = new RateLimitedLog(LOG);
     private final RateLimitedLog clocks = new RateLimitedLog(LOG);
-    private final Map<Refusal, RateLimitedLog> refusals = new EnumMap<>(Refusal.class);
+    private final TroubleLog unreached = new TroubleLog(LOG);
+    private final Map<Refusal, TroubleLog> refusals = new EnumMap<>(Refusal.class);
     private volatile long clusterId;
+    private volatile IntSupplier oldestVersion = () -> Handshake.VERSION_MIN;
+    private volatile VersionListener versionListener = (_, _, _) -> {};
     private volatile PeerSecrets secrets;
     private volatile Guard guard = new Guard(Protection.NONE, KnownMembers.inMemory());
     private volatile @Nullable Tls tls;
@@ -77,7 +82,7 @@ public final class PeerNetwork implements Links {
         this.control = new LoopLinks(this, control, true);
         this.acceptor = new Acceptor(this, this.control, data);
         for (Refusal refusal : Refusal.values()) {
-            refusals.put(refusal, new RateLimitedLog(LOG));
+            refusals.put(refusal, new TroubleLog(LOG));
         }
     }
 
@@ -97,6 +102,18 @@ public final class PeerNetwork implements Links {
     /** Before {@link #open}: what decides which nodes are let in. Without it, only a cluster secret does. */
     public void protect(Protection protection, KnownMembers known) {
         guard = new Guard(protection, known);
+    }
+
+    /** Is told what another node, which has proved itself, names as the oldest version that it speaks. */
+    @FunctionalInterface
+    public interface VersionListener {
+        void heard(long clusterId, long nodeId, int oldest);
+    }
+
+    /** Before {@link #open}: the oldest version of the protocol that the cluster takes at any time. */
+    public void versions(IntSupplier oldest, VersionListener listener) {
+        oldestVersion = oldest;
+        versionListener = listener;
     }
 
     /** The links of the control loop. */
@@ -160,6 +177,15 @@ public final class PeerNetwork implements Links {
 
     PeerOptions options() {
         return options;
+    }
+
+    int oldestVersion() {
+        return oldestVersion.getAsInt();
+    }
+
+    /** A node has proved itself. */
+    void admitted(Handshake.Hello hello) {
+        versionListener.heard(hello.identity().clusterId(), hello.identity().nodeId(), hello.versionMin());
     }
 
     PeerSecrets secrets() {
@@ -238,8 +264,19 @@ public final class PeerNetwork implements Links {
         return strangers;
     }
 
-    RateLimitedLog warnings(Refusal refusal) {
-        return refusals.getOrDefault(refusal, warnings);
+    /** About nodes to which this one cannot connect. All loops share it, because they meet the same troubles. */
+    TroubleLog unreached() {
+        return unreached;
+    }
+
+    /** About nodes that this one refuses. Each kind has its own log, so that a flood of one hides no other. */
+    TroubleLog warnings(Refusal refusal) {
+        return refusals.getOrDefault(refusal, unreached);
+    }
+
+    /** A node that may have been refused before has been let in. */
+    void isRefusedNoMore(String subject) {
+        refusals.values().forEach(log -> log.isOver(subject));
     }
 
     private List<LoopLinks> all() {

@@ -46,6 +46,12 @@ public enum Refusal {
         return hasSecret ? SECRET : key == null ? KEYLESS : UNPROVEN;
     }
 
+    /** The text of {@link #VERSION}, with what the other node speaks, and this one. */
+    static String ofVersions(int otherMin, int otherMax, int ownMin) {
+        return VERSION.text + " (it speaks " + otherMin + " to " + otherMax + ", this node " + ownMin + " to "
+                + Handshake.VERSION_MAX + "): upgrade " + (otherMax < ownMin ? "that node" : "this node");
+    }
+
     /** The refusal of that code; null for one that a later version knows. */
     static @Nullable Refusal of(int code) {
         for (Refusal refusal : values()) {

@@ -195,7 +195,8 @@ public final class Tls implements AutoCloseable {
         if (!(cause instanceof SSLException)) {
             return null;
         }
-        return "TLS failed: " + Objects.requireNonNullElse(cause.getCause(), cause).getMessage();
+        Throwable root = Objects.requireNonNullElse(cause.getCause(), cause);
+        return "TLS failed: " + Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName());
     }
 
     @Override

@@ -201,7 +201,7 @@ class HostilePeersTest {
                 assertThat(peer.refusal()).isEqualTo(Refusal.VERSION.code());
                 assertThat(peer.drain()).isZero();
             }
-            assertThat(log.warned("speaks versions " + version + " to " + version + " of the protocol, this node 1 to " + ProtocolVersion.LATEST))
+            assertThat(log.warned(version + " to " + version + ", this node 1 to " + ProtocolVersion.LATEST))
                     .isTrue();
         }
         Handshake.Hello hello = RawPeer.hello(STRANGER);

@@ -212,7 +212,7 @@ class PeerNetworkTest {
                     refusing.drain();
                 }
             }
-            await().until(() -> log.warnings().stream().filter(line -> line.contains("it refuses this node")).count() == 2);
+            await().until(() -> log.warned("it refuses this node"));
             // Both loops would now wait for half an hour or more. Whether one of them waits long enough since its last
             // attempt is seen by trying.
             await().until(() -> {

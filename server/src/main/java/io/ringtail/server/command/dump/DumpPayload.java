@@ -5,6 +5,7 @@ import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Record;
 import io.ringtail.server.collection.OpenTrees;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFailure;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -198,7 +199,7 @@ public final class DumpPayload {
     }
 
     private static CommandException unsupported(int type) {
-        return new CommandException(
+        return new CommandFailure(
                 "ERR RESTORE of values of this type is not supported (serialized type " + type + ")");
     }
 
