@@ -4,7 +4,6 @@ import io.ringtail.bench.changes.ChangesCommand;
 import io.ringtail.bench.changes.RepairBenchCommand;
 import io.ringtail.bench.compare.EngineComparison;
 import io.ringtail.bench.gossip.GossipCommand;
-import io.ringtail.bench.hashes.HashSizesCommand;
 import io.ringtail.bench.load.Driver;
 import io.ringtail.bench.load.LoadCommand;
 import io.ringtail.bench.load.LoadComparison;
@@ -14,11 +13,10 @@ import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SiblingsBenchCommand;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.bench.load.TlsBenchCommand;
+import io.ringtail.bench.mixes.MixesCommand;
 import io.ringtail.bench.scripts.ScriptsCommand;
-import io.ringtail.bench.sets.SetsBenchCommand;
 import io.ringtail.bench.types.MigrationBenchCommand;
 import io.ringtail.bench.types.TypeSizesCommand;
-import io.ringtail.bench.types.TypesCommand;
 import io.ringtail.bench.values.ValuesBenchCommand;
 import io.ringtail.server.cli.Main;
 import io.ringtail.server.config.Settings;
@@ -38,18 +36,18 @@ import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench}: the same load on Ringtail and on Redis, each pinned to the same core one after the other,
- * the driver on another core. Its subcommands measure the engine and single parts. Confined to the main thread.
+ * the driver on another core. Its subcommands measure everything else. Confined to the main thread.
  */
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,
         subcommands = {
+            MixesCommand.class,
             ClusterBenchCommand.class, LoadCommand.class, EngineComparison.class, MicroCommand.class,
-            GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, SetsBenchCommand.class,
-            HashSizesCommand.class, MigrationBenchCommand.class,
-            TypesCommand.class,
+            GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, MigrationBenchCommand.class,
             TypeSizesCommand.class, SiblingsBenchCommand.class, TlsBenchCommand.class, ValuesBenchCommand.class,
-            ScriptsCommand.class
+            ScriptsCommand.class,
+            ReplacedCommand.HashSizes.class, ReplacedCommand.Sets.class, ReplacedCommand.Types.class
         },
         description = {
             "Measures a server under load, beside Redis where a redis-server is installed.",
@@ -110,7 +108,7 @@ public final class BenchCommand implements Callable<Integer> {
             description = "requests sent at once; a list (default: ${DEFAULT-VALUE})")
     private List<Integer> pipelines = new ArrayList<>();
 
-    @Option(names = "--hashes", description = "measures hashes of ten fields instead of strings: hset, hget, hgetall, hset-p16, ...")
+    @Option(names = "--hashes", hidden = true)
     private boolean hashes;
 
     @Option(
@@ -175,6 +173,9 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (hashes) {
+            return ReplacedCommand.nameSuccessor(spec, "--hashes", "mixes --only sessions,counters");
+        }
         PrintWriter out = spec.commandLine().getOut();
         LoadComparison.Plan plan = plan();
         pin(out);
@@ -193,8 +194,9 @@ public final class BenchCommand implements Callable<Integer> {
                     "other", ServerUnderTest.ofCheckout(checkout, serverCore, memoryLimitMegabytes, ringtailOptions)));
         }
         out.printf(
-                Locale.ROOT, "%,d random keys%s, values of %d bytes, %d clients, appendfsync everysec but in set-always; driver %s.%n",
-                keys, hashes ? " with hashes of ten fields" : "", valueBytes, clients, driver);
+                Locale.ROOT,
+                "%,d random keys, values of %d bytes, %d clients, appendfsync everysec but in set-always; driver %s.%n",
+                keys, valueBytes, clients, driver);
         out.flush();
         try {
             new LoadComparison(plan, driver(), out).run(starters);
@@ -215,7 +217,7 @@ public final class BenchCommand implements Callable<Integer> {
                     clients,
                     keys,
                     valueBytes,
-                    hashes ? LoadComparison.Plan.rowsOfHashes(pipelines, only) : LoadComparison.Plan.rows(pipelines, only));
+                    LoadComparison.Plan.rows(pipelines, only));
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
@@ -225,9 +227,6 @@ public final class BenchCommand implements Callable<Integer> {
         return switch (driver) {
             case "own" -> new LoadGenerator();
             case "redis-benchmark" -> {
-                if (hashes) {
-                    throw new ParameterException(spec.commandLine(), "--hashes: redis-benchmark sends nothing of the kind; own does");
-                }
                 if (!CpuAffinity.onPath("redis-benchmark")) {
                     throw new ParameterException(
                             spec.commandLine(), "--driver redis-benchmark: it is not on the path; own needs nothing");

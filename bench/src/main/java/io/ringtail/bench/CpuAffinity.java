@@ -25,7 +25,7 @@ public final class CpuAffinity {
                 : Runtime.getRuntime().availableProcessors() < 2 ? "there is one core only" : "";
     }
 
-    static String name(int core) {
+    public static String name(int core) {
         return core < 0 ? "any core" : "core " + core;
     }
 

@@ -24,16 +24,6 @@ public final class Median {
         return of(ratios(a, b));
     }
 
-    /**
-     * How far {@link #ofRatios} may be off: half the width of a confidence interval of about 95 %. The true median lies
-     * within the square root of the number of rounds, counted in ranks from the middle. NaN of fewer than five rounds.
-     */
-    public static double marginOfRatios(double[] a, double[] b) {
-        double[] sorted = sorted(ratios(a, b));
-        int outside = (int) Math.floor(sorted.length / 2.0 - Math.sqrt(sorted.length));
-        return sorted.length < 5 ? Double.NaN : (sorted[sorted.length - 1 - outside] - sorted[outside]) / 2;
-    }
-
     private static double[] sorted(double[] figures) {
         return Arrays.stream(figures).filter(figure -> !Double.isNaN(figure)).sorted().toArray();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
@@ -35,23 +36,22 @@ class BenchSmokeTest {
     }
 
     @Test
-    void hashesAreReadAndWritten() {
+    void aMixIsMeasuredInEveryColumn() {
         Run run = bench(
-                "--hashes", "--rounds", "1", "--seconds", "0.3", "--warmup-seconds", "0.1", "--keys", "1000", "--clients", "5",
-                "--only", "hset,hget-p16,hgetall", "--peer", "none", "--server-core", "-1", "--driver-core", "-1",
+                "mixes", "--only", "sliding-window", "--seconds", "0.1", "--warmup-seconds", "0", "--clients", "5",
+                "--pipeline", "16", "--peers", "none", "--server-core", "-1", "--driver-core", "-1",
                 "--memory-limit", "64");
         assertThat(run.code).as(run.output).isZero();
-        assertThat(run.output)
-                .containsPattern("(?m)^hset +Ringtail +[0-9]")
-                .containsPattern("(?m)^hget-p16 +Ringtail +[0-9]")
-                .containsPattern("(?m)^hgetall +Ringtail +[0-9]");
+        assertThat(run.output).containsPattern("(?m)^\\| `sliding-window` \\| 16( \\| [0-9][0-9,.]*){8} \\|$");
     }
 
     @Test
-    void sizesOfHashesAreMeasured() {
-        Run run = bench("hash-sizes", "--keys", "1000", "--large", "1000", "--fields", "3", "--rounds", "1");
-        assertThat(run.code).as(run.output).isZero();
-        assertThat(run.output).contains("MB of tables", "HGETALL, 3 fields", "HLEN, 1,000 fields");
+    void aReplacedBenchmarkNamesItsSuccessorInOneLine() {
+        for (String old : List.of("--hashes --only hset", "hash-sizes --large 1000", "sets --help", "types")) {
+            Run run = bench(old.split(" "));
+            assertThat(run.code).as(old).isEqualTo(2);
+            assertThat(run.output).hasLineCount(1).contains("'ringtail bench mixes");
+        }
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.ringtail.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 
 class MedianTest {
@@ -35,14 +34,5 @@ class MedianTest {
     void columnsAreLinedUp() {
         assertThat(new TextTable().row("a", "bb", "c").row("aaa", "b", "ccc").toString())
                 .isEqualTo("a    bb    c\naaa   b  ccc\n");
-    }
-
-    @Test
-    void theMarginSpansTheRanksAroundTheMiddle() {
-        double[] ones = DoubleStream.generate(() -> 1).limit(100).toArray();
-        double[] ranks = DoubleStream.iterate(100, rank -> rank - 1).limit(100).toArray();
-
-        assertThat(Median.marginOfRatios(ranks, ones)).isEqualTo((60 - 41) / 2.0);
-        assertThat(Median.marginOfRatios(new double[] {1, 2, 3, 4}, ones)).isNaN();
     }
 }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Gives Ringtail and a peer the same loads, in turns, and prints what each did.
@@ -64,11 +63,6 @@ public final class LoadComparison {
         /** The rows of these depths of pipeline which {@code only} names; all when it is empty. */
         public static List<LoadRow> rows(List<Integer> pipelines, List<String> only) {
             return LoadRow.chosen(LoadRow.all(pipelines), only);
-        }
-
-        /** The same for hashes of ten fields. */
-        public static List<LoadRow> rowsOfHashes(List<Integer> pipelines, List<String> only) {
-            return LoadRow.chosen(LoadRow.ofHashes(pipelines), only);
         }
 
         public static List<LoadRow> rowsOfCluster(List<Integer> pipelines, List<String> only) {
@@ -125,7 +119,7 @@ public final class LoadComparison {
 
     private void fill(SystemUnderTest server) throws IOException {
         Load fill = new Load(
-                plan.rows.getFirst().command().filling(),
+                Load.Command.SET,
                 Load.KeyOrder.IN_TURN,
                 1,
                 FILL_PIPELINE,
@@ -145,7 +139,7 @@ public final class LoadComparison {
         if (plan.warmupSeconds <= 0) {
             return;
         }
-        for (Load.Command command : plan.rows.getFirst().related()) {
+        for (Load.Command command : LoadRow.ON_STRINGS) {
             LoadRow row = new LoadRow("warm-up", command, WARM_UP_PIPELINE, "everysec");
             drive(new LoadGenerator(), server, plan.load(row).within(Long.MAX_VALUE, plan.warmupSeconds).awaiting(server.replicasAwaited()));
         }
@@ -195,7 +189,7 @@ public final class LoadComparison {
             Map<String, LoadFigures> ignored = takeTurns(servers, load, turns);
             for (SystemUnderTest server : servers) {
                 server.resume();
-                awaitCompiled(server);
+                server.awaitCompiled();
                 server.pause();
             }
             double compiled = servers.stream().mapToDouble(SystemUnderTest::compilerSeconds).sum() - before;
@@ -209,17 +203,10 @@ public final class LoadComparison {
         for (int i = 0; i < WARM_UPS_MAX && plan.warmupSeconds > 0; i++) {
             double before = server.compilerSeconds();
             drive(driver, server, load.within(Long.MAX_VALUE, plan.warmupSeconds));
-            awaitCompiled(server);
+            server.awaitCompiled();
             if (server.compilerSeconds() - before < COMPILING_MAX * plan.warmupSeconds) {
                 return;
             }
-        }
-    }
-
-    /** Compilers may give way to requests, and get little of a busy core. */
-    private static void awaitCompiled(SystemUnderTest server) {
-        for (double before = 0; server.compilerSeconds() - before > 0.02; LockSupport.parkNanos(100_000_000)) {
-            before = server.compilerSeconds();
         }
     }
 

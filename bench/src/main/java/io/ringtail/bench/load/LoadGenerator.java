@@ -13,6 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -29,14 +30,21 @@ public final class LoadGenerator implements Driver {
 
     private static final long SELECT_MILLIS = 200;
     private static final long SILENCE_LIMIT_NANOS = 20_000_000_000L;
-    private static final int MIN_READ_BYTES = 16 << 10;
-    private static final int MAX_READ_BYTES = 256 << 10;
     private static final long LATENCY_LIMIT_NANOS = 60_000_000_000L;
+
+    /** How many clients send how many requests at once, and the two limits at which they stop. */
+    public record Extent(int clients, int pipeline, long requestsMax, double secondsMax) {}
 
     @Override
     public LoadResult run(int[] ports, Load load) throws IOException {
+        Extent extent = new Extent(load.clients(), load.pipeline(), load.requestsMax(), load.secondsMax());
+        return run(ports, extent, index -> new LoadClient(load, SEEDS.incrementAndGet(), index));
+    }
+
+    /** Drives the clients that {@code clients} makes, one for each index of a connection. */
+    public LoadResult run(int[] ports, Extent extent, IntFunction<Client> clients) throws IOException {
         try (Selector selector = Selector.open()) {
-            return new Run(load, selector).run(ports);
+            return new Run(extent, selector).run(ports, clients);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -44,7 +52,7 @@ public final class LoadGenerator implements Driver {
 
     /** One load while it lasts. */
     private static final class Run {
-        private final Load load;
+        private final Extent extent;
         private final Selector selector;
         private final Histogram latencies = new Histogram(LATENCY_LIMIT_NANOS, 3);
         private final List<Connection> connections = new ArrayList<>();
@@ -54,22 +62,22 @@ public final class LoadGenerator implements Driver {
         private long stopNanos;
         private long lastReplyNanos;
 
-        Run(Load load, Selector selector) {
-            this.load = load;
+        Run(Extent extent, Selector selector) {
+            this.extent = extent;
             this.selector = selector;
-            this.unsent = load.requestsMax();
+            this.unsent = extent.requestsMax();
         }
 
-        LoadResult run(int[] ports) throws IOException {
+        LoadResult run(int[] ports, IntFunction<Client> clients) throws IOException {
             try {
-                for (int i = 0; i < load.clients(); i++) {
+                for (int i = 0; i < extent.clients(); i++) {
                     InetSocketAddress address =
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), ports[i % ports.length]);
-                    connections.add(new Connection(this, address, i));
+                    connections.add(new Connection(this, address, clients.apply(i)));
                 }
                 long startCpuNanos = cpuNanos();
                 long startNanos = System.nanoTime();
-                stopNanos = startNanos + (long) (Math.min(load.secondsMax(), 1e6) * 1e9);
+                stopNanos = startNanos + (long) (Math.min(extent.secondsMax(), 1e6) * 1e9);
                 lastReplyNanos = startNanos;
                 active = connections.size();
                 for (Connection connection : connections) {
@@ -98,7 +106,7 @@ public final class LoadGenerator implements Driver {
         private LoadResult result(long startNanos, long spentCpuNanos) {
             long missing = 0;
             for (Connection connection : connections) {
-                missing += connection.replies.missing();
+                missing += connection.client.missing();
             }
             return new LoadResult(
                     answered,
@@ -122,7 +130,7 @@ public final class LoadGenerator implements Driver {
             if (nowNanos - stopNanos >= 0) {
                 return 0;
             }
-            int count = (int) Math.min(load.pipeline(), unsent);
+            int count = (int) Math.min(extent.pipeline(), unsent);
             unsent -= count;
             return count;
         }
@@ -139,21 +147,16 @@ public final class LoadGenerator implements Driver {
         private final Run run;
         private final SocketChannel channel;
         private final SelectionKey key;
-        private final RequestBatch batch;
-        private final ReplyScanner replies;
+        private final Client client;
         private final ByteBuffer in;
         private ByteBuffer out = ByteBuffer.allocate(0);
         private int awaited;
         private long sentNanos;
 
-        Connection(Run run, InetSocketAddress address, int index) throws IOException {
-            Load load = run.load;
+        Connection(Run run, InetSocketAddress address, Client client) throws IOException {
             this.run = run;
-            this.batch = new RequestBatch(load, SEEDS.incrementAndGet(), index);
-            this.replies = new ReplyScanner(load);
-            int replyBytes = load.valueBytes() + 32;
-            this.in = ByteBuffer.allocateDirect(Math.max(
-                    replyBytes, Math.clamp((long) load.pipeline() * replyBytes, MIN_READ_BYTES, MAX_READ_BYTES)));
+            this.client = client;
+            this.in = ByteBuffer.allocateDirect(client.readBufferBytes());
             this.channel = SocketChannel.open();
             try {
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -174,7 +177,7 @@ public final class LoadGenerator implements Driver {
                 run.active--;
                 return;
             }
-            out = batch.next(count, run.load.clients());
+            out = client.next(count);
             awaited = count;
             sentNanos = nowNanos;
             write();
@@ -199,7 +202,7 @@ public final class LoadGenerator implements Driver {
                 throw new IOException("the server closed a connection with " + awaited + " replies missing");
             }
             in.flip();
-            int count = replies.scan(in, awaited);
+            int count = client.scan(in, awaited);
             if (in.hasRemaining()) {
                 in.compact();
             } else {

@@ -12,7 +12,6 @@ import java.util.Locale;
  */
 record LoadRow(String name, Load.Command command, int pipeline, String fsync) {
     static final List<Load.Command> ON_STRINGS = List.of(Load.Command.SET, Load.Command.GET);
-    private static final List<Load.Command> ON_HASHES = List.of(Load.Command.HSET, Load.Command.HGET, Load.Command.HGETALL);
 
     /** SET and GET for each depth of pipeline, then SET with a sync before each reply. */
     static List<LoadRow> all(List<Integer> pipelines) {
@@ -26,16 +25,6 @@ record LoadRow(String name, Load.Command command, int pipeline, String fsync) {
         List<LoadRow> rows = rows(pipelines, ON_STRINGS);
         rows.addAll(rows(List.of(1), List.of(Load.Command.INCR, Load.Command.MULTI)));
         return rows;
-    }
-
-    /** HSET, HGET and HGETALL for each depth of pipeline. */
-    static List<LoadRow> ofHashes(List<Integer> pipelines) {
-        return rows(pipelines, ON_HASHES);
-    }
-
-    /** What is sent on keys of the kind that this row is about. */
-    List<Load.Command> related() {
-        return ON_HASHES.contains(command) ? ON_HASHES : ON_STRINGS;
     }
 
     private static List<LoadRow> rows(List<Integer> pipelines, List<Load.Command> commands) {

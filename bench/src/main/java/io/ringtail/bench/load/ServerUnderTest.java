@@ -133,11 +133,16 @@ public final class ServerUnderTest implements Closeable {
 
     /** Starts the {@code redis-server} of the path, with its log on and never rewritten. */
     public static ServerUnderTest redis(int core, List<String> options) throws IOException {
+        return redis("redis-server", core, options);
+    }
+
+    /** The same with another {@code program} that takes the options of Redis. */
+    public static ServerUnderTest redis(String program, int core, List<String> options) throws IOException {
         TemporaryDirectory directory = TemporaryDirectory.create("ringtail-bench-redis-");
         int port = FreePorts.one();
         List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
         command.addAll(List.of(
-                "redis-server",
+                program,
                 "--port", Integer.toString(port),
                 "--bind", "127.0.0.1",
                 "--dir", directory.path().toString(),
@@ -147,6 +152,20 @@ public final class ServerUnderTest implements Closeable {
                 "--auto-aof-rewrite-percentage", "0"));
         command.addAll(options);
         return start("Redis", command, port, directory);
+    }
+
+    /** Starts Kvrocks with one worker thread. It logs every write and never syncs. */
+    public static ServerUnderTest kvrocks(String program, int core) throws IOException {
+        TemporaryDirectory directory = TemporaryDirectory.create("ringtail-bench-kvrocks-");
+        int port = FreePorts.one();
+        List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
+        command.addAll(List.of(
+                program,
+                "--port", Integer.toString(port),
+                "--bind", "127.0.0.1",
+                "--dir", directory.path().toString(),
+                "--workers", "1"));
+        return start("Kvrocks", command, port, directory);
     }
 
     private static ServerUnderTest start(String name, List<String> command, int port, TemporaryDirectory directory)
@@ -288,12 +307,21 @@ public final class ServerUnderTest implements Closeable {
 
     /** Megabytes (10^6) of memory that are resident; not a number where {@code /proc} does not tell. */
     public double residentMegabytes() throws IOException {
+        return statusMegabytes("VmRSS:");
+    }
+
+    /** The same without mapped files, which are page cache that the kernel may take back. */
+    public double anonymousMegabytes() throws IOException {
+        return statusMegabytes("RssAnon:") + statusMegabytes("RssShmem:");
+    }
+
+    private double statusMegabytes(String field) throws IOException {
         Path file = Path.of("/proc/" + pid() + "/status");
         if (!Files.isReadable(file)) {
             return Double.NaN;
         }
         for (String line : Files.readAllLines(file)) {
-            if (line.startsWith("VmRSS:")) {
+            if (line.startsWith(field)) {
                 return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024 / 1e6;
             }
         }

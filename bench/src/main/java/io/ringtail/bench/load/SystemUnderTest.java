@@ -80,17 +80,23 @@ public final class SystemUnderTest implements Closeable {
 
     /** A Redis master with replicas, for one of which each batch of writes waits. */
     public static SystemUnderTest redisWithReplicas(int replicas, int core, List<String> options) throws IOException {
+        return redisWithReplicas("redis-server", replicas, core, options);
+    }
+
+    /** The same with another {@code program} that takes the options of Redis. */
+    public static SystemUnderTest redisWithReplicas(String program, int replicas, int core, List<String> options)
+            throws IOException {
         List<ServerUnderTest> servers = new ArrayList<>();
         // Replicas begin at once, and outlive the others' turns, in which they are stopped.
         List<String> shared = new ArrayList<>(List.of("--repl-diskless-sync-delay", "0", "--repl-timeout", "3600"));
         shared.addAll(options);
         try {
-            servers.add(ServerUnderTest.redis(core, shared));
+            servers.add(ServerUnderTest.redis(program, core, shared));
             for (int i = 0; i < replicas; i++) {
                 List<String> all = new ArrayList<>(shared);
                 all.addAll(List.of(
                         "--replicaof", "127.0.0.1", Integer.toString(servers.getFirst().port())));
-                servers.add(ServerUnderTest.redis(core, all));
+                servers.add(ServerUnderTest.redis(program, core, all));
             }
             SystemUnderTest system = new SystemUnderTest(
                     REDIS + " x" + (replicas + 1) + " WAIT 1", servers, false, 1, server -> hasReplicas(server, replicas));
@@ -151,13 +157,17 @@ public final class SystemUnderTest implements Closeable {
         return name;
     }
 
+    public List<ServerUnderTest> servers() {
+        return servers;
+    }
+
     /** Where clients connect, in turns. */
-    int[] ports() {
+    public int[] ports() {
         return ports;
     }
 
     /** Replicas that its clients have to wait for by a command of their own, for a write to be as safe as elsewhere. */
-    int replicasAwaited() {
+    public int replicasAwaited() {
         return replicasAwaited;
     }
 
@@ -169,7 +179,7 @@ public final class SystemUnderTest implements Closeable {
     }
 
     /** The last of what each of its servers has printed, a line for each. */
-    String lastOutput() throws IOException {
+    public String lastOutput() throws IOException {
         StringBuilder words = new StringBuilder();
         for (ServerUnderTest server : servers) {
             words.append("\n  ").append(server.lastOutput());
@@ -177,7 +187,7 @@ public final class SystemUnderTest implements Closeable {
         return words.toString();
     }
 
-    double cpuSeconds() throws IOException {
+    public double cpuSeconds() throws IOException {
         double sum = 0;
         for (ServerUnderTest server : servers) {
             sum += server.cpuSeconds();
@@ -185,8 +195,15 @@ public final class SystemUnderTest implements Closeable {
         return sum;
     }
 
-    double compilerSeconds() {
+    public double compilerSeconds() {
         return servers.stream().mapToDouble(ServerUnderTest::compilerSeconds).sum();
+    }
+
+    /** Waits until its JVMs' compilers rest. They may give way to requests, and get little of a busy core. */
+    public void awaitCompiled() {
+        for (double before = 0; compilerSeconds() - before > 0.02; LockSupport.parkNanos(100_000_000)) {
+            before = compilerSeconds();
+        }
     }
 
     double residentMegabytes() throws IOException {

@@ -6,6 +6,7 @@ import io.ringtail.bench.TimedClient;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.cli.Main;
+import io.ringtail.server.config.Settings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -77,9 +78,10 @@ public final class TypeSizesCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "each count must be at least 1");
         }
         List<String> options = List.of("--maxclients", Integer.toString(waiting + 100));
+        int memoryLimitMegabytes = (int) (Long.parseLong(Settings.MEMORY_LIMIT.defaultText()) >> 20);
         try (ServerUnderTest server =
                         ServerUnderTest.ringtail(
-                                Main.class.getName(), -1, TypesCommand.memoryLimitMegabytes(), options);
+                                Main.class.getName(), -1, memoryLimitMegabytes, options);
                 TimedClient client = new TimedClient(server.port())) {
             for (Type type : TYPES) {
                 measure(client, type);
@@ -150,7 +152,7 @@ public final class TypeSizesCommand implements Callable<Integer> {
 
     private static void row(TextTable table, String name, double... micros) {
         table.row(name, TextTable.number(micros[0]), TextTable.number(micros[1]),
-                TypesCommand.ratio(micros[1] / micros[0]));
+                TextTable.number(micros[1] / micros[0]));
     }
 
     private void measureWaiting(ServerUnderTest server, TimedClient client) throws IOException {

@@ -1,4 +1,7 @@
-/** Benchmarks of all types: beside Redis, and by their size. Start at {@link io.ringtail.bench.types.TypesCommand}. */
+/**
+ * Benchmarks of all types: by their size, and on their way from and to Redis. Start at {@link
+ * io.ringtail.bench.types.TypeSizesCommand}.
+ */
 @NullMarked
 package io.ringtail.bench.types;
 

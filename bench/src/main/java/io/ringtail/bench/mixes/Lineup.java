@@ -1,0 +1,146 @@
+package io.ringtail.bench.mixes;
+
+import io.ringtail.bench.CpuAffinity;
+import io.ringtail.bench.load.ServerUnderTest;
+import io.ringtail.bench.load.SystemUnderTest;
+import io.ringtail.server.cli.Main;
+import io.ringtail.server.config.Settings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say which systems are measured, and the contestants they come to. Confined to the main thread. */
+final class Lineup {
+    enum Peer {
+        none,
+        redis,
+        valkey,
+        kvrocks
+    }
+
+    @Option(names = "--nodes", paramLabel = "COUNT", description = "1, or a cluster beside peers with as many copies")
+    private int nodes = 1;
+
+    @Option(
+            names = "--peers",
+            paramLabel = "PEER",
+            split = ",",
+            description = "of ${COMPLETION-CANDIDATES}; a list (default: all that are installed)")
+    private @Nullable List<Peer> peers;
+
+    @Option(names = "--redis", paramLabel = "PROGRAM", description = "default: redis-server on the path")
+    private @Nullable Path redis;
+
+    @Option(names = "--valkey", paramLabel = "PROGRAM", description = "default: valkey-server on the path")
+    private @Nullable Path valkey;
+
+    @Option(names = "--kvrocks", paramLabel = "PROGRAM", description = "default: kvrocks on the path; one node only")
+    private @Nullable Path kvrocks;
+
+    @Option(names = "--other", paramLabel = "DIR", description = "a built checkout of another version, to compare with")
+    private @Nullable Path other;
+
+    @Option(names = "--memory-limit", paramLabel = "MB", description = "of each node of Ringtail")
+    private int memoryLimitMegabytes = (int) (Long.parseLong(Settings.MEMORY_LIMIT.defaultText()) >> 20);
+
+    @Option(
+            names = "--ringtail-option",
+            paramLabel = "WORD",
+            description = "a further option for 'ringtail server'; may be repeated")
+    private @Nullable List<String> ringtailOptions;
+
+    int nodes() {
+        return nodes;
+    }
+
+    /**
+     * Returns Ringtail, the peers, and the other checkout, which all run on {@code core}.
+     *
+     * @throws IllegalArgumentException when an option asks for something that is not there
+     */
+    List<Contestant> contestants(int core) {
+        if (nodes < 1 || nodes > 9) {
+            throw new IllegalArgumentException("--nodes " + nodes + ", must be 1 to 9");
+        }
+        List<Contestant> all = new ArrayList<>();
+        all.add(ringtail(
+                "Ringtail",
+                own -> ServerUnderTest.ringtail(Main.class.getName(), core, memoryLimitMegabytes, with(own))));
+        String redisProgram = program(Peer.redis, redis, "redis-server");
+        if (redisProgram != null) {
+            all.add(likeRedis("Redis", redisProgram, core));
+        }
+        String valkeyProgram = program(Peer.valkey, valkey, "valkey-server");
+        if (valkeyProgram != null) {
+            all.add(likeRedis("Valkey", valkeyProgram, core));
+        }
+        String kvrocksProgram = program(Peer.kvrocks, kvrocks, "kvrocks");
+        if (kvrocksProgram != null && nodes == 1) {
+            all.add(new Contestant(
+                    "Kvrocks",
+                    true,
+                    () -> SystemUnderTest.of("Kvrocks", ServerUnderTest.kvrocks(kvrocksProgram, core))));
+        } else if (kvrocksProgram != null && (peers != null || kvrocks != null)) {
+            throw new IllegalArgumentException("Kvrocks is measured with --nodes 1 only");
+        }
+        Path checkout = other;
+        if (checkout != null) {
+            requireProgram("--other", checkout.resolve("ringtail"));
+            all.add(ringtail(
+                    "other", own -> ServerUnderTest.ofCheckout(checkout, core, memoryLimitMegabytes, with(own))));
+        }
+        return all;
+    }
+
+    /** Returns null when the peer is not wanted, or when nobody has asked for it and it is not installed. */
+    private @Nullable String program(Peer peer, @Nullable Path given, String usualName) {
+        if (peers != null && !peers.contains(peer)) {
+            return null;
+        }
+        if (given != null) {
+            requireProgram("--" + peer, given);
+            return given.toAbsolutePath().toString();
+        }
+        if (CpuAffinity.onPath(usualName)) {
+            return usualName;
+        }
+        if (peers != null) {
+            throw new IllegalArgumentException("there is no " + usualName + " on the path; name it by --" + peer);
+        }
+        return null;
+    }
+
+    private static void requireProgram(String option, Path program) {
+        if (!Files.isRegularFile(program) || !Files.isExecutable(program)) {
+            throw new IllegalArgumentException(option + ": " + program + " is not a program");
+        }
+    }
+
+    private Contestant ringtail(String name, SystemUnderTest.Starter node) {
+        return new Contestant(
+                name,
+                false,
+                () -> nodes == 1
+                        ? SystemUnderTest.of(name, node.start(List.of()))
+                        : SystemUnderTest.ringtailCluster(name, nodes, true, node));
+    }
+
+    private Contestant likeRedis(String name, String program, int core) {
+        return new Contestant(
+                name,
+                true,
+                () -> nodes == 1
+                        ? SystemUnderTest.of(name, ServerUnderTest.redis(program, core, List.of()))
+                        : SystemUnderTest.redisWithReplicas(program, nodes - 1, core, List.of()));
+    }
+
+    private List<String> with(List<String> options) {
+        return ringtailOptions == null
+                ? options
+                : Stream.concat(options.stream(), ringtailOptions.stream()).toList();
+    }
+}

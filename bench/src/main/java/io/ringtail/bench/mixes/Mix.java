@@ -1,0 +1,81 @@
+package io.ringtail.bench.mixes;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The work of one kind of application: the data it starts with, and the operations it draws from. {@code
+ * docs/benchmarks.md} describes the text that mixes are read from. Immutable.
+ *
+ * @param pipelineMax deeper pipelines are not measured
+ * @param fills each is sent {@code count} times before anything is measured
+ * @param operations each is drawn with a weight of {@code count}
+ */
+record Mix(String name, int pipelineMax, List<Operation> fills, List<Operation> operations) {
+    /** Commands that are sent together and count as one operation. */
+    record Operation(int count, boolean writes, Template template) {}
+
+    static List<Mix> builtIn() throws IOException {
+        try (InputStream in = Objects.requireNonNull(Mix.class.getResourceAsStream("mixes.txt"))) {
+            return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+
+    /** @throws IllegalArgumentException with the line that is wrong */
+    static List<Mix> parse(String text) {
+        List<List<String>> sections = new ArrayList<>();
+        for (String line :
+                text.replaceAll("\\\\\\R", " ").lines().map(String::strip).toList()) {
+            if (line.isEmpty() || line.startsWith("#")) {
+                continue;
+            }
+            if (line.matches("mix\\s+[\\w-]+")) {
+                sections.add(new ArrayList<>());
+            } else if (sections.isEmpty()) {
+                throw new IllegalArgumentException("'" + line + "': the first line must be 'mix NAME'");
+            }
+            sections.getLast().add(line);
+        }
+        List<Mix> mixes = sections.stream().map(Mix::parseOne).toList();
+        if (mixes.stream().map(Mix::name).distinct().count() < mixes.size()) {
+            throw new IllegalArgumentException("two mixes have the same name");
+        }
+        return mixes;
+    }
+
+    private static Mix parseOne(List<String> lines) {
+        String name = lines.getFirst().substring("mix".length()).strip();
+        int pipelineMax = Integer.MAX_VALUE;
+        List<Operation> fills = new ArrayList<>();
+        List<Operation> operations = new ArrayList<>();
+        for (String line : lines.subList(1, lines.size())) {
+            String[] words = line.split("\\s+", 3);
+            try {
+                int count = Template.positive(words.length > 1 ? words[1] : "");
+                String commands = words.length > 2 ? words[2] : "";
+                switch (words[0]) {
+                    case "pipeline-max" -> pipelineMax = count;
+                    case "fill" -> fills.add(new Operation(count, true, new Template(commands)));
+                    case "read" -> operations.add(new Operation(count, false, new Template(commands)));
+                    case "write" -> operations.add(new Operation(count, true, new Template(commands)));
+                    default -> throw new IllegalArgumentException("expected fill, read, write or pipeline-max");
+                }
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("'" + line + "': " + e.getMessage(), e);
+            }
+        }
+        if (operations.isEmpty()) {
+            throw new IllegalArgumentException("the mix " + name + " neither reads nor writes");
+        }
+        return new Mix(name, pipelineMax, List.copyOf(fills), List.copyOf(operations));
+    }
+
+    /** Those of {@code pipelines} that this mix is measured with. */
+    List<Integer> pipelinesOf(List<Integer> pipelines) {
+        return pipelines.stream().filter(depth -> depth <= pipelineMax).toList();
+    }
+}

@@ -1,0 +1,143 @@
+package io.ringtail.bench.mixes;
+
+import io.ringtail.bench.Median;
+import io.ringtail.bench.TextTable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Collects the figures of all trials, and lays them out as two Markdown tables: rates with ratios, and costs. A figure
+ * is the median of its rounds, and a dash where there is none. Confined to one thread.
+ */
+final class Report {
+    record Row(String mix, int pipeline) {}
+
+    /** A column of the table of rates. */
+    private record Column(String title, boolean isRatio, ToDoubleFunction<Row> value) {}
+
+    private final List<Contestant> contestants;
+    private final Map<Row, Map<Contestant, List<Map<Figure, Double>>>> rows = new LinkedHashMap<>();
+
+    /** @param contestants the first is set in ratio to the others */
+    Report(List<Contestant> contestants) {
+        this.contestants = contestants;
+    }
+
+    void add(Row row, Contestant contestant, Map<Figure, Double> figures) {
+        rows.computeIfAbsent(row, _ -> new HashMap<>())
+                .computeIfAbsent(contestant, _ -> new ArrayList<>())
+                .add(figures);
+    }
+
+    private double median(Row row, Contestant contestant, Figure figure) {
+        return Median.of(rows.getOrDefault(row, Map.of()).getOrDefault(contestant, List.of()).stream()
+                .mapToDouble(round -> round.getOrDefault(figure, Double.NaN))
+                .toArray());
+    }
+
+    String rates() {
+        List<Column> columns = rateColumns();
+        StringBuilder table = head(columns.stream().map(Column::title).toList());
+        for (Row row : rows.keySet()) {
+            table.append(line(
+                    row,
+                    columns.stream()
+                            .map(column -> TextTable.number(column.value.applyAsDouble(row)))
+                            .toList()));
+        }
+        if (contestants.size() > 1) {
+            Map<Integer, List<Row>> byPipeline = rows.keySet().stream()
+                    .collect(Collectors.groupingBy(Row::pipeline, LinkedHashMap::new, Collectors.toList()));
+            if (byPipeline.size() > 1) {
+                byPipeline.forEach((pipeline, some) -> table.append(means(pipeline.toString(), some, columns)));
+            }
+            table.append(means("all", List.copyOf(rows.keySet()), columns));
+        }
+        return table.toString();
+    }
+
+    private List<Column> rateColumns() {
+        ToDoubleFunction<Row> own = this::ownRate;
+        List<Column> columns =
+                new ArrayList<>(List.of(new Column(contestants.getFirst().name() + ", ops/s", false, own)));
+        for (Contestant other : contestants.subList(1, contestants.size())) {
+            ToDoubleFunction<Row> rate = row -> median(row, other, Figure.RATE);
+            columns.add(new Column(other.name() + ", ops/s", false, rate));
+            columns.add(new Column("ratio", true, row -> own.applyAsDouble(row) / rate.applyAsDouble(row)));
+        }
+        if (contestants.stream().filter(Contestant::isPeer).count() > 1) {
+            columns.add(
+                    new Column("ratio to the fastest peer", true, row -> own.applyAsDouble(row) / fastestPeer(row)));
+        }
+        return columns;
+    }
+
+    private double ownRate(Row row) {
+        return median(row, contestants.getFirst(), Figure.RATE);
+    }
+
+    private double fastestPeer(Row row) {
+        return contestants.stream()
+                .filter(Contestant::isPeer)
+                .mapToDouble(peer -> median(row, peer, Figure.RATE))
+                .filter(rate -> !Double.isNaN(rate))
+                .max()
+                .orElse(Double.NaN);
+    }
+
+    /** A row that only the other system has failed is left out. A failure of Ringtail must not improve the mean. */
+    private String means(String pipeline, List<Row> rows, List<Column> columns) {
+        List<String> cells = new ArrayList<>();
+        for (Column column : columns) {
+            double logarithm = rows.stream()
+                    .filter(row -> !Double.isNaN(column.value.applyAsDouble(row)) || Double.isNaN(ownRate(row)))
+                    .mapToDouble(column.value)
+                    .map(Math::log)
+                    .average()
+                    .orElse(Double.NaN);
+            cells.add(column.isRatio ? TextTable.number(Math.exp(logarithm)) : "");
+        }
+        return line("geometric mean", pipeline, cells);
+    }
+
+    /** Each cell has the figures of all contestants, in their order; those of a JVM are left out for peers. */
+    String costs() {
+        List<Figure> figures = Arrays.stream(Figure.values())
+                .filter(figure -> figure != Figure.RATE)
+                .toList();
+        StringBuilder table = head(figures.stream().map(Figure::title).toList());
+        for (Row row : rows.keySet()) {
+            table.append(
+                    line(row, figures.stream().map(figure -> cell(row, figure)).toList()));
+        }
+        return table.toString();
+    }
+
+    private String cell(Row row, Figure figure) {
+        return contestants.stream()
+                .filter(contestant -> !(figure.isOfJvm() && contestant.isPeer()))
+                .map(contestant -> TextTable.number(median(row, contestant, figure)))
+                .collect(Collectors.joining(" / "));
+    }
+
+    private static StringBuilder head(List<String> titles) {
+        return new StringBuilder(line("mix", "pipeline", titles))
+                .append("|")
+                .append("---|".repeat(titles.size() + 2))
+                .append("\n");
+    }
+
+    private static String line(Row row, List<String> cells) {
+        return line("`" + row.mix + "`", Integer.toString(row.pipeline), cells);
+    }
+
+    private static String line(String mix, String pipeline, List<String> cells) {
+        return "| " + mix + " | " + pipeline + " | " + String.join(" | ", cells) + " |\n";
+    }
+}

@@ -1,0 +1,189 @@
+package io.ringtail.bench.mixes;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Commands with placeholders, such as {@code HSET user:{uniform:1000} name {text:24}; EXPIRE user:{same} 60}. A word is
+ * a constant, a text, or one number between two constants. All constants are encoded beforehand, so that expanding
+ * allocates nothing. Immutable.
+ */
+final class Template {
+    private static final Pattern PLACEHOLDER = Pattern.compile("(.*)\\{([a-z]+)(?::([^{}]*))?}(.*)");
+    private static final int DIGITS_MAX = 19;
+    /** A dollar sign, a length and two line ends. */
+    private static final int FRAME_BYTES_MAX = 16;
+
+    /** A piece of the encoded request. */
+    private sealed interface Piece {}
+
+    @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+    private record Constant(byte[] bytes) implements Piece {}
+
+    private record Text(int size) implements Piece {}
+
+    @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+    private record Numbered(byte[] prefix, ToLongFunction<Draws> number, byte[] suffix) implements Piece {}
+
+    private final Piece[] pieces;
+    private final int commandCount;
+    private final int sizeMax;
+
+    /** @throws IllegalArgumentException when a command is empty or a placeholder is wrong */
+    Template(String text) {
+        List<Piece> parsed = new ArrayList<>();
+        String[] commands = text.split(";", -1);
+        for (String command : commands) {
+            if (command.isBlank()) {
+                throw new IllegalArgumentException("a command is missing");
+            }
+            String[] words = command.strip().split("\\s+", -1);
+            add(parsed, new Constant(bytes("*" + words.length + "\r\n")));
+            for (String word : words) {
+                add(parsed, parseWord(word));
+            }
+        }
+        pieces = parsed.toArray(Piece[]::new);
+        commandCount = commands.length;
+        sizeMax = parsed.stream().mapToInt(Template::sizeMaxOf).sum();
+    }
+
+    /** Joins neighbouring constants, so that one copy writes them. */
+    private static void add(List<Piece> pieces, Piece piece) {
+        if (piece instanceof Constant(byte[] next)
+                && !pieces.isEmpty()
+                && pieces.getLast() instanceof Constant(byte[] last)) {
+            pieces.removeLast();
+            pieces.add(new Constant(ByteBuffer.allocate(last.length + next.length)
+                    .put(last)
+                    .put(next)
+                    .array()));
+        } else {
+            pieces.add(piece);
+        }
+    }
+
+    private static Piece parseWord(String word) {
+        Matcher parts = PLACEHOLDER.matcher(word);
+        if (!parts.matches()) {
+            return new Constant(bytes("$" + bytes(word).length + "\r\n" + word + "\r\n"));
+        }
+        String prefix = parts.group(1);
+        String name = parts.group(2);
+        String argument = parts.group(3);
+        String suffix = parts.group(4);
+        if (PLACEHOLDER.matcher(prefix).matches()) {
+            throw new IllegalArgumentException(word + " has more than one placeholder");
+        }
+        if (name.equals("text") && argument != null) {
+            if (!(prefix + suffix).isEmpty() || positive(argument) > Draws.TEXT_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        word + " must be a whole word of up to " + Draws.TEXT_BYTES_MAX + " bytes");
+            }
+            return new Text(positive(argument));
+        }
+        return new Numbered(
+                bytes(prefix), argument == null ? number(name) : number(name, positive(argument)), bytes(suffix));
+    }
+
+    private static ToLongFunction<Draws> number(String name) {
+        return switch (name) {
+            case "same" -> Draws::lastKey;
+            case "index" -> Draws::index;
+            case "now" -> Draws::nowMillis;
+            default -> throw new IllegalArgumentException("there is no placeholder {" + name + "}");
+        };
+    }
+
+    private static ToLongFunction<Draws> number(String name, int argument) {
+        return switch (name) {
+            case "uniform" -> draws -> draws.uniformKey(argument);
+            case "zipf" -> draws -> draws.zipfKey(argument);
+            case "random" -> draws -> draws.below(argument);
+            case "mod" -> draws -> draws.index() % argument;
+            case "div" -> draws -> draws.index() / argument;
+            case "ago" -> draws -> draws.nowMillis() - argument;
+            default -> throw new IllegalArgumentException("there is no placeholder {" + name + ":N}");
+        };
+    }
+
+    static int positive(String text) {
+        if (!text.matches("[1-9][0-9]{0,8}")) {
+            throw new IllegalArgumentException("'" + text + "' must be a number from 1 to 999999999");
+        }
+        return Integer.parseInt(text);
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static int sizeMaxOf(Piece piece) {
+        return switch (piece) {
+            case Constant constant -> constant.bytes.length;
+            case Text text -> FRAME_BYTES_MAX + text.size;
+            case Numbered word -> FRAME_BYTES_MAX + word.prefix.length + DIGITS_MAX + word.suffix.length;
+        };
+    }
+
+    int commandCount() {
+        return commandCount;
+    }
+
+    /** No expansion has more bytes. */
+    int sizeMax() {
+        return sizeMax;
+    }
+
+    /** Appends the encoded commands to {@code out}. */
+    void expand(Draws draws, ByteBuffer out) {
+        for (Piece piece : pieces) {
+            switch (piece) {
+                case Constant constant -> out.put(constant.bytes);
+                case Text text -> {
+                    putLength(out, text.size);
+                    draws.putText(out, text.size);
+                    putLineEnd(out);
+                }
+                case Numbered word -> {
+                    long number = word.number.applyAsLong(draws);
+                    putLength(out, word.prefix.length + digitCount(number) + word.suffix.length);
+                    putDigits(out.put(word.prefix), number);
+                    putLineEnd(out.put(word.suffix));
+                }
+            }
+        }
+    }
+
+    private static void putLength(ByteBuffer out, int length) {
+        putDigits(out.put((byte) '$'), length);
+        putLineEnd(out);
+    }
+
+    private static void putLineEnd(ByteBuffer out) {
+        out.put((byte) '\r').put((byte) '\n');
+    }
+
+    private static void putDigits(ByteBuffer out, long number) {
+        int end = out.position() + digitCount(number);
+        long rest = number;
+        for (int at = end - 1; at >= out.position(); at--) {
+            out.put(at, (byte) ('0' + rest % 10));
+            rest /= 10;
+        }
+        out.position(end);
+    }
+
+    private static int digitCount(long number) {
+        int count = 1;
+        for (long rest = number; rest >= 10; rest /= 10) {
+            count++;
+        }
+        return count;
+    }
+}

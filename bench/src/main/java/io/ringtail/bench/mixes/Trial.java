@@ -1,0 +1,182 @@
+package io.ringtail.bench.mixes;
+
+import io.ringtail.bench.load.LoadGenerator;
+import io.ringtail.bench.load.LoadGenerator.Extent;
+import io.ringtail.bench.load.LoadResult;
+import io.ringtail.bench.load.ServerUnderTest;
+import io.ringtail.bench.load.SystemUnderTest;
+import io.ringtail.bench.mixes.Mix.Operation;
+import io.ringtail.bench.mixes.MixClient.Waiting;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * One mix on one system that has just started: fill, warm up, time each depth of pipeline, then count the bytes that an
+ * operation logs and allocates. The caller starts and closes the system. Confined to one thread, which is the driver's.
+ */
+final class Trial {
+    private static final long ELECTION_LIMIT_NANOS = 60_000_000_000L;
+    private static final long ELECTION_CHECK_NANOS = 50_000_000;
+    private static final int FILL_CLIENTS = 4;
+    private static final int FILL_PIPELINE_MAX = 64;
+    private static final int FILL_BATCH_BYTES = 1 << 20;
+    private static final double WARM_UP_STEP_SECONDS = 0.5;
+    private static final double COUNT_SECONDS = 0.3;
+    private static final int COUNT_ATTEMPTS_MAX = 4;
+
+    /**
+     * What is asked of every trial. Immutable.
+     *
+     * @param fillShare of the data that a mix starts with, 0 to 1
+     * @param warmupSeconds for Ringtail; a peer has no compiler, and gets one step of each pipeline
+     * @param waiting applies to systems whose clients must wait for replicas themselves
+     */
+    record Plan(
+            int clients,
+            List<Integer> pipelines,
+            double fillShare,
+            double warmupSeconds,
+            double seconds,
+            Waiting waiting) {}
+
+    private final Plan plan;
+    private final Mix mix;
+    private final SystemUnderTest system;
+    private final ErrorReplies errors;
+    private final Draws draws = new Draws(1, System::currentTimeMillis);
+
+    Trial(Plan plan, Mix mix, SystemUnderTest system, ErrorReplies errors) {
+        this.plan = plan;
+        this.mix = mix;
+        this.system = system;
+        this.errors = errors;
+    }
+
+    /**
+     * Returns the figures of each depth of pipeline.
+     *
+     * @throws IOException when the system refuses a part of its data, closes a connection or stops answering
+     */
+    Map<Integer, Map<Figure, Double>> run() throws IOException {
+        boolean isRingtail = Info.of(system.servers().getFirst()).isRingtail();
+        List<Integer> pipelines = mix.pipelinesOf(plan.pipelines);
+        awaitLeaders();
+        for (Operation fill : mix.fills()) {
+            fill(fill);
+        }
+        if (plan.warmupSeconds > 0) {
+            warmUp(pipelines, isRingtail ? plan.warmupSeconds : 0);
+        }
+        Map<Integer, Map<Figure, Double>> rows = new LinkedHashMap<>();
+        for (int pipeline : pipelines) {
+            rows.put(pipeline, time(pipeline));
+        }
+        try (Allocations allocations = new Allocations()) {
+            if (isRingtail) {
+                for (ServerUnderTest server : system.servers()) {
+                    allocations.attach(server);
+                }
+            }
+            for (Map.Entry<Integer, Map<Figure, Double>> row : rows.entrySet()) {
+                row.getValue().putAll(countBytes(row.getKey(), allocations, isRingtail ? COUNT_ATTEMPTS_MAX : 1));
+            }
+        }
+        return rows;
+    }
+
+    /** A new cluster refuses writes to the partitions that have not elected a leader yet. */
+    private void awaitLeaders() throws IOException {
+        long startNanos = System.nanoTime();
+        for (ServerUnderTest server : system.servers()) {
+            while (Info.of(server).lacksLeaders()) {
+                if (System.nanoTime() - startNanos > ELECTION_LIMIT_NANOS) {
+                    throw new IOException("some partitions elect no leader");
+                }
+                LockSupport.parkNanos(ELECTION_CHECK_NANOS);
+            }
+        }
+    }
+
+    private void fill(Operation fill) throws IOException {
+        int pipeline = Math.clamp(FILL_BATCH_BYTES / fill.template().sizeMax(), 1, FILL_PIPELINE_MAX);
+        long count = (long) Math.ceil(fill.count() * plan.fillShare);
+        Draws fromZero = new Draws(0, System::currentTimeMillis);
+        Waiting waiting = system.replicasAwaited() > 0 ? Waiting.AFTER_EACH_BATCH : Waiting.NEVER;
+        new LoadGenerator()
+                .run(
+                        system.ports(),
+                        new Extent(FILL_CLIENTS, pipeline, count, Double.MAX_VALUE),
+                        _ -> new MixClient(List.of(fill), pipeline, waiting, fromZero, errors));
+        if (errors.count() > 0) {
+            throw new IOException("it refused a part of its data");
+        }
+    }
+
+    private void warmUp(List<Integer> pipelines, double seconds) throws IOException {
+        long startNanos = System.nanoTime();
+        do {
+            for (int pipeline : pipelines) {
+                drive(pipeline, Math.min(WARM_UP_STEP_SECONDS, plan.warmupSeconds));
+            }
+            system.awaitCompiled();
+        } while (System.nanoTime() - startNanos < seconds * 1e9);
+    }
+
+    /** A load with error replies has no rate: a refusal is faster than the work. */
+    private Map<Figure, Double> time(int pipeline) throws IOException {
+        long errorsBefore = errors.count();
+        double compilerBefore = system.compilerSeconds();
+        double cpuBefore = system.cpuSeconds();
+        LoadResult result = drive(pipeline, plan.seconds);
+        double cpuSeconds = system.cpuSeconds() - cpuBefore;
+        double compilerSeconds = Math.max(0, system.compilerSeconds() - compilerBefore);
+        double megabytes = 0;
+        for (ServerUnderTest server : system.servers()) {
+            megabytes += server.anonymousMegabytes();
+        }
+        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+        figures.put(Figure.RATE, errors.count() == errorsBefore ? result.requestsPerSecond() : Double.NaN);
+        figures.put(Figure.P50, result.p50Micros());
+        figures.put(Figure.P99, result.p99Micros());
+        figures.put(Figure.CPU, cpuSeconds * 1e6 / result.requests());
+        figures.put(Figure.COMPILING, compilerSeconds / result.seconds());
+        figures.put(Figure.RESIDENT, megabytes);
+        figures.put(Figure.DRIVER_BUSY, result.driverBusy());
+        return figures;
+    }
+
+    /** Repeats a short load until no table was written during it, because a table hides the logged bytes. */
+    private Map<Figure, Double> countBytes(int pipeline, Allocations allocations, int attemptsMax) throws IOException {
+        List<ServerUnderTest> servers = system.servers();
+        for (int attempt = 1; ; attempt++) {
+            List<Info> before = new ArrayList<>();
+            for (ServerUnderTest server : servers) {
+                before.add(Info.of(server));
+            }
+            double allocatedBefore = allocations.bytes();
+            long count = drive(pipeline, Math.min(COUNT_SECONDS, plan.seconds)).requests();
+            double allocated = allocations.bytes() - allocatedBefore;
+            double logged = 0;
+            for (int i = 0; i < servers.size(); i++) {
+                logged += Info.of(servers.get(i)).loggedBytesSince(before.get(i));
+            }
+            if (!Double.isNaN(logged) || attempt == attemptsMax) {
+                return Map.of(Figure.LOGGED, logged / count, Figure.ALLOCATED, allocated / count);
+            }
+        }
+    }
+
+    private LoadResult drive(int pipeline, double seconds) throws IOException {
+        Waiting waiting = system.replicasAwaited() > 0 ? plan.waiting : Waiting.NEVER;
+        return new LoadGenerator()
+                .run(
+                        system.ports(),
+                        new Extent(plan.clients, pipeline, Long.MAX_VALUE, seconds),
+                        _ -> new MixClient(mix.operations(), pipeline, waiting, draws, errors));
+    }
+}

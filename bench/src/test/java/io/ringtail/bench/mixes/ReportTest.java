@@ -1,0 +1,56 @@
+package io.ringtail.bench.mixes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ReportTest {
+    private final List<Contestant> contestants =
+            List.of(contestant("Ringtail", false), contestant("A", true), contestant("B", true));
+    private final Report report = new Report(contestants);
+
+    @Test
+    void ratiosHaveGeometricMeans() {
+        addRates("one", 400, 100, 200);
+        addRates("two", 100, 100, 800);
+
+        assertThat(report.rates()).isEqualTo("""
+            | mix | pipeline | Ringtail, ops/s | A, ops/s | ratio | B, ops/s | ratio | ratio to the fastest peer |
+            |---|---|---|---|---|---|---|---|
+            | `one` | 1 | 400 | 100 | 4.00 | 200 | 2.00 | 2.00 |
+            | `two` | 1 | 100 | 100 | 1.00 | 800 | 0.13 | 0.13 |
+            | geometric mean | all |  |  | 2.00 |  | 0.50 | 0.50 |
+            """);
+    }
+
+    @Test
+    void aFailureOfRingtailLeavesNoMean() {
+        addRates("one", 400, 100, 200);
+        addRates("two", Double.NaN, 100, 800);
+
+        assertThat(report.rates()).endsWith("| geometric mean | all |  |  | - |  | - | - |\n");
+    }
+
+    @Test
+    void aFailureOfAPeerIsLeftOutOfItsMean() {
+        addRates("one", 400, 100, 200);
+        addRates("two", 100, 100, Double.NaN);
+
+        assertThat(report.rates()).endsWith("| geometric mean | all |  |  | 2.00 |  | 2.00 | 1.41 |\n");
+    }
+
+    private void addRates(String mix, double... rates) {
+        for (int i = 0; i < rates.length; i++) {
+            report.add(new Report.Row(mix, 1), contestants.get(i), Map.of(Figure.RATE, rates[i]));
+        }
+    }
+
+    private static Contestant contestant(String name, boolean isPeer) {
+        return new Contestant(name, isPeer, () -> {
+            throw new IOException("a report starts nothing");
+        });
+    }
+}
