@@ -53,9 +53,10 @@ public record Availability(int unreadable, int unwritable, List<Gap> gaps) {
      *
      * @param isMember whether the node serves as a member of its cluster
      * @param isUp what gossip says; it stands in for the links while members are too old for leaders
+     * @param refusesWrites what other members have said of their disks
      */
-    public static Availability of(Leadership node, boolean isMember, LongPredicate isUp) {
-        Look look = new Look(node, isMember, isUp);
+    public static Availability of(Leadership node, boolean isMember, LongPredicate isUp, LongPredicate refusesWrites) {
+        Look look = new Look(node, isMember, isUp, refusesWrites);
         BitSet unreadable = new BitSet();
         BitSet unwritable = new BitSet();
         List<Gap> gaps = new ArrayList<>();
@@ -80,7 +81,6 @@ public record Availability(int unreadable, int unwritable, List<Gap> gaps) {
 
         private final Leadership node;
         private final boolean isMember;
-        private final boolean refusesWrites;
         private final boolean doubtsClock;
         private final Routes routes;
         /** Null unless leaders have been missing for long. */
@@ -90,10 +90,9 @@ public record Availability(int unreadable, int unwritable, List<Gap> gaps) {
 
         private final BitSet writing = new BitSet();
 
-        Look(Leadership node, boolean isMember, LongPredicate isUp) {
+        Look(Leadership node, boolean isMember, LongPredicate isUp, LongPredicate refusesWrites) {
             this.node = node;
             this.isMember = isMember;
-            refusesWrites = node.store.refusal() != null;
             doubtsClock = node.clock.refusal() != null;
             routes = node.routes;
             Campaign campaign = node.isActive && !node.ringView.ring().hasOnly(node.selfId) ? node.campaign : null;
@@ -105,7 +104,9 @@ public record Availability(int unreadable, int unwritable, List<Gap> gaps) {
                 long id = members.get(i).id();
                 boolean isSelf = id == node.selfId;
                 reached.set(i, isSelf || (linked == null ? isUp.test(id) : linked.contains(id)));
-                writing.set(i, reached.get(i) && !(isSelf ? refusesWrites : node.unfit.isLasting(id)));
+                boolean refuses =
+                        isSelf ? node.store.refusal() != null : refusesWrites.test(id) || node.unfit.isLasting(id);
+                writing.set(i, reached.get(i) && !refuses);
             }
         }
 

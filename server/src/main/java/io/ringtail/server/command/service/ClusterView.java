@@ -1,9 +1,13 @@
 package io.ringtail.server.command.service;
 
+import io.ringtail.cluster.gossip.Liveness;
+import io.ringtail.cluster.gossip.MemberState;
 import io.ringtail.cluster.leader.Availability;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.server.peer.PeerFaults;
 import io.ringtail.server.peer.PeerMetrics;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +20,13 @@ public interface ClusterView {
     /** Which keys this node's clients cannot use now. */
     default Availability availability() {
         ClusterNode node = node();
-        return Availability.of(node.leadership(), node.refusal() == null, id -> !node.liveness().isDown(id));
+        Liveness liveness = node.liveness();
+        Set<Long> refusing = liveness.states().stream()
+                .filter(state -> state.report().refusesWrites())
+                .map(MemberState::id)
+                .collect(Collectors.toSet());
+        return Availability.of(
+                node.leadership(), node.refusal() == null, id -> !liveness.isDown(id), refusing::contains);
     }
 
     /** Which links are cut on purpose. */
