@@ -6,6 +6,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.ringtail.server.command.service.Services;
@@ -31,6 +33,7 @@ public final class WebServer implements AutoCloseable {
     private final Routes routes;
     private final Sockets sockets = Sockets.best();
     private final EventLoopGroup loop;
+    private final ChannelGroup channels;
     private volatile boolean serves;
     /** Confined to the loop. */
     private int connections;
@@ -39,6 +42,7 @@ public final class WebServer implements AutoCloseable {
         this.services = services;
         routes = new Routes(services, commands);
         loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("web", true), sockets.ioHandlers());
+        channels = new DefaultChannelGroup(loop.next(), true);
     }
 
     /** Listens at the addresses of {@code bind}; returns the port. */
@@ -60,6 +64,7 @@ public final class WebServer implements AutoCloseable {
             String host = isOptional ? word.substring(1) : word;
             var bound = (host.equals("*") ? bootstrap.bind(port) : bootstrap.bind(host, port)).awaitUninterruptibly();
             if (bound.isSuccess()) {
+                channels.add(bound.channel());
                 port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
             } else if (!isOptional) {
                 throw new IOException(setting.name() + ": cannot listen on " + host + ":" + port + ": "
@@ -80,6 +85,7 @@ public final class WebServer implements AutoCloseable {
             return;
         }
         connections++;
+        channels.add(channel);
         var deadline = channel.eventLoop().schedule((Runnable) channel::close, CONNECTION_SECONDS, TimeUnit.SECONDS);
         channel.closeFuture().addListener(_ -> {
             connections--;
@@ -93,6 +99,8 @@ public final class WebServer implements AutoCloseable {
 
     @Override
     public void close() {
+        // A loop that is told to stop while it runs tasks may end without closing its sockets.
+        channels.close().awaitUninterruptibly();
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

@@ -1,0 +1,37 @@
+package io.ringtail.server.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringtail.server.clients.LocalCluster;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.config.Settings;
+import io.ringtail.server.conversation.OwnCommands;
+import io.ringtail.server.web.WebServer;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An embedded node that has stopped must give its ports back, although its process goes on. */
+class WebPortClosingTest {
+    @Test
+    @SuppressWarnings("NullAway") // a web server that does not serve runs no commands
+    void aPortIsClosedEvenIfItsLoopWasJustAtWork(@TempDir Path directory) throws IOException {
+        try (LocalCluster cluster = LocalCluster.start(directory, 1, "metrics-port", "auto")) {
+            Services services = cluster.server(0).services();
+            for (int round = 0; round < 30; round++) {
+                int port;
+                try (WebServer web = new WebServer(services, (OwnCommands) null)) {
+                    port = web.listen(Settings.METRICS_PORT);
+                    assertThat(AlertRules.page(port)).doesNotStartWith("HTTP");
+                }
+                assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
+                        .isInstanceOf(ConnectException.class);
+            }
+        }
+    }
+}
