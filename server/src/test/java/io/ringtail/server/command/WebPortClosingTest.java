@@ -7,6 +7,7 @@ import io.ringtail.server.clients.LocalCluster;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.conversation.OwnCommands;
+import io.ringtail.server.session.Topic;
 import io.ringtail.server.web.WebServer;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -19,15 +20,20 @@ import org.junit.jupiter.api.io.TempDir;
 /** An embedded node that has stopped must give its ports back, although its process goes on. */
 class WebPortClosingTest {
     @Test
-    @SuppressWarnings("NullAway") // a web server that does not serve runs no commands
+    @SuppressWarnings("NullAway") // a path that does not exist runs no command
     void aPortIsClosedEvenIfItsLoopWasJustAtWork(@TempDir Path directory) throws IOException {
         try (LocalCluster cluster = LocalCluster.start(directory, 1, "metrics-port", "auto")) {
             Services services = cluster.server(0).services();
-            for (int round = 0; round < 30; round++) {
+            for (int round = 0; round < 100; round++) {
                 int port;
                 try (WebServer web = new WebServer(services, (OwnCommands) null)) {
                     port = web.listen(Settings.METRICS_PORT);
-                    assertThat(AlertRules.page(port)).doesNotStartWith("HTTP");
+                    web.serve();
+                    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                        socket.getOutputStream().write(Topic.bytes("GET /none HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+                        assertThat(Topic.text(socket.getInputStream().readAllBytes()))
+                                .contains("404");
+                    }
                 }
                 assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
                         .isInstanceOf(ConnectException.class);
