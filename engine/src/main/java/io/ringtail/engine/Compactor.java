@@ -241,7 +241,7 @@ final class Compactor {
             Optional<CompactionTask> task =
                     reclaimPass.taskFor(table, view.tables, horizon, pressure.isShort(), pressure.roomForTable());
             if (task.isPresent() && execute(task.get(), view, horizon)) {
-                pressure.prolong();
+                pressure.reclaimed();
             }
             return true;
         } finally {

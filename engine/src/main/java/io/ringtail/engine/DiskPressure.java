@@ -23,6 +23,7 @@ final class DiskPressure {
     private final DiskReserve reserve;
     private final Path directory;
     private final LongSupplier nanos;
+    private final RemovalBudget budget = new RemovalBudget();
     private volatile long untilNanos;
 
     // Confined to the thread that flushes.
@@ -36,6 +37,7 @@ final class DiskPressure {
         nanos = options.sources().nanos();
         untilNanos = nanos.getAsLong();
         flushedNanos = untilNanos;
+        budget.progressed(untilNanos);
     }
 
     boolean isOn() {
@@ -63,26 +65,53 @@ final class DiskPressure {
         return false;
     }
 
-    /** Why a write that adds so many bytes is refused, though the disk takes smaller ones; null if it is not. */
+    /** Notes that a table has been written again, and is smaller. */
+    void reclaimed() {
+        prolong();
+        budget.progressed(nanos.getAsLong());
+    }
+
+    /** Why the disk has no room for a write of about so many bytes, as an error reply; null if it has. */
     @Nullable
-    String refusalOfLarge(long bytes) {
-        if (!reserve.isTooLarge(bytes)) {
+    String refusal(WriteKind kind, long bytes) {
+        String cause = reserve.shortage();
+        if (cause == null) {
+            return kind.adds() && reserve.isTooLarge(bytes) ? refuseLarge(bytes) : null;
+        }
+        long logged = store.loggedBytes() + (kind.adds() ? bytes : 0);
+        if (kind == WriteKind.URGENT || (kind != WriteKind.ADDS && budget.takes(kind, logged))) {
             return null;
         }
+        return kind.adds()
+                ? "MISCONF the disk is full, and only commands that delete are taken: " + cause
+                : "MISCONF the disk is full and its reserve is used up; FLUSHDB and FLUSHALL are taken: " + cause;
+    }
+
+    private String refuseLarge(long bytes) {
         prolong();
         return "MISCONF the disk is too full for a write of " + bytes + " bytes: no space left on device";
+    }
+
+    /** See {@link Store#asksToWait}. */
+    boolean asksToWait(WriteKind kind) {
+        return isShort()
+                && (kind == WriteKind.MIXED || kind == WriteKind.REMOVES)
+                && budget.asksToWait(kind, store.loggedBytes(), nanos.getAsLong());
     }
 
     void look() throws IOException {
         StoreStatistics held = store.statistics();
         reserve.look(directory, held.tableBytes() + Math.max(held.logBytes(), held.memtableBytes()));
+        View view = store.view();
+        long unflushedBytes = Math.min(view.active.memtable.usedBytes() / 2, reserve.sizeBytes() / 8);
+        long spareBytes = reserve.spareBytes() - unflushedBytes;
+        budget.renew(spareBytes, reserve.sizeBytes(), store.loggedBytes(), nanos.getAsLong());
         if (reserve.isTight()) {
             prolong();
         }
         if (isShort() && store.backups().dropArchive()) {
             store.listener().archiveDropped();
         }
-        View view = store.view();
         // The log also grows by notes, while the memtable stays empty.
         boolean hasNews = held.memtableEntries() > 0 || held.logBytesWritten() != flushedLogBytes;
         boolean isDue = nanos.getAsLong() - flushedNanos >= (isShort() ? FLUSH_NANOS_WHEN_SHORT : FLUSH_NANOS);

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * little. On a small disk it is an eighth of the disk, and memtables and tables are {@linkplain #fit made smaller}.
  *
  * <p>One for each data directory, shared by its stores. Safe for concurrent use. The monitor guards the ballast and is
- * held while its files change; {@link #refusal} does not take it. No file is touched before a store has its lock.
+ * held while its files change; writers of the store do not take it while there is room. No file is touched before a
+ * store has its lock.
  */
 public final class DiskReserve {
     /** Where the ballast is, within the data directory. */
@@ -32,7 +33,7 @@ public final class DiskReserve {
     private static final int DISK_SHARE = 8;
     /** The reserve has room for so many memtables or tables. */
     private static final int UNITS = 4;
-    /** What {@link WriteKind#REMOVES} leaves for {@link WriteKind#URGENT}. */
+    /** What tables leave at least, for the log of {@link WriteKind#URGENT} and for the manifest. */
     private static final long URGENT_BYTES = 3 * Ballast.PIECE_BYTES_MIN;
 
     /** Who draws. Each leaves a part for those after it. */
@@ -60,6 +61,9 @@ public final class DiskReserve {
 
     /** What the disk had at the last look, less what this node has written since. */
     private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
+
+    /** Of the tables that are being written. */
+    private final AtomicLong unfinishedBytes = new AtomicLong();
 
     private DiskReserve(FileSystem files, Path directory, long bytesMax) {
         this.files = files;
@@ -95,25 +99,21 @@ public final class DiskReserve {
                 Math.min(options.logSegmentBytes(), unit / 2));
     }
 
-    /** Why a write of so many bytes is refused now, as an error reply; null if it is taken. */
+    /** What has failed for want of room; null unless the disk is short. */
     @Nullable
-    String refusal(WriteKind kind, long bytes) {
-        String cause = shortage;
-        if (cause == null) {
-            return null;
-        }
-        boolean isTaken = switch (kind) {
-            case ADDS -> false;
-            case MIXED -> heldBytes - 2 * bytes >= wantedBytes / 2;
-            case REMOVES -> heldBytes >= URGENT_BYTES;
-            case URGENT -> true;
-        };
-        if (isTaken) {
-            return null;
-        }
-        return kind.adds()
-                ? "MISCONF the disk is full, and only commands that delete are taken: " + cause
-                : "MISCONF the disk is full and its reserve is used up; FLUSHDB and FLUSHALL are taken: " + cause;
+    String shortage() {
+        return shortage;
+    }
+
+    /** The size of the reserve when it is whole, as far as it ever was. */
+    synchronized long sizeBytes() {
+        return Math.min(peakBytes, wantedBytes);
+    }
+
+    /** What is left of the reserve beside the room for writing one table. Unfinished tables count as room. */
+    synchronized long spareBytes() {
+        long room = heldBytes + Math.clamp(freeBytes.get(), 0, wantedBytes) + unfinishedBytes.get();
+        return room - leftBy(Use.TABLE) - sizeBytes() / UNITS;
     }
 
     /** Whether a write that adds so many bytes would use up the reserve. It goes into the log and into a table. */
@@ -141,9 +141,15 @@ public final class DiskReserve {
         return Math.max(0, freeBytes.get()) + Math.max(0, heldBytes - leftBy(Use.TABLE));
     }
 
-    /** Notes that the disk has so many bytes less. */
-    void took(long bytes) {
+    /** Notes that an open file has taken so many bytes more. */
+    void took(Use use, long bytes) {
         freeBytes.addAndGet(-bytes);
+        unfinishedBytes.addAndGet(use == Use.TABLE ? bytes : 0);
+    }
+
+    /** Notes that a file is closed that has taken so many bytes. */
+    void closed(Use use, long bytes) {
+        unfinishedBytes.addAndGet(use == Use.TABLE ? -bytes : 0);
     }
 
     /**
@@ -154,17 +160,19 @@ public final class DiskReserve {
     synchronized void draw(Use use, DiskFullException failure) throws IOException {
         noteShortage(failure);
         ballast.open();
-        peakBytes = Math.max(peakBytes, ballast.bytes());
+        heldBytes = ballast.bytes();
+        peakBytes = Math.max(peakBytes, heldBytes);
         if (ballast.bytes() <= leftBy(use)) {
             throw failure;
         }
         ballast.shrink();
+        freeBytes.set(heldBytes - ballast.bytes());
         heldBytes = ballast.bytes();
     }
 
     private long leftBy(Use use) {
         return switch (use) {
-            case TABLE -> Math.max(URGENT_BYTES, Math.min(peakBytes, wantedBytes) / UNITS);
+            case TABLE -> Math.max(URGENT_BYTES, sizeBytes() / 16);
             case LOG -> Ballast.PIECE_BYTES_MIN;
             case OTHER -> 0;
         };
@@ -213,6 +221,7 @@ public final class DiskReserve {
             return true;
         } catch (DiskFullException e) {
             noteShortage(e);
+            // A quota leaves the disk looking free. A piece is at most an eighth of the whole.
             freeBytes.set(Math.min(files.usableBytes(directory), wantedBytes / 8));
             return false;
         } finally {

@@ -122,6 +122,8 @@ record ReservingFileSystem(FileSystem files, DiskReserve reserve) implements Fil
         private final DiskReserve.Use use;
         /** Written or reserved. */
         private long takenBytes;
+        /** The part of that which was taken since the file was opened. */
+        private long addedBytes;
 
         DrawingFile(WritableFile file, DiskReserve.Use use) {
             this.file = file;
@@ -179,7 +181,8 @@ record ReservingFileSystem(FileSystem files, DiskReserve reserve) implements Fil
 
         private void took(long size) {
             if (size > takenBytes) {
-                reserve.took(size - takenBytes);
+                reserve.took(use, size - takenBytes);
+                addedBytes += size - takenBytes;
                 takenBytes = size;
             }
         }
@@ -206,6 +209,8 @@ record ReservingFileSystem(FileSystem files, DiskReserve reserve) implements Fil
 
         @Override
         public void close() throws IOException {
+            reserve.closed(use, addedBytes);
+            addedBytes = 0;
             file.close();
         }
     }

@@ -172,7 +172,7 @@ public final class Store implements Closeable {
             throw e;
         }
         notes = new Notes(noted, log);
-        writability = new Writability(log, listener, reserve);
+        writability = new Writability(log, listener, pressure);
         replaying = false;
         if (flusher.flushes() > 0 || !view.full.isEmpty() || replayedMemtableBytes != options.memtableBytes()) {
             rotateReplayed();
@@ -388,8 +388,19 @@ public final class Store implements Closeable {
         if (view.full.size() > options.fullMemtablesMax() + unflushedMax) {
             return "MISCONF writes are refused until memory has been written out: the disk does not keep up";
         }
-        String refusal = writability.refusal(kind, bytes);
-        return refusal == null && pressure != null && kind.adds() ? pressure.refusalOfLarge(bytes) : refusal;
+        return writability.refusal(kind, bytes);
+    }
+
+    /**
+     * Whether a write should wait a moment, because removals take the room of a full disk faster than it comes back.
+     * This ends by itself within seconds of the last progress.
+     */
+    public boolean asksToWait(WriteKind kind) {
+        return pressure != null && pressure.asksToWait(kind);
+    }
+
+    long loggedBytes() {
+        return log.appendedBytes();
     }
 
     /** Null when the store keeps no reserve. */

@@ -18,23 +18,23 @@ final class Writability {
 
     private final CommitLog log;
     private final StoreListener listener;
-    private final @Nullable DiskReserve reserve;
+    private final @Nullable DiskPressure pressure;
     private volatile @Nullable FlushRefusal flushRefusal;
     private volatile boolean toldRefusing;
 
-    Writability(CommitLog log, StoreListener listener, @Nullable DiskReserve reserve) {
-        this.reserve = reserve;
+    Writability(CommitLog log, StoreListener listener, @Nullable DiskPressure pressure) {
+        this.pressure = pressure;
         this.log = log;
         this.listener = listener;
     }
 
     /** The reason, in words fit for a client; null when writes are taken. Costs a few volatile reads. */
     @Nullable String refusal(WriteKind kind, long bytes) {
-        boolean isWell = log.writable() && flushRefusal == null && (reserve == null || !reserve.isShort());
-        return isWell ? null : describe(kind, bytes);
+        String reason = log.writable() && flushRefusal == null ? null : describe(kind);
+        return reason == null && pressure != null ? pressure.refusal(kind, bytes) : reason;
     }
 
-    private @Nullable String describe(WriteKind kind, long bytes) {
+    private @Nullable String describe(WriteKind kind) {
         IOException failure = log.failure();
         if (failure != null) {
             return "MISCONF the store is read-only since syncing its commit log failed: " + failure.getMessage();
@@ -44,10 +44,7 @@ final class Writability {
             return "MISCONF writes are refused until the commit log can be written again: " + reason.getMessage();
         }
         FlushRefusal ofFlush = flushRefusal;
-        if (ofFlush != null && (kind.adds() || !ofFlush.takesRemovals)) {
-            return ofFlush.reply;
-        }
-        return reserve == null ? null : reserve.refusal(kind, bytes);
+        return ofFlush != null && (kind == WriteKind.ADDS || !ofFlush.takesRemovals) ? ofFlush.reply : null;
     }
 
     /**
@@ -58,7 +55,7 @@ final class Writability {
         if (tooMany || !hasBegun) {
             flushRefusal = new FlushRefusal(
                     "MISCONF writes are refused until memory can be written out: " + cause.getMessage(),
-                    hasBegun && reserve != null && cause instanceof DiskFullException);
+                    hasBegun && pressure != null && cause instanceof DiskFullException);
         }
         tellChange();
     }
@@ -70,7 +67,7 @@ final class Writability {
 
     /** Tells the listener if it is otherwise than it was told last. */
     void tellChange() {
-        String reason = describe(WriteKind.ADDS, 0);
+        String reason = refusal(WriteKind.ADDS, 0);
         boolean before = toldRefusing;
         toldRefusing = reason != null;
         if (reason != null && !before) {

@@ -7,9 +7,9 @@ package io.ringtail.engine;
 public enum WriteKind {
     /** May add data. */
     ADDS,
-    /** May add data, but belongs to a script that has begun by removing, or that is allowed to run without room. */
+    /** Adds data and may free some: an expiry, or a script that has begun by removing or that may run without room. */
     MIXED,
-    /** Deletes, trims or moves data, or sets an expiry. */
+    /** Deletes or trims data. */
     REMOVES,
     /** Clears databases, or finishes a write that is committed already. */
     URGENT;

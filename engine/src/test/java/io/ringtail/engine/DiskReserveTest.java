@@ -11,6 +11,7 @@ import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DiskReserveTest {
     private static final Path DIRECTORY = Path.of("/store");
     private static final long DISK_BYTES = 24 << 20;
-    private static final int VALUE_BYTES = 8000;
 
     private final SimulatedFileSystem files = new SimulatedFileSystem();
     private final Record record = new Record();
@@ -32,6 +32,7 @@ final class DiskReserveTest {
     private long hlc;
     private int fillers;
     private int written;
+    private int valueBytes = 8000;
     private Store store;
 
     @BeforeEach
@@ -57,8 +58,8 @@ final class DiskReserveTest {
         return new Key().set(0, ("key" + index).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static byte[] value(int index) {
-        byte[] value = new byte[VALUE_BYTES];
+    private byte[] value(int index) {
+        byte[] value = new byte[valueBytes];
         new Random(index).nextBytes(value);
         return value;
     }
@@ -81,7 +82,7 @@ final class DiskReserveTest {
 
     private void fill() throws IOException {
         while (store.refusal() == null) {
-            write(WriteKind.ADDS, written, record.setValue(tick(), 1, 0, value(written), 0, VALUE_BYTES));
+            write(WriteKind.ADDS, written, record.setValue(tick(), 1, 0, value(written), 0, valueBytes));
             if (++written % 20 == 0) {
                 pass(1);
             }
@@ -158,7 +159,7 @@ final class DiskReserveTest {
     void deletingAFifthOfTheKeysMakesRoom(boolean keepsTombstones) throws IOException {
         store.tombstoneRule(keepsTombstones ? TombstoneRule.KEEP : TombstoneRule.ALONE);
         fillForGood();
-        assertThat((long) written * VALUE_BYTES).isGreaterThan(DISK_BYTES / 2);
+        assertThat((long) written * valueBytes).isGreaterThan(DISK_BYTES / 2);
         delete(i -> i % 5 == 0);
         assertRecovers(DISK_BYTES / 10, i -> i % 5 == 0);
     }
@@ -167,7 +168,7 @@ final class DiskReserveTest {
     void expiriesThatAreSetOnAFullDiskMakeRoom() throws IOException {
         fillForGood();
         for (int i = 0; i < written; i += 3) {
-            write(WriteKind.REMOVES, i, record.setExpiry(tick(), 1, millis + 1000));
+            write(WriteKind.MIXED, i, record.setExpiry(tick(), 1, millis + 1000));
         }
         assertRecovers(DISK_BYTES / 6, i -> i % 3 == 0);
     }
@@ -194,12 +195,35 @@ final class DiskReserveTest {
         store.tombstoneRule(TombstoneRule.KEEP);
         fillForGood();
         for (int i = written; store.refusal(WriteKind.REMOVES) == null; i++) {
-            write(WriteKind.REMOVES, i, record.setValue(tick(), 1, 0, value(i), 0, VALUE_BYTES));
+            write(WriteKind.REMOVES, i, record.setValue(tick(), 1, 0, value(i), 0, valueBytes));
             pass(i % 50 == 0 ? 1 : 0);
         }
         assertThat(store.refusal(WriteKind.REMOVES)).contains("FLUSHALL");
         clear();
         assertRecovers(DISK_BYTES / 2, _ -> true);
+    }
+
+    /** Tombstones of small values take nearly as much room as they free, and more than the reserve has. */
+    @Test
+    void removalsThatOutrunReclaimingWaitAndAreNeverRefused() throws IOException {
+        valueBytes = 20;
+        while (written < 50_000) {
+            write(WriteKind.ADDS, written, record.setValue(tick(), 1, 0, value(written), 0, valueBytes));
+            pass(++written % 1000 == 0 ? 1 : 0);
+        }
+        store.flush();
+        anotherProgramTakesTheRest();
+        store.keep(Map.of());
+        int waits = 0;
+        for (int i = 0; i < written; i++) {
+            while (store.asksToWait(WriteKind.REMOVES)) {
+                waits++;
+                pass(1);
+            }
+            write(WriteKind.REMOVES, i, record.setTombstone(tick(), 1));
+        }
+        assertThat(waits).isPositive();
+        assertRecovers(1 << 20, _ -> true);
     }
 
     @Test
@@ -230,7 +254,7 @@ final class DiskReserveTest {
         store.backups().pin(1);
         store.backups().unpin(1);
         fillForGood();
-        assertThat((long) written * VALUE_BYTES).isGreaterThan(DISK_BYTES / 2);
+        assertThat((long) written * valueBytes).isGreaterThan(DISK_BYTES / 2);
         clear();
         assertRecovers(DISK_BYTES / 2, _ -> true);
     }

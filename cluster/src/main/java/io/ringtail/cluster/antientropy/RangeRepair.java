@@ -192,7 +192,7 @@ final class RangeRepair {
             prepareCompare();
         } else {
             // All else is mended; but with what is missing here this node is not to take itself for whole.
-            end(leftOut == 0 ? null : leftOut + " records are too far ahead of this node's clock");
+            end(leftOut == 0 ? null : leftOut + " records are too far ahead of this node's clock, or lack room");
         }
     }
 

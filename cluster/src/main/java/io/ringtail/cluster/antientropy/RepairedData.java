@@ -8,8 +8,10 @@ import io.ringtail.cluster.settle.SettledTimes;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +53,8 @@ final class RepairedData {
     }
 
     /** Why nothing can be taken now; null when it can. The caller holds the write lock. */
-    private void checkTakes(long epoch) throws IOException {
-        String refusal = store.refusal();
+    private void checkTakes(long epoch, WriteKind kind) throws IOException {
+        String refusal = store.refusal(kind);
         if (refusal != null) {
             throw new IOException(refusal);
         }
@@ -71,7 +73,7 @@ final class RepairedData {
                 }
                 store.writeLock().lock();
                 try {
-                    checkTakes(epoch);
+                    checkTakes(epoch, WriteKind.URGENT);
                     clock.observe(floor.hlc());
                     store.clear(floor.database(), floor.hlc());
                     raised = true;
@@ -88,7 +90,11 @@ final class RepairedData {
     /** One record that another has. */
     record Item(Key key, Record record) {}
 
-    /** What became of records. @param leftOut because they are too far ahead of this node's clock */
+    /**
+     * What became of records.
+     *
+     * @param leftOut because they are too far ahead of this node's clock, or lack room
+     */
     record Taken(int taken, int leftOut) {}
 
     /** Merges records that another replica has: of those taken each is held now, or something later is. */
@@ -106,10 +112,16 @@ final class RepairedData {
                     continue;
                 }
                 // Has what the comparison needs read before the lock is taken, which everybody who writes waits for.
-                var ignored = session.get(item.key, held, true);
+                boolean isHeld = session.get(item.key, held, true) == Lookup.FOUND;
+                WriteKind kind = isHeld && shrinks(held, item.record) ? WriteKind.REMOVES : WriteKind.ADDS;
+                if (kind == WriteKind.ADDS && store.refusal() != null && store.refusal(WriteKind.REMOVES) == null) {
+                    // A full disk must get past it, to the deletions that it has missed.
+                    leftOut++;
+                    continue;
+                }
                 store.writeLock().lock();
                 try {
-                    checkTakes(epoch);
+                    checkTakes(epoch, kind);
                     clock.observe(item.record.maxHlc());
                     Acceptance acceptance = times.acceptCopy(session, item.key, item.record, true);
                     taken += acceptance == Acceptance.COLD ? 0 : 1;
@@ -120,6 +132,10 @@ final class RepairedData {
         }
         append();
         return new Taken(taken, leftOut);
+    }
+
+    private static boolean shrinks(Record held, Record other) {
+        return other.isTombstone() || !other.hasValue() || other.size() < held.size();
     }
 
     /**
@@ -134,7 +150,7 @@ final class RepairedData {
             for (Item item : items) {
                 store.writeLock().lock();
                 try {
-                    checkTakes(epoch);
+                    checkTakes(epoch, WriteKind.REMOVES);
                     if (item.record.hasValue() && !times.isWhole(item.key, item.record)) {
                         Record superseded = item.record;
                         session.merge(

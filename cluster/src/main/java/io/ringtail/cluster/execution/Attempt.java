@@ -1,6 +1,7 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.ValuePart;
 import java.util.Collection;
@@ -67,6 +68,9 @@ public final class Attempt {
     /** How much longer than other commands it may take at another node. */
     public long extraMillis;
 
+    /** What the command does to the size of the stores, its scripts aside. */
+    public WriteKind commandKind = WriteKind.ADDS;
+
     /** How often a page was not there that its root refers to, and how often one had to be fetched. */
     int missedPages;
 
@@ -97,6 +101,11 @@ public final class Attempt {
             scripts = new ScriptAttempts();
         }
         return scripts;
+    }
+
+    /** What the command does to the size of the stores, with all that its scripts have called. */
+    WriteKind writeKind() {
+        return scripts == null ? commandKind : commandKind.and(scripts.writeKind);
     }
 
     /** See {@link ScriptAttempts#isLong}. */

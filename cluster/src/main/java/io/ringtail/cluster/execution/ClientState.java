@@ -169,7 +169,7 @@ public final class ClientState {
     /** The writes of this turn. */
     WriteGroup writes() {
         unsettled.mayHaveChanges = true;
-        return group();
+        return group().writes(attempt.writeKind());
     }
 
     /** The same group, for messages to join. */

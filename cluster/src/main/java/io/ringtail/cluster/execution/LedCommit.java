@@ -174,6 +174,7 @@ final class LedCommit implements ChangeSink {
             return;
         }
         Draft entry = ending.draft(client.writeLevel());
+        entry.kind(client.attempt.writeKind());
         draft = entry;
         // The client has writes under way from now on, or it would forget their keys.
         ending.group.began();

@@ -62,7 +62,7 @@ final class ReplicaCommit implements Commit {
             throw (fetched.isLocked() ? Restart.Reason.PARTS : Restart.Reason.LOCK).restart();
         }
         check(key);
-        execution.storeCommit.checkStore();
+        execution.storeCommit.checkStore(execution.client.attempt.writeKind());
         if (!execution.isReplicaOf(key)) {
             throw new QuorumException("NOREPLICAS this node carries the command out and is no replica of one of its"
                     + " keys, whose siblings are kept or which is a set; nothing was written to that");

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,4 +24,7 @@ public final class ScriptAttempts {
 
     /** How often it has started again for a record or a lock. */
     public int fetches;
+
+    /** Of all commands that its scripts have called. */
+    public WriteKind writeKind = WriteKind.REMOVES;
 }

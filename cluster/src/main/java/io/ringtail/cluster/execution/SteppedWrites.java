@@ -4,6 +4,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.ArrayDeque;
@@ -33,6 +34,7 @@ final class SteppedWrites {
     private final Execution execution;
     private final Peers peers;
     private final WriteGroup client;
+    private final WriteKind kind;
     private final @Nullable ConsistencyLevel level;
     private final int replyIndex;
     private final List<Write> pages = new ArrayList<>();
@@ -45,6 +47,7 @@ final class SteppedWrites {
         this.execution = execution;
         this.peers = peers;
         this.client = execution.client.writes();
+        this.kind = client.kind();
         this.level = execution.client.writeLevel();
         this.replyIndex = execution.client.attempt.replyIndex;
     }
@@ -113,9 +116,10 @@ final class SteppedWrites {
         ReentrantLock exclusive = execution.node.exclusive();
         exclusive.lock();
         try {
-            execution.storeCommit.checkStore();
+            execution.storeCommit.checkStore(kind);
             writes.forEach(write -> quorums.checkWritable(write.key, level));
             execution.storeCommit.noteWrite();
+            group.writes(kind);
             for (Write write : writes) {
                 boolean ignored = write.isComputed
                         ? quorums.writeComputed(write.key, write.record, level, group, replyIndex)

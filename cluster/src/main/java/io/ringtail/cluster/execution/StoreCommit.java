@@ -2,6 +2,7 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -39,12 +40,13 @@ final class StoreCommit implements Commit {
     @Override
     public void check(@Nullable Key key) {
         if (!wrote) {
-            checkStore();
+            // What a full disk refuses of other kinds is refused before the command runs.
+            checkStore(WriteKind.URGENT);
         }
     }
 
-    void checkStore() {
-        String refusal = store.refusal();
+    void checkStore(WriteKind kind) {
+        String refusal = store.refusal(kind);
         if (refusal != null) {
             throw new WriteRefusedException(refusal);
         }

@@ -7,6 +7,7 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.Calls;
+import io.ringtail.engine.WriteKind;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Decides when this node stands for a shard and when it gives one up, and keeps the {@link Routes}. Nothing here is
@@ -32,6 +34,9 @@ import java.util.function.BooleanSupplier;
 final class Campaign {
 
     static final long TICK_MILLIS = 50;
+
+    /** The largest entry. */
+    private static final long ROOM_TO_LEAD_BYTES = 16 << 20;
 
     private static final long DRAIN_LOOK_MILLIS = 2;
     private static final long RETRY_MILLIS = 20;
@@ -166,7 +171,7 @@ final class Campaign {
     }
 
     private boolean isFit() {
-        return !node.isRetiring && isMember.getAsBoolean() && node.store.refusal() == null
+        return !node.isRetiring && isMember.getAsBoolean() && node.store.refusal(WriteKind.URGENT) == null
                 && node.clock.refusal() == null;
     }
 
@@ -175,7 +180,9 @@ final class Campaign {
             durablePosition = node.store.durablePosition();
             slowFromNanos = at.nanosIn(node.options.writeTimeoutMillis() / 2);
         }
-        return node.isWarmingUp || at.isPast(slowFromNanos)
+        // A node with a full disk leads only if no replica has room: somebody has to commit removals.
+        boolean lacksRoom = node.store.refusal(WriteKind.ADDS, ROOM_TO_LEAD_BYTES) != null;
+        return node.isWarmingUp || lacksRoom || at.isPast(slowFromNanos)
                 || HybridLogicalClock.millis(node.refusedHlc) > node.clock.nowMillis();
     }
 
@@ -215,6 +222,10 @@ final class Campaign {
         statuses.keySet().retainAll(own.reached());
         statuses.put(node.selfId, own);
         node.unfit.look(statuses, at.loop.nanoTime());
+        node.slow = statuses.entrySet().stream()
+                .filter(each -> each.getValue().isSlow())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
         Choice choice = new Choice(statuses);
         offices.entrySet().removeIf(each -> !keeps(shards, each.getKey(), each.getValue(), choice));
         List<Claim> claims = offices.values().stream().map(office -> office.claim).toList();

@@ -2,6 +2,7 @@ package io.ringtail.cluster.leader;
 
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
@@ -24,6 +25,8 @@ public final class Draft {
     /** {@link Long#MAX_VALUE} while it has no changes. */
     long oldestHlc;
 
+    WriteKind kind = WriteKind.ADDS;
+
     private int fenceCount;
 
     Draft(Shards shards) {
@@ -35,9 +38,15 @@ public final class Draft {
         level = writeLevel;
         isQuick = true;
         oldestHlc = Long.MAX_VALUE;
+        kind = WriteKind.ADDS;
         fenceCount = 0;
         bytes.beginBare().writeLong(0);
         return this;
+    }
+
+    /** Says that its changes are of a kind that a full disk may take. */
+    public void kind(WriteKind ofChanges) {
+        kind = ofChanges;
     }
 
     public void fence(Shard shard, long term) {
@@ -71,6 +80,8 @@ public final class Draft {
     void adopt(LogEntry entry) {
         isQuick = false;
         oldestHlc = 0;
+        // Its shards have no leader until it is finished.
+        kind = WriteKind.URGENT;
         bytes.writeRaw(entry.body, entry.changesOffset(), entry.end - entry.changesOffset());
     }
 

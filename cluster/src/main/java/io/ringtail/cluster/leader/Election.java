@@ -3,6 +3,7 @@ package io.ringtail.cluster.leader;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.WriteKind;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;
@@ -90,7 +91,7 @@ final class Election {
         Consumer<String> done = error -> finished(error.isEmpty() ? List.of() : touched);
         unfinished++;
         if (open.isCommitted()) {
-            new Storing(at, open.entry(), ConsistencyLevel.QUORUM, nobody, done).begin();
+            new Storing(at, open.entry(), ConsistencyLevel.QUORUM, WriteKind.URGENT, nobody, done).begin();
         } else if (!promised.containsAll(touched)) {
             finished(touched);
         } else {

@@ -25,4 +25,7 @@ public interface EntryListener {
 
     /** The error is a reply, and empty if the entry is done. */
     void ended(Fate fate, String error);
+
+    /** Before {@link #ended}: too many replicas have full disks, and another leader would fare no better. */
+    default void lacksRoom() {}
 }

@@ -6,6 +6,7 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
+import io.ringtail.engine.WriteKind;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +30,11 @@ final class Follower {
 
     /** Whether this node can take part now. The caller holds the write lock. */
     Verdict admit(long memberId, long epoch, boolean writes) {
+        return admit(memberId, epoch, writes ? WriteKind.URGENT : null, 0);
+    }
+
+    /** @param kind of what has to be written; null if nothing has */
+    private Verdict admit(long memberId, long epoch, @Nullable WriteKind kind, int bytes) {
         boolean isFrozen = node.ringView.isFrozen();
         long own = node.ringView.ring().epoch();
         if (epoch > own) {
@@ -37,7 +43,7 @@ final class Follower {
         if (isFrozen || epoch != own) {
             return Verdict.OTHER_EPOCH;
         }
-        return writes && node.store.refusal() != null ? Verdict.UNWRITABLE : Verdict.ACCEPTED;
+        return kind != null && node.store.refusal(kind, bytes) != null ? Verdict.UNWRITABLE : Verdict.ACCEPTED;
     }
 
     private MessageWriter answer(MessageWriter out, MessageType type, long id, Verdict verdict) {
@@ -57,8 +63,9 @@ final class Follower {
         byte[] body = in.readBytes(in.remaining());
         in.finish();
         List<LogEntry> entries = LogEntry.allOf(body);
+        WriteKind kind = LogEntry.takeKind(body);
         node.locked(() -> {
-            Verdict verdict = accept(from.memberId(), epoch, proposalId, body, entries);
+            Verdict verdict = accept(from.memberId(), epoch, proposalId, body, entries, kind);
             if (verdict != Verdict.ACCEPTED || body[0] == LogEntry.CHECK) {
                 send(from, MessageType.PROPOSE_REPLY, id, verdict);
             } else {
@@ -69,8 +76,8 @@ final class Follower {
     }
 
     /** Also for this node's own proposals. The caller holds the write lock. */
-    Verdict accept(long proposerId, long epoch, long id, byte[] body, List<LogEntry> entries) {
-        Verdict verdict = admit(proposerId, epoch, body[0] != LogEntry.CHECK);
+    Verdict accept(long proposerId, long epoch, long id, byte[] body, List<LogEntry> entries, WriteKind kind) {
+        Verdict verdict = admit(proposerId, epoch, body[0] == LogEntry.CHECK ? null : kind, body.length);
         if (verdict != Verdict.ACCEPTED || node.log.find(id) != null) {
             return verdict;
         }

@@ -12,6 +12,7 @@ import io.ringtail.engine.record.Key;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -44,6 +45,9 @@ public final class Leadership {
 
     /** The latest that each member has told. */
     final Map<Long, Status> statuses = new ConcurrentHashMap<>();
+
+    /** The members, this one included, that the campaign has last seen slow. */
+    volatile Set<Long> slow = Set.of();
 
     final UnfitMembers unfit = new UnfitMembers();
     final AtomicLong proposalIds;
@@ -142,6 +146,16 @@ public final class Leadership {
     /** False when most replicas of a key have taken no writes for long, as with full disks. */
     public boolean mayBeWritten(Key key) {
         return shards().seat(key).council().hasMajority(member -> !unfit.isLasting(member));
+    }
+
+    /** Whether some of these replicas may have a full disk. Such a replica says that it is slow. */
+    boolean mayLackRoom(Council council) {
+        return !slow.isEmpty() && council.members().stream().anyMatch(slow::contains);
+    }
+
+    /** Whether the other replicas can commit what adds data without this node. */
+    boolean othersHaveRoom(Council council) {
+        return council.hasMajority(member -> member != selfId && !slow.contains(member));
     }
 
     public Routes routes() {

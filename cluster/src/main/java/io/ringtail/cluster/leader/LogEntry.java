@@ -2,6 +2,7 @@ package io.ringtail.cluster.leader;
 
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.engine.WriteKind;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -29,6 +30,12 @@ final class LogEntry {
     /** The proposer has logged it, and one more replica is a majority: a replica that accepts it applies it. */
     static final byte APPLY = 2;
 
+    /**
+     * In a message only: {@link #HOLD} of a {@link WriteKind} that a full disk takes is this mode plus the ordinal.
+     * Older replicas take every mode above {@link #APPLY} for {@code HOLD}.
+     */
+    private static final byte KINDS_ABOVE = APPLY;
+
     static final int OLDEST_OFFSET = 1;
     static final int NEWEST_OFFSET = 9;
     static final int BODY_HEADER_SIZE = 17;
@@ -47,6 +54,20 @@ final class LogEntry {
         this.offset = offset;
         this.end = end;
         this.fenceCount = fenceCount;
+    }
+
+    static byte holdMode(WriteKind kind) {
+        return kind == WriteKind.ADDS ? HOLD : (byte) (KINDS_ABOVE + kind.ordinal());
+    }
+
+    /** Takes the kind out of the mode of a body that has come in a message. */
+    static WriteKind takeKind(byte[] body) {
+        if (body[0] <= KINDS_ABOVE) {
+            return WriteKind.ADDS;
+        }
+        WriteKind kind = WriteKind.ofBits(body[0] - KINDS_ABOVE);
+        body[0] = HOLD;
+        return kind;
     }
 
     static List<LogEntry> allOf(byte[] body) {

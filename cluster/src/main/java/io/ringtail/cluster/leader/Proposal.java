@@ -8,6 +8,7 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
+import io.ringtail.engine.WriteKind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -49,6 +50,7 @@ final class Proposal {
     private final List<Long> holders = new ArrayList<>(4);
 
     private boolean isQuick;
+    private WriteKind kind;
     private long oldestHlc = Long.MAX_VALUE;
     private byte[] body = {};
     private List<LogEntry> entries = List.of();
@@ -66,9 +68,13 @@ final class Proposal {
         council = first.council;
         level = first.level;
         isQuick = first.isQuick;
+        kind = first.kind;
     }
 
-    boolean isLike(Draft entry) {
+    boolean isLike(Draft entry, boolean keepsKindsApart) {
+        if (keepsKindsApart && entry.kind != kind) {
+            return false;
+        }
         return entry.isQuick == isQuick && entry.shards == draftedOn && Objects.equals(entry.council, council)
                 && (isQuick || Objects.equals(entry.level, level));
     }
@@ -76,6 +82,7 @@ final class Proposal {
     void add(Draft entry, EntryListener listener) {
         entry.appendTo(draft);
         oldestHlc = Math.min(oldestHlc, entry.oldestHlc);
+        kind = kind.and(entry.kind);
         listeners.add(listener);
         RequestTrace trace = listener.group().trace();
         if (trace != null) {
@@ -116,12 +123,13 @@ final class Proposal {
 
         private boolean isOver;
         private boolean isWorthAnother;
+        private boolean hasMetFullDisk;
         private String reason = "too few replicas have answered";
         private @Nullable ThirdReplica third;
 
         void acceptHere() {
             isQuick &= shards == draftedOn && hasChanges();
-            Verdict verdict = at.follower.accept(node.selfId, shards.ring.epoch(), id, body, entries);
+            Verdict verdict = at.follower.accept(node.selfId, shards.ring.epoch(), id, body, entries, kindHere());
             held = held == null ? node.log.find(id) : held;
             if (isQuick && node.has(Flaw.STORED_BEFORE_COMMITTED)) {
                 node.log.apply(id, entries, at.around.data());
@@ -137,6 +145,12 @@ final class Proposal {
             });
         }
 
+        /** A leader whose disk has just become full lives on its reserve until another replica has taken over. */
+        private WriteKind kindHere() {
+            boolean isRefused = kind == WriteKind.ADDS && node.store.refusal() != null;
+            return isRefused && councils.stream().allMatch(node::othersHaveRoom) ? WriteKind.MIXED : kind;
+        }
+
         private void send() {
             sentNanos = at.loop.nanoTime();
             long secondId = isQuick ? second().chooseFor(entries.size()) : 0;
@@ -144,7 +158,8 @@ final class Proposal {
             try {
                 MessageWriter message = Calls.begin(at.message, MessageType.PROPOSE);
                 message.writeLong(shards.ring.epoch()).writeLong(id).writeBytes(body, 0, body.length);
-                message.bytes()[message.size() - body.length] = isQuick ? LogEntry.APPLY : body[0];
+                message.bytes()[message.size() - body.length] =
+                        isQuick ? LogEntry.APPLY : hasChanges() ? LogEntry.holdMode(kind) : LogEntry.CHECK;
                 for (Long member : members()) {
                     if (member != node.selfId && at.speaksWith(member)) {
                         send(member, message);
@@ -206,7 +221,10 @@ final class Proposal {
                 return;
             }
             reason = verdict.reason;
-            isWorthAnother |= verdict == Verdict.OTHER_EPOCH;
+            hasMetFullDisk |= verdict == Verdict.UNWRITABLE;
+            // The next round is not quick, and tells the kind.
+            isWorthAnother |= verdict == Verdict.OTHER_EPOCH
+                    || (verdict == Verdict.UNWRITABLE && isQuick && kind != WriteKind.ADDS);
             if (verdict == Verdict.DEPOSED) {
                 entries.forEach(entry -> entry.forEachFence(shards, node::endTerm));
             }
@@ -235,6 +253,9 @@ final class Proposal {
                 isQuick = false;
                 at.later(RETRY_MILLIS, () -> node.locked(new Round()::acceptHere));
             } else if (isOver) {
+                if (hasMetFullDisk && !councils.stream().allMatch(node::othersHaveRoom)) {
+                    listeners.forEach(EntryListener::lacksRoom);
+                }
                 giveUp(reason);
             }
         }
@@ -280,7 +301,7 @@ final class Proposal {
         unstored = entries.size();
         for (int i = 0; i < entries.size(); i++) {
             EntryListener listener = listeners.get(i);
-            new Storing(at, entries.get(i), level, listener.group(), error -> {
+            new Storing(at, entries.get(i), level, kind, listener.group(), error -> {
                 stored(error.isEmpty());
                 listener.ended(error.isEmpty() ? Fate.STORED : Fate.UNKNOWN, error);
             }).begin();
@@ -321,7 +342,8 @@ final class Proposal {
                 node.log.forget(id);
             }
             at.afterLog(failure -> at.later(0, () -> {
-                boolean staysVoid = isVoid && (held == null || (failure == null && node.store.refusal() == null));
+                boolean staysVoid = isVoid
+                        && (held == null || (failure == null && node.store.refusal(WriteKind.URGENT) == null));
                 end(staysVoid ? Fate.VOID : Fate.UNKNOWN, staysVoid ? undone : unknown);
             }));
         });

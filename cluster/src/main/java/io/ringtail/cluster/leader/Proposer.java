@@ -4,6 +4,7 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
+import io.ringtail.engine.WriteKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,8 +51,11 @@ public final class Proposer {
     /** Has an entry proposed when this turn or the next ends. The listener is not told from within this call. */
     public void propose(Draft entry, EntryListener listener) {
         stragglers.opened();
+        boolean keepsKindsApart = entry.council == null || at.node.mayLackRoom(entry.council);
+        // Only a proposal that is not quick can tell its kind.
+        entry.isQuick &= !keepsKindsApart || entry.kind == WriteKind.ADDS;
         for (int i = open.size() - 1; i >= 0 && entry.council != null; i--) {
-            if (open.get(i).isLike(entry) && open.get(i).draft.size() < PROPOSAL_BYTES) {
+            if (open.get(i).isLike(entry, keepsKindsApart) && open.get(i).draft.size() < PROPOSAL_BYTES) {
                 open.get(i).add(entry, listener);
                 return;
             }

@@ -12,7 +12,8 @@ import java.util.Set;
  * What a member tells all others whenever it changes: the body of LEAD. Immutable.
  *
  * @param isFit whether it can lead: its disk and its clock work, and it is not about to stop
- * @param isSlow whether it is warming up, or its writes wait for a disk that has stalled, or for the time that its
+ * @param isSlow whether it is warming up or lacks room, or its writes wait for a stalled disk, or for the time that
+ * its
  *     versions have reached
  * @param demand see {@link Demand}
  * @param linked how many other members it reaches that say they reach it

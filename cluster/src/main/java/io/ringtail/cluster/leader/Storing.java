@@ -4,6 +4,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.ReadListener;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.io.UncheckedIOException;
@@ -25,6 +26,7 @@ final class Storing {
     private final Leaders at;
     private final LogEntry entry;
     private final @Nullable ConsistencyLevel level;
+    private final WriteKind kind;
     private final WriteGroup client;
     private final Consumer<String> ended;
     private final ChangeCursor change = new ChangeCursor();
@@ -33,7 +35,14 @@ final class Storing {
     private final List<Key> writtenWhole = new ArrayList<>();
 
     /** @param ended is told an error reply, or an empty text; not from within {@link #begin} */
-    Storing(Leaders at, LogEntry entry, @Nullable ConsistencyLevel level, WriteGroup client, Consumer<String> ended) {
+    Storing(
+            Leaders at,
+            LogEntry entry,
+            @Nullable ConsistencyLevel level,
+            WriteKind kind,
+            WriteGroup client,
+            Consumer<String> ended) {
+        this.kind = kind;
         this.at = at;
         this.entry = entry;
         this.level = level;
@@ -43,7 +52,7 @@ final class Storing {
     }
 
     void begin() {
-        WriteGroup batch = client.ofCommitted();
+        WriteGroup batch = client.ofCommitted().writes(kind);
         batch.began();
         batch.whenDone(() -> at.later(0, () -> {
             if (!batch.failures().isEmpty()) {

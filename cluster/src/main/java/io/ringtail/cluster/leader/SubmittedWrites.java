@@ -151,6 +151,7 @@ final class SubmittedWrites {
     private final class Proposed implements EntryListener {
         private final BlindWrite write;
         private final long shardId;
+        private boolean isHopeless;
 
         Proposed(BlindWrite write, long shardId) {
             this.write = write;
@@ -163,13 +164,18 @@ final class SubmittedWrites {
         }
 
         @Override
+        public void lacksRoom() {
+            isHopeless = true;
+        }
+
+        @Override
         public void ended(Fate fate, String error) {
             write.state = switch (fate) {
                 case APPLIED, STORED -> BlindWrite.State.DONE;
                 case VOID -> BlindWrite.State.UNDONE;
                 case UNKNOWN -> BlindWrite.State.UNKNOWN;
             };
-            failure = fate == Fate.UNKNOWN ? error : failure;
+            failure = fate == Fate.UNKNOWN || isHopeless ? error : failure;
             node.release(shardId, write.term, write.slot, fate);
             endOne();
         }

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.quorum;
 
+import io.ringtail.engine.WriteKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public final class WriteGroup {
 
     private boolean isStep;
     private boolean isCommitted;
+    private WriteKind kind = WriteKind.ADDS;
     private int pending;
     private @Nullable List<Runnable> beforeDone;
     private @Nullable Runnable whenDone;
@@ -38,6 +40,16 @@ public final class WriteGroup {
         return acceptances;
     }
 
+    /** Says of which kind the writes and steps are that begin from now on. */
+    public WriteGroup writes(WriteKind next) {
+        kind = next;
+        return this;
+    }
+
+    public WriteKind kind() {
+        return kind;
+    }
+
     public void trace(@Nullable RequestTrace of) {
         trace = of;
     }
@@ -54,6 +66,7 @@ public final class WriteGroup {
         WriteGroup step = new WriteGroup(acceptances);
         step.trace = trace;
         step.isStep = true;
+        step.kind = kind;
         return step;
     }
 

@@ -6,6 +6,7 @@ import io.ringtail.cluster.ring.Datacenters;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,9 @@ final class WriteOperation {
 
     /** Whether it is part of a committed entry. Replicas take it as a copy, however old it is. */
     boolean committed;
+
+    /** Whether replicas with a full disk take it. */
+    WriteKind kind = WriteKind.ADDS;
     /**
      * Whether the record is the whole state of a key that keeps siblings. A version that hides this one was written
      * after reading it. So the record never gets a later version, which would claim to supersede what has been written
@@ -427,6 +431,7 @@ final class WriteOperation {
         sloppy = false;
         computed = false;
         committed = false;
+        kind = WriteKind.ADDS;
         causal = false;
         decidedByVersion = false;
         isPatch = false;

@@ -320,6 +320,7 @@ final class Writes {
         operation.group = group;
         operation.late = group.isStep();
         operation.committed = group.isCommitted();
+        operation.kind = group.kind();
         operation.trace = group.trace();
         operation.replyIndex = replyIndex;
         operation.level = level;
@@ -696,7 +697,7 @@ final class Writes {
     }
 
     private boolean tryAcceptHere(WriteOperation operation, int target, Key written, Record version) {
-        String refusal = data.refusal();
+        String refusal = data.refusal(operation.kind, version.size());
         if (refusal != null) {
             operation.reason = refusal;
             operation.resolve(target, WriteOperation.FAILED);
@@ -888,7 +889,7 @@ final class Writes {
     }
 
     private static int newFlag(WriteOperation operation) {
-        return operation.isNew() ? Replica.ENTRY_NEW : 0;
+        return (operation.isNew() ? Replica.ENTRY_NEW : 0) | operation.kind.ordinal() << Replica.ENTRY_KIND_SHIFT;
     }
 
     private static WriteOperation.Chunk chunkOf(WriteOperation operation) {
@@ -1095,7 +1096,7 @@ final class Writes {
                     operation.reason = "this node's clock is too far ahead";
                     operation.resolve(target, WriteOperation.FAILED);
                 } else if (hlc == Replica.REFUSED_WITHOUT_HINT) {
-                    operation.reason = "a node that stands in has no room for hints";
+                    operation.reason = "a replica's disk is full, or a node that stands in has no room for hints";
                     operation.resolve(target, WriteOperation.FAILED);
                     leaveHint(operation, target);
                 } else if (hlc == Replica.REFUSED_WITHOUT_BASE) {

@@ -13,6 +13,7 @@ import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.Acceptance;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -58,6 +59,8 @@ public final class Replica implements AutoCloseable {
      * From {@link ProtocolVersion#PATCHES} on.
      */
     public static final int ENTRY_PATCH = 4;
+    /** Of a write's entry: the two bits from this one on are its {@link WriteKind}. Older replicas ignore them. */
+    public static final int ENTRY_KIND_SHIFT = 3;
     /** Of a read's entry: only the versions are wanted. */
     public static final int ENTRY_DIGEST = 1;
     /** Of a read's entry: the answer may wait for the disk. */
@@ -83,7 +86,7 @@ public final class Replica implements AutoCloseable {
 
     /**
      * In a write's answer, in place of the hybrid time that hides an entry: it is too far ahead of this node's clock;
-     * this node has no room for the hint.
+     * this node has no room for the hint, or for a write of this kind.
      */
     public static final long REFUSED_FOR_CLOCK = -1;
     public static final long REFUSED_WITHOUT_HINT = -2;
@@ -302,7 +305,12 @@ public final class Replica implements AutoCloseable {
     }
 
     private void merge(ReplyPath from, long id, long epoch, long hlc, MessageReader body) {
-        String why = held.size() + behindCopies.count() > MAX_HELD ? "too many writes wait for the disk" : data.refusal();
+        int bytes = body.remaining();
+        String ofDisk = data.refusal(WriteKind.ADDS, bytes);
+        boolean takesSome = ofDisk != null && hasWriteWithRoom(body);
+        String why = held.size() + behindCopies.count() > MAX_HELD
+                ? "too many writes wait for the disk"
+                : takesSome ? null : ofDisk;
         if (why != null) {
             refuse(from, MessageType.WRITE_REPLY, id, ReplyStatus.REFUSED, why);
             return;
@@ -328,6 +336,11 @@ public final class Replica implements AutoCloseable {
                 if (Long.compareUnsigned(isPatch ? patches[i].hlc() : version.maxHlc(), greatestTaken) > 0) {
                     // From a clock that is far ahead; taken once, it would hide every later write.
                     writeRefused(out, first + i, REFUSED_FOR_CLOCK, -1);
+                    refused++;
+                    continue;
+                }
+                if (takesSome && !hasRoom(entryFlags[i], bytes)) {
+                    writeRefused(out, first + i, REFUSED_WITHOUT_HINT, -1);
                     refused++;
                     continue;
                 }
@@ -367,6 +380,24 @@ public final class Replica implements AutoCloseable {
             unfinished.cold = cold;
             finishIfDone(unfinished);
         }
+    }
+
+    /** Whether a full disk takes any entry of a request. Leaves the body where it stands. */
+    private boolean hasWriteWithRoom(MessageReader body) {
+        int bytes = body.remaining();
+        MessageReader ahead = new MessageReader().wrap(body.array(), body.skip(0), bytes);
+        for (int left = count(ahead); left > 0; left--) {
+            readWrites(ahead, 1);
+            if (hasRoom(entryFlags[0], bytes)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasRoom(int flags, int requestBytes) {
+        WriteKind kind = WriteKind.ofBits(flags >> ENTRY_KIND_SHIFT);
+        return kind != WriteKind.ADDS && data.refusal(kind, requestBytes) == null;
     }
 
     private void finish(Reply reply, long epoch, int countAt, int refused, @Nullable List<ColdWrite> cold) {
@@ -549,7 +580,7 @@ public final class Replica implements AutoCloseable {
         data.lock();
         try {
             ReplyStatus refusal = refusal(from, epoch, hlc);
-            String why = data.refusal();
+            String why = data.refusal(WriteKind.URGENT, 0);
             if (refusal != null || why != null) {
                 refuse(from, MessageType.CLEAR_REPLY, id, refusal == null ? ReplyStatus.REFUSED : refusal, why == null ? "" : why);
                 return;

@@ -6,6 +6,7 @@ import io.ringtail.cluster.settle.SettledTimes;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -52,6 +53,11 @@ public final class ReplicaData implements AutoCloseable {
     /** Why writes are refused now; null when they are taken. */
     public @Nullable String refusal() {
         return store.refusal();
+    }
+
+    /** The same of one write. */
+    public @Nullable String refusal(WriteKind kind, long bytes) {
+        return store.refusal(kind, bytes);
     }
 
     /** No later tombstone can have been forgotten anywhere. */

@@ -18,11 +18,11 @@ public final class ReclaimPass {
     /** The least share of a table that has to go, while the disk is tight and while it is short. */
     private static final double GAIN_MIN = 0.1;
 
-    private static final double GAIN_MIN_WHEN_SHORT = 0.01;
+    private static final double GAIN_MIN_WHEN_SHORT = 0.002;
     /** The rest as a multiple of the time that a pass has read tables. */
-    private static final int REST = 10;
+    private static final int REST = 5;
 
-    private static final int REST_WHEN_SHORT = 2;
+    private static final int REST_WHEN_SHORT = 1;
     private static final long REST_NANOS_MIN = 500_000_000;
 
     private final CompactionRunner runner;

@@ -18,9 +18,11 @@ import io.ringtail.cluster.node.ForwardHandler;
 import io.ringtail.cluster.node.NodeOptions;
 import io.ringtail.cluster.quorum.QuorumOptions;
 import io.ringtail.cluster.register.TopologyFile;
+import io.ringtail.engine.DiskReserve;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreOptions;
 import io.ringtail.engine.StoreStatistics;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.engine.io.ThreadNice;
@@ -165,7 +167,9 @@ public final class ClusterDataSource implements DataSource {
                         network.control(),
                         network,
                         new SplittableRandom(),
-                        new MembershipEvents(store.nodeId(), network, firstChange, this::refusedByCluster),
+                        new MembershipEvents(
+                                store.nodeId(), network, firstChange, this::refusedByCluster,
+                                ConfiguredEviction.of(configuration)),
                         events,
                         this::report));
         network.control().listener(node.controlListener());
@@ -185,7 +189,7 @@ public final class ClusterDataSource implements DataSource {
     public static ClusterDataSource open(Configuration configuration, HostProcess process) throws IOException {
         Path directory = Path.of(configuration.text(Settings.DATA_DIR));
         AtomicInteger threads = new AtomicInteger();
-        StoreOptions options = StoreOptions.of(directory)
+        StoreOptions asked = StoreOptions.of(directory)
                 .withMemoryLimit(configuration.number(Settings.MEMORY_LIMIT))
                 .withSyncPolicy(policy(configuration.text(Settings.APPENDFSYNC)))
                 .withCompression(Compression.valueOf(
@@ -202,8 +206,9 @@ public final class ClusterDataSource implements DataSource {
                 configuration.number(Settings.HINT_AGE_MAX) * 1000,
                 configuration.number(Settings.HINT_RATE));
         StoreEvents events = new StoreEvents();
-        letNeighboursGoFirst(configuration, process, options);
+        letNeighboursGoFirst(configuration, process, asked);
         try {
+            StoreOptions options = DiskReserve.keptBy(asked);
             // The hints first: they need next to nothing, and on a full disk what the store has to flush may take the
             // rest.
             StoreEvents hintEvents = new StoreEvents();
@@ -243,7 +248,8 @@ public final class ClusterDataSource implements DataSource {
     @Override
     public void start(int clientPort) throws IOException {
         int nodePort = network.open();
-        MembershipSettings settings = ClusterSettings.of(configuration, store.nodeId(), clientPort, nodePort);
+        MembershipSettings settings =
+                ClusterSettings.of(configuration, store.nodeId(), clientPort, nodePort, store.isEmpty());
         CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
         control.loop().execute(() -> {
             try {
@@ -470,6 +476,16 @@ public final class ClusterDataSource implements DataSource {
     @Override
     public @Nullable String writeRefusal() {
         return store.refusal();
+    }
+
+    @Override
+    public @Nullable String writeRefusal(WriteKind kind, long bytes) {
+        return store.refusal(kind, bytes);
+    }
+
+    @Override
+    public boolean asksToWait(WriteKind kind) {
+        return store.asksToWait(kind);
     }
 
     @Override

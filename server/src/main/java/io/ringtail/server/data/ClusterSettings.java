@@ -26,9 +26,12 @@ final class ClusterSettings {
     /**
      * @param clientPort the one that clients are really served at
      * @param nodePort the one that nodes are
+     * @param isEmpty whether the store has never held data. Only then do the settings make a cache of it
      * @throws IOException naming the setting that is wrong
      */
-    static MembershipSettings of(Configuration configuration, long nodeId, int clientPort, int nodePort) throws IOException {
+    static MembershipSettings of(
+            Configuration configuration, long nodeId, int clientPort, int nodePort, boolean isEmpty)
+            throws IOException {
         Member self = new Member(
                 nodeId,
                 AnnouncedAddress.of(configuration),
@@ -49,7 +52,7 @@ final class ClusterSettings {
                 configuration.text(Settings.CLUSTER_NAME),
                 self,
                 partitions,
-                keyspaces(configuration, ConfiguredEviction.of(configuration)),
+                keyspaces(configuration, isEmpty ? ConfiguredEviction.of(configuration) : Eviction.NONE),
                 seeds,
                 Set.of());
     }

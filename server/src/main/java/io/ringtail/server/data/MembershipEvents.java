@@ -2,6 +2,7 @@ package io.ringtail.server.data;
 
 import io.ringtail.cluster.membership.MembershipListener;
 import io.ringtail.cluster.membership.Seed;
+import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.cluster.topology.Placement;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.server.peer.PeerNetwork;
@@ -22,8 +23,11 @@ final class MembershipEvents implements MembershipListener {
     private final PeerNetwork network;
     private final FirstChange firstChange;
     private final Consumer<String> refused;
+    private final Eviction configured;
 
-    MembershipEvents(long selfId, PeerNetwork network, FirstChange firstChange, Consumer<String> refused) {
+    MembershipEvents(
+            long selfId, PeerNetwork network, FirstChange firstChange, Consumer<String> refused, Eviction configured) {
+        this.configured = configured;
         this.selfId = selfId;
         this.network = network;
         this.firstChange = firstChange;
@@ -34,6 +38,7 @@ final class MembershipEvents implements MembershipListener {
     public void joined(Topology topology) {
         network.clusterId(topology.clusterId());
         LOG.info("member of {}", describe(topology));
+        ConfiguredEviction.tell(configured, topology.keyspaces().getFirst().eviction());
         if (!Placement.ownsAny(topology, selfId)) {
             // Others have the data, and clients. Nobody waits for this node to be fast.
             CompilerThreads.giveWay();

@@ -118,6 +118,11 @@ final class StoreEvents implements StoreListener {
     }
 
     @Override
+    public void archiveDropped() {
+        LOG.warn("the disk is full: the commit log that was kept for the next backup has been deleted");
+    }
+
+    @Override
     public void takingWrites() {
         LOG.warn("writes are taken again");
     }

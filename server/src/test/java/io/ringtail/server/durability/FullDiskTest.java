@@ -53,12 +53,11 @@ final class FullDiskTest {
             try (ServerProcess server = ServerProcess.start(data, options);
                     WireClient wire = new WireClient(server.port())) {
                 check(wire, written);
-                assertThat(wire.text("DEL", "k0")).startsWith("-MISCONF");
+                assertThat(wire.text("DEL", "k0")).isEqualTo("1");
                 Files.delete(rest);
                 Files.delete(filler);
                 await().atMost(Patience.LIMIT)
                         .untilAsserted(() -> assertThat(wire.text("SET", "after", "1")).isEqualTo("OK"));
-                assertThat(wire.text("DEL", "k0")).isEqualTo("1");
                 server.kill();
             }
             try (ServerProcess server = ServerProcess.start(data, options);

@@ -2,6 +2,7 @@ package io.ringtail.server.command.path;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
@@ -54,6 +55,7 @@ public final class Dispatcher {
     private final RequestPreview fetchPreview = new RequestPreview(FETCHED_AHEAD_MAX);
     private final LookAhead ahead;
     private final Series series;
+    private final WriteKinds kinds;
     private final RequestPreview nextPreview = new RequestPreview(1);
 
     /** The command of the last request, if its like may follow in a batch or a series. */
@@ -73,6 +75,7 @@ public final class Dispatcher {
         batch = new Batch(services, runner, call);
         ahead = new LookAhead(table, call);
         series = new Series(runner, ahead);
+        kinds = new WriteKinds(table);
         call.keeps(services.data().memory().valueBytesMax());
         services.configuration().whenChanged(Settings.PROTO_MAX_BULK_LEN, settings ->
                 call.limits(settings.integer(Settings.DATABASES), settings.integer(Settings.PROTO_MAX_BULK_LEN)));
@@ -160,7 +163,15 @@ public final class Dispatcher {
         Transaction transaction = session.transaction();
         boolean runsQueue = transaction != null && command.has(CommandFlag.RUNS_QUEUE);
         boolean writes = command.has(CommandFlag.WRITE) || (transaction != null && runsQueue && transaction.writes());
-        String refusal = writes && !isDistributed ? services.data().writeRefusal() : null;
+        WriteKind kind = transaction != null && runsQueue ? kinds.of(transaction) : kinds.of(command);
+        session.state().attempt.commandKind = kind;
+        boolean isQueued = transaction != null && command.isQueued();
+        if ((writes || command.has(CommandFlag.SCRIPT)) && !isQueued && !isPlaced && !session.isAnnounced()
+                && !session.isForwarded() && services.data().asksToWait(kind)) {
+            return Outcome.POSTPONED;
+        }
+        long bytes = transaction != null && runsQueue ? transaction.bytes() : WriteKinds.bytesOf(request);
+        String refusal = writes && !isDistributed ? services.data().writeRefusal(kind, bytes) : null;
         if (refusal != null) {
             return reject(session, reply, command, refusal);
         }
@@ -169,7 +180,7 @@ public final class Dispatcher {
                 && !command.has(CommandFlag.NO_AUTH) && !command.fullName().startsWith("client|")) {
             return Outcome.POSTPONED;
         }
-        if (transaction != null && command.isQueued()) {
+        if (transaction != null && isQueued) {
             return queue(session, transaction, command, request, reply);
         }
         if (isDistributed && execution.mayBlock() && (writes || runsQueue)) {

@@ -1,5 +1,8 @@
 package io.ringtail.server.command.path;
 
+import io.ringtail.cluster.execution.ScriptAttempts;
+import io.ringtail.cluster.execution.WriteRefusedException;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
@@ -36,6 +39,8 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
     private final List<Called> uncounted = new ArrayList<>();
     private int database;
     private boolean hasRead;
+    private boolean hasWritten;
+    private long writtenBytes;
     private @Nullable String lastError;
 
     ScriptCalls(Runner runner, Command outer, Invocation invocation, Request request) {
@@ -116,6 +121,9 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
         session.database(database);
         call.inScript(services.scripts().memoryBytes());
         try {
+            if (command.has(CommandFlag.WRITE)) {
+                checkRoom(call, command, called);
+            }
             here.scripts.expectKeys(command, called, database);
             call.begin(command, called, out, database).run(command);
             call.execution().keep();
@@ -136,6 +144,19 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
         call.startClock();
         uncounted.add(new Called(command, called, database, call.clockNanos() - startNanos, error));
         return out.takeBytes();
+    }
+
+    /** In a cluster the replicas decide at the commit. A refusal ends the script, and drops its changes. */
+    private void checkRoom(Call call, Command command, Request called) {
+        WriteKind kind = WriteKinds.inScript(command, invocation, hasWritten);
+        writtenBytes += WriteKinds.bytesOf(called);
+        String refusal = call.execution().isDistributed() ? null : services.data().writeRefusal(kind, writtenBytes);
+        if (refusal != null) {
+            throw new WriteRefusedException(refusal);
+        }
+        ScriptAttempts attempts = client.state().attempt.scripts();
+        attempts.writeKind = attempts.writeKind.and(kind);
+        hasWritten = true;
     }
 
     /** Counts the commands called so far, and shows them to those who monitor. */

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ForwardHandler;
+import io.ringtail.engine.WriteKind;
 import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.security.Security;
@@ -82,6 +83,16 @@ public interface DataSource extends AutoCloseable {
      * read.
      */
     @Nullable String writeRefusal();
+
+    /** The same of one write of about so many bytes. A full disk still takes some kinds. */
+    default @Nullable String writeRefusal(WriteKind kind, long bytes) {
+        return writeRefusal();
+    }
+
+    /** Whether a write should wait a moment, until a full disk has got room back. Costs one volatile read. */
+    default boolean asksToWait(WriteKind kind) {
+        return false;
+    }
 
     /** Changes when writes are synced: {@code always}, {@code everysec} or {@code no}. */
     void syncPolicy(String policy);
