@@ -58,6 +58,9 @@ public final class Leaders {
     final Follower follower;
     final AtomicLong ownCommands = new AtomicLong();
 
+    /** Written on the loop alone, with plain stores. */
+    long pendingEntries;
+
     // Scratch objects, which no step keeps.
     final MessageWriter message = new MessageWriter();
     final Key key = new Key();
@@ -136,6 +139,11 @@ public final class Leaders {
     /** Whether the turn has something for other members, but little. */
     public boolean hasFewRequests() {
         return !submissions.isEmpty() && submissions.size() < 64 && submissions.getFirst().size() < 4;
+    }
+
+    /** The entries that this loop has proposed and that have not ended, as of a moment ago. For any thread. */
+    public long pendingEntries() {
+        return pendingEntries;
     }
 
     /** Of proposals and submitted writes that are under way. */

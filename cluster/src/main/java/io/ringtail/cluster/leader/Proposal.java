@@ -84,6 +84,7 @@ final class Proposal {
         oldestHlc = Math.min(oldestHlc, entry.oldestHlc);
         kind = kind.and(entry.kind);
         listeners.add(listener);
+        at.pendingEntries++;
         RequestTrace trace = listener.group().trace();
         if (trace != null) {
             traces.add(trace);
@@ -309,6 +310,7 @@ final class Proposal {
     }
 
     private void stored(boolean isSo) {
+        at.pendingEntries--;
         isAllStored &= isSo;
         if (--unstored == 0) {
             at.memory.add(-body.length);
@@ -351,6 +353,7 @@ final class Proposal {
 
     private void end(Fate fate, String error) {
         at.memory.add(-body.length);
+        at.pendingEntries -= listeners.size();
         at.proposer.stragglers.ended(listeners.size());
         for (int i = 0; i < listeners.size(); i++) {
             listeners.get(i).ended(fate, error);

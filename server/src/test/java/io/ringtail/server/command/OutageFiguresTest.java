@@ -111,6 +111,15 @@ class OutageFiguresTest {
         client.ask("DEL stream");
         await(() -> assertThat(client.ask("INFO clients"))
                 .contains("total_blocking_keys:2\r", "total_blocking_keys_on_nokey:0\r"));
+
+        RespSocket writer = clients.open(cluster.port(0), "DEBUG PEER DELAY ALL 100");
+        await(() -> {
+            writer.send("SET " + near + " y");
+            String info = client.ask("INFO cluster");
+            writer.read();
+            assertThat(info).contains("pending_writes:1\r").doesNotContain("pending_write_bytes:0\r");
+        });
+        await(() -> assertThat(client.ask("INFO cluster")).contains("pending_writes:0\r", "pending_write_bytes:0\r"));
     }
 
     @Test

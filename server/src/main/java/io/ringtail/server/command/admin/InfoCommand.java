@@ -372,8 +372,8 @@ final class InfoCommand {
         for (DataLoop loop : node.dataLoops()) {
             Quorums quorums = loop.quorums();
             pendingReads += quorums.pendingReads();
-            pendingWrites += quorums.pendingWrites();
-            pendingWriteBytes += quorums.pendingWriteBytes();
+            pendingWrites += quorums.pendingWrites() + loop.leaders().pendingEntries();
+            pendingWriteBytes += quorums.pendingWriteBytes() + loop.leaders().pendingBytes();
             hedged += quorums.readsHedged();
             repaired += quorums.readsRepaired();
             confirmed += quorums.readsConfirmed();
