@@ -5,7 +5,8 @@ package io.ringtail.server.command;
  *
  * @param sparseBytesMax of a HyperLogLog in its sparse form
  * @param trimmedTogether entries of a stream that an approximate trim removes as one
+ * @param dumpsNarrow whether {@code DUMP} writes the back lengths of listpacks as Redis 8.8 does
  */
-public record TypeSettings(long sparseBytesMax, long trimmedTogether) {
-    public static final TypeSettings USUAL = new TypeSettings(3000, 100);
+public record TypeSettings(long sparseBytesMax, long trimmedTogether, boolean dumpsNarrow) {
+    public static final TypeSettings USUAL = new TypeSettings(3000, 100, false);
 }

@@ -70,6 +70,11 @@ public final class Settings {
             SettingType.number(0, Long.MAX_VALUE, "COUNT"),
             "100",
             "entries of a stream that a trim with ~ removes together");
+    public static final Setting DUMP_BACK_LENGTH = changeable(
+            "dump-back-length",
+            SettingType.oneOf("wide", "narrow"),
+            "wide",
+            "narrow if DUMP is for Redis 8.8, Valkey 9.1 or later, which read some streams in another form");
     public static final Setting CLIENT_QUERY_BUFFER_LIMIT = changeable(
             "client-query-buffer-limit",
             SettingType.bytes(1 << 20, Long.MAX_VALUE),

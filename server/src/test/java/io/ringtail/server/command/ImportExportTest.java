@@ -10,6 +10,8 @@ import io.netty.buffer.Unpooled;
 import io.ringtail.protocol.client.RequestEncoder;
 import io.ringtail.server.clients.LocalCluster;
 import io.ringtail.server.command.FaultyRelay.Fault;
+import io.ringtail.server.remote.RemoteServer;
+import io.ringtail.server.remote.Replies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -323,6 +325,21 @@ class ImportExportTest {
         ours.ask("FLUSHALL");
         succeeded(ToolRun.of("import", file, "-p", ours.port()));
         assertThat(Tools.content(ours.port())).isEqualTo(content);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"narrow, 7fff", "wide, 00ffff"})
+    void dumpHasTheBackLengthOfItsSetting(String setting, String backLength) throws IOException {
+        ours.ask(List.of("XADD", "x", "1", "f", noise(new Random(1), 16378)));
+        CLIENTS.open(ours.port(), "CONFIG SET dump-back-length " + setting);
+        try (RemoteServer server = RemoteServer.connect(Tools.endpoint(ours.port()))) {
+            byte[] payload = Replies.bytes(server.call("DUMP", "x"));
+            assertThat(HexFormat.of().formatHex(payload)).contains(backLength + "0401ff");
+            server.call("RESTORE", "y", 0, payload);
+            assertThat(ours.ask("XRANGE y - +")).isEqualTo(ours.ask("XRANGE x - +"));
+        } finally {
+            ours.ask("CONFIG SET dump-back-length wide");
+        }
     }
 
     @Test

@@ -40,7 +40,7 @@ class IncomingRepliesTest {
 
     @Test
     void aDeclaredCountTakesNoMemory() {
-        assertThat(fed("*2000000000\r\n" + "$500000000\r\n").next()).isNull();
+        assertThat(fed("*2000000000\r\n$500000000\r\n").next()).isNull();
     }
 
     @Test

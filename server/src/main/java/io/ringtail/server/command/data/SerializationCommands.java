@@ -15,6 +15,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
+import io.ringtail.server.command.dump.BackLength;
 import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.RdbWriter;
 import io.ringtail.server.command.dump.TreeDump;
@@ -64,6 +65,9 @@ final class SerializationCommands {
         Record record = call.record();
         if (call.data().read(call.key(1), record)) {
             RdbWriter payload = payloadOf(call, call.key(1));
+            if (call.typeSettings().dumpsNarrow()) {
+                payload = BackLength.NARROW.applyTo(payload);
+            }
             call.reply().bulk(payload.array(), 0, payload.size());
         } else {
             call.reply().nullBulk();

@@ -44,9 +44,19 @@ public enum BackLength {
 
     /** What {@code DUMP} has answered here, in this form. */
     public byte[] applyTo(byte[] payload) {
-        if (!mattersFor(payload)) {
-            return payload;
+        return mattersFor(payload) ? rewrite(payload).copy() : payload;
+    }
+
+    /** The same for a payload that has just been written. Only a stream is copied. */
+    public RdbWriter applyTo(RdbWriter written) {
+        if (!StreamDump.isStream(written.array()[0])) {
+            return written;
         }
+        byte[] payload = written.copy();
+        return mattersFor(payload) ? rewrite(payload) : written;
+    }
+
+    private RdbWriter rewrite(byte[] payload) {
         RdbReader in = reader(payload);
         RdbWriter out = new RdbWriter(payload.length);
         out.type(payload[0]);
@@ -60,7 +70,7 @@ public enum BackLength {
             out.string(rewritten.finish());
         }
         out.raw(Arrays.copyOfRange(payload, in.position(), payload.length - DumpPayload.FOOTER_SIZE));
-        return out.finish().copy();
+        return out.finish();
     }
 
     private static RdbReader reader(byte[] payload) {

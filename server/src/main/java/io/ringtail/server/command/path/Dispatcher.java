@@ -79,10 +79,12 @@ public final class Dispatcher {
         call.keeps(services.data().memory().valueBytesMax());
         services.configuration().whenChanged(Settings.PROTO_MAX_BULK_LEN, settings ->
                 call.limits(settings.integer(Settings.DATABASES), settings.integer(Settings.PROTO_MAX_BULK_LEN)));
-        for (Setting each : List.of(Settings.HLL_SPARSE_MAX_BYTES, Settings.STREAM_NODE_MAX_ENTRIES)) {
+        for (Setting each :
+                List.of(Settings.HLL_SPARSE_MAX_BYTES, Settings.STREAM_NODE_MAX_ENTRIES, Settings.DUMP_BACK_LENGTH)) {
             services.configuration().whenChanged(each, settings -> call.typeSettings(new TypeSettings(
                     settings.number(Settings.HLL_SPARSE_MAX_BYTES),
-                            settings.number(Settings.STREAM_NODE_MAX_ENTRIES))));
+                    settings.number(Settings.STREAM_NODE_MAX_ENTRIES),
+                    settings.text(Settings.DUMP_BACK_LENGTH).equals("narrow"))));
         }
     }
 
