@@ -105,6 +105,7 @@ public final class ClusterDataSource implements DataSource {
     private volatile long missesBefore;
     private final MemoryBudget memory;
     private final LoadReport load;
+    private final VersionFile versionFile;
     private final NodeFile functions;
     private final NodeFile users;
     private final NodeFile peers;
@@ -128,6 +129,8 @@ public final class ClusterDataSource implements DataSource {
                 Settings.LOG_ARCHIVE_BYTES_MAX,
                 settings -> store.backups().archiveBytesMax(settings.number(Settings.LOG_ARCHIVE_BYTES_MAX)));
         load = new LoadReport(options.directory());
+        versionFile = new VersionFile(
+                NodeFile.clusterVersion(options.fileSystem(), options.directory(), store.nodeId()));
         functions = NodeFile.functions(options.fileSystem(), options.directory(), store.nodeId());
         users = NodeFile.users(options.fileSystem(), options.directory(), store.nodeId());
         peers = NodeFile.peers(options.fileSystem(), options.directory(), store.nodeId());
@@ -168,10 +171,11 @@ public final class ClusterDataSource implements DataSource {
                         network,
                         new SplittableRandom(),
                         new MembershipEvents(
-                                store.nodeId(), network, firstChange, this::refusedByCluster,
+                                store.nodeId(), network, firstChange, versionFile, this::refusedByCluster,
                                 ConfiguredEviction.of(configuration)),
                         events,
                         this::report));
+        network.versions(node.clusterVersion()::reached, node::heardOfVersion);
         network.control().listener(node.controlListener());
         network.control().turnStarter(new ControlTurn(control.loop().eventLoop(), network.control()));
     }
@@ -247,6 +251,7 @@ public final class ClusterDataSource implements DataSource {
 
     @Override
     public void start(int clientPort) throws IOException {
+        versionFile.load();
         int nodePort = network.open();
         MembershipSettings settings =
                 ClusterSettings.of(configuration, store.nodeId(), clientPort, nodePort, store.isEmpty());

@@ -5,6 +5,7 @@ import io.ringtail.cluster.membership.Seed;
 import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.cluster.topology.Placement;
 import io.ringtail.cluster.topology.Topology;
+import io.ringtail.server.loop.TroubleLog;
 import io.ringtail.server.peer.PeerNetwork;
 import java.io.IOException;
 import java.util.Locale;
@@ -18,15 +19,25 @@ import org.slf4j.LoggerFactory;
  */
 final class MembershipEvents implements MembershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipEvents.class);
+    private static final String TOPOLOGY_FILE =
+            "the topology file cannot be written; this node takes no part in changes of the topology until it can";
 
     private final long selfId;
     private final PeerNetwork network;
     private final FirstChange firstChange;
+    private final VersionFile versionFile;
     private final Consumer<String> refused;
+    private final TroubleLog troubles = new TroubleLog(LOG);
     private final Eviction configured;
 
     MembershipEvents(
-            long selfId, PeerNetwork network, FirstChange firstChange, Consumer<String> refused, Eviction configured) {
+            long selfId,
+            PeerNetwork network,
+            FirstChange firstChange,
+            VersionFile versionFile,
+            Consumer<String> refused,
+            Eviction configured) {
+        this.versionFile = versionFile;
         this.configured = configured;
         this.selfId = selfId;
         this.network = network;
@@ -54,7 +65,21 @@ final class MembershipEvents implements MembershipListener {
     @Override
     public void epochBegan(Topology topology) {
         firstChange.epochBegan(topology);
+        troubles.isOver(TOPOLOGY_FILE);
         LOG.info("now in {}", describe(topology));
+    }
+
+    @Override
+    public int rememberedVersion(Topology topology) {
+        return versionFile.versionOf(topology.clusterId());
+    }
+
+    @Override
+    public void versionReached(Topology topology, int version) throws IOException {
+        if (version != versionFile.versionOf(topology.clusterId())) {
+            versionFile.keep(topology.clusterId(), version);
+            LOG.info("the cluster has reached version {} of the protocol, and takes no older node", version);
+        }
     }
 
     @Override
@@ -65,7 +90,7 @@ final class MembershipEvents implements MembershipListener {
 
     @Override
     public void refusedAnother(long memberId, String reason) {
-        LOG.warn("node {} was not let in: {}", String.format(Locale.ROOT, "%012x", memberId), reason);
+        troubles.warn(String.format(Locale.ROOT, "node %012x was not let in", memberId), reason);
     }
 
     @Override
@@ -83,14 +108,13 @@ final class MembershipEvents implements MembershipListener {
 
     @Override
     public void heardOfOtherCluster(long memberId, long clusterId) {
-        LOG.warn("node {} belongs to another cluster of the same name, {}", String.format(Locale.ROOT, "%012x", memberId),
+        troubles.warn(String.format(Locale.ROOT, "node %012x belongs to another cluster of the same name", memberId),
                 Long.toHexString(clusterId));
     }
 
     @Override
     public void topologyFileFailed(IOException cause) {
-        LOG.error("the topology file cannot be written; this node takes no part in changes of the topology until it can: {}",
-                cause.toString());
+        troubles.warn(TOPOLOGY_FILE, cause.toString());
     }
 
     private static String describe(Topology topology) {

@@ -16,8 +16,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@code functions}, {@code users} or {@code peers} of a data directory: see {@code docs/formats}. One thread
- * at a time uses it.
+ * A small file of a data directory, such as {@code functions} or {@code users}: see {@code docs/formats}. One thread at
+ * a time uses it.
  *
  * @param isSecret whether only its owner may read it
  */
@@ -28,6 +28,10 @@ public record NodeFile(FileSystem files, Path directory, long nodeId, String nam
 
     public static NodeFile functions(FileSystem files, Path directory, long nodeId) {
         return new NodeFile(files, directory, nodeId, "functions", "RFUN", false);
+    }
+
+    static NodeFile clusterVersion(FileSystem files, Path directory, long nodeId) {
+        return new NodeFile(files, directory, nodeId, "cluster-version", "RVER", false);
     }
 
     public static NodeFile users(FileSystem files, Path directory, long nodeId) {

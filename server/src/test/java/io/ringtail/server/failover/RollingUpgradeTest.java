@@ -95,7 +95,24 @@ final class RollingUpgradeTest {
             }
             assertThat(cluster.text(0, "HLEN", "hash")).isEqualTo("3");
             assertThat(cluster.text(0, "EVALSHA", digest, "0")).isEqualTo("7");
+            whatWasReachedOutlastsRestarts(cluster);
         }
+    }
+
+    private static void whatWasReachedOutlastsRestarts(ClusterProcesses cluster) throws IOException {
+        cluster.terminate(0);
+        cluster.terminate(1);
+        cluster.terminate(2);
+        cluster.restart(1, 2);
+        // Neither of the two has heard of node 0 since its start. Leaders may still have to be elected.
+        await("a list").atMost(TIMEOUT).until(() -> {
+            String reply = cluster.text(1, "RPUSH", "list", "element");
+            assertThat(reply).doesNotContain("cannot be written");
+            return !reply.startsWith("-");
+        });
+        cluster.environment(0, OLD);
+        cluster.relaunch(0);
+        await("a refusal").atMost(TIMEOUT).until(() -> cluster.said().contains("the node speaks 1: upgrade it first"));
     }
 
     /** Stops a node and starts it as a new one, under the load of clients of the others. */
