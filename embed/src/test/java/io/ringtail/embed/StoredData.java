@@ -58,6 +58,10 @@ final class StoredData {
         client.text("SETRANGE", "large", "100000", "in the middle");
         client.text("SETBIT", "large", "87", "1");
         client.text("SETBIT", "bits", "70007", "1");
+        // These have files of their own.
+        client.text("FUNCTION", "LOAD",
+                "#!lua name=stored\nredis.register_function('answer', function() return 42 end)");
+        client.text("ACL", "SETUSER", "reader", "on", ">password", "~table:*", "+@read");
     }
 
     private static void fill(BlockingClient client, String prefix, int from) throws IOException {
@@ -108,6 +112,10 @@ final class StoredData {
                 lines.add(database + " " + key + ": " + type + ", ends " + client.text("EXPIRETIME", key) + siblings + ", " + shown(value));
             }
         }
+        if (client.call("FUNCTION", "LIST") instanceof Reply.Array libraries && !libraries.elements().isEmpty()) {
+            lines.add("function: " + client.text("FCALL", "answer", "0"));
+        }
+        texts(client.call("ACL", "LIST")).stream().filter(user -> !user.startsWith("user default")).forEach(lines::add);
         return lines;
     }
 
