@@ -1,6 +1,7 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.compaction.CompactionTask;
+import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ final class DiskPressure {
     private final LongSupplier nanos;
     private final RemovalBudget budget = new RemovalBudget();
     private volatile long untilNanos;
+    private volatile long lacksRoomUntilNanos;
 
     // Confined to the thread that flushes.
     private long flushedNanos;
@@ -37,6 +39,7 @@ final class DiskPressure {
         nanos = options.sources().nanos();
         untilNanos = nanos.getAsLong();
         flushedNanos = untilNanos;
+        lacksRoomUntilNanos = untilNanos;
         budget.progressed(untilNanos);
     }
 
@@ -46,6 +49,10 @@ final class DiskPressure {
 
     boolean isShort() {
         return reserve.isShort();
+    }
+
+    boolean lacksRoom() {
+        return isShort() || nanos.getAsLong() - lacksRoomUntilNanos < 0;
     }
 
     void prolong() {
@@ -89,6 +96,7 @@ final class DiskPressure {
 
     private String refuseLarge(long bytes) {
         prolong();
+        lacksRoomUntilNanos = nanos.getAsLong() + FLUSH_NANOS;
         return "MISCONF the disk is too full for a write of " + bytes + " bytes: no space left on device";
     }
 

@@ -3,6 +3,7 @@ package io.ringtail.engine;
 import io.ringtail.engine.io.Ballast;
 import io.ringtail.engine.io.DiskFullException;
 import io.ringtail.engine.io.FileSystem;
+import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.record.WriteKind;
 import java.util.concurrent.TimeUnit;
 
 /**

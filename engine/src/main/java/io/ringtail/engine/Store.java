@@ -23,6 +23,7 @@ import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.TokenRanges;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.record.WriteKind;
 import io.ringtail.engine.sstable.BlockCache;
 import io.ringtail.engine.sstable.Lookup;
 import io.ringtail.engine.sstable.Sstable;
@@ -397,6 +398,11 @@ public final class Store implements Closeable {
      */
     public boolean asksToWait(WriteKind kind) {
         return pressure != null && pressure.asksToWait(kind);
+    }
+
+    /** Whether the disk is full, or has just been too full for a large write. */
+    public boolean lacksRoom() {
+        return pressure != null && pressure.lacksRoom();
     }
 
     long loggedBytes() {

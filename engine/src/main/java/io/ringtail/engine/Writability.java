@@ -2,6 +2,7 @@ package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
 import io.ringtail.engine.io.DiskFullException;
+import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -7,6 +7,7 @@ import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.io.WritableFile;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.WriteKind;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

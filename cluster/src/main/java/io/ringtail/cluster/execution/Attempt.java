@@ -1,9 +1,9 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.WriteKind;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.ringtail.cluster.execution;
 
-import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.WriteKind;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;

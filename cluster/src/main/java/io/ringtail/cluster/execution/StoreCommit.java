@@ -2,11 +2,11 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
-import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.LongConsumer;

@@ -7,7 +7,7 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.Calls;
-import io.ringtail.engine.WriteKind;
+import io.ringtail.engine.record.WriteKind;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -34,9 +34,6 @@ import java.util.stream.Collectors;
 final class Campaign {
 
     static final long TICK_MILLIS = 50;
-
-    /** The largest entry. */
-    private static final long ROOM_TO_LEAD_BYTES = 16 << 20;
 
     private static final long DRAIN_LOOK_MILLIS = 2;
     private static final long RETRY_MILLIS = 20;
@@ -181,8 +178,7 @@ final class Campaign {
             slowFromNanos = at.nanosIn(node.options.writeTimeoutMillis() / 2);
         }
         // A node with a full disk leads only if no replica has room: somebody has to commit removals.
-        boolean lacksRoom = node.store.refusal(WriteKind.ADDS, ROOM_TO_LEAD_BYTES) != null;
-        return node.isWarmingUp || lacksRoom || at.isPast(slowFromNanos)
+        return node.isWarmingUp || node.store.lacksRoom() || at.isPast(slowFromNanos)
                 || HybridLogicalClock.millis(node.refusedHlc) > node.clock.nowMillis();
     }
 

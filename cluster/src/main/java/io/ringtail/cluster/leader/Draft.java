@@ -2,10 +2,10 @@ package io.ringtail.cluster.leader;
 
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.record.WriteKind;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.ringtail.cluster.leader;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.engine.WriteKind;
+import io.ringtail.engine.record.WriteKind;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;

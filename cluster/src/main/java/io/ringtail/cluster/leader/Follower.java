@@ -6,7 +6,7 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
-import io.ringtail.engine.WriteKind;
+import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
-import io.ringtail.engine.WriteKind;
+import io.ringtail.engine.record.WriteKind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;

@@ -4,7 +4,7 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
-import io.ringtail.engine.WriteKind;
+import io.ringtail.engine.record.WriteKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

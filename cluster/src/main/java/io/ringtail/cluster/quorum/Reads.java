@@ -22,6 +22,7 @@ import io.ringtail.cluster.transport.TransportListener;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -998,7 +999,9 @@ final class Reads {
                 operation.states[next] = ReadOperation.GIVEN;
                 int use = operation.uses;
                 try {
-                    writes.repair(operation.key, operation.merged, operation, operation.candidates[next]);
+                    // The read fails without it, so a full disk takes it too. Mostly the replica has the record.
+                    writes.repair(
+                            operation.key, operation.merged, operation, operation.candidates[next], WriteKind.MIXED);
                 } catch (OutOfMemoryError e) {
                     giveUp(operation, use);
                 }

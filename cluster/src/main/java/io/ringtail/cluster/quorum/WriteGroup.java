@@ -1,6 +1,6 @@
 package io.ringtail.cluster.quorum;
 
-import io.ringtail.engine.WriteKind;
+import io.ringtail.engine.record.WriteKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

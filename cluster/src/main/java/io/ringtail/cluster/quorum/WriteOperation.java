@@ -6,9 +6,9 @@ import io.ringtail.cluster.ring.Datacenters;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.WriteKind;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -25,6 +25,7 @@ import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.record.WriteKind;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
@@ -440,7 +441,12 @@ final class Writes {
 
     /** Brings a record to a replica that a read has found behind. */
     void repair(Key read, Record merged, ReadOperation reader, long memberId) {
+        repair(read, merged, reader, memberId, WriteKind.ADDS);
+    }
+
+    void repair(Key read, Record merged, ReadOperation reader, long memberId, WriteKind kind) {
         WriteOperation operation = take(read, merged);
+        operation.kind = kind;
         operation.repairOf = reader;
         operation.trace = reader.trace;
         operation.repairAttempt = reader.attempt;

@@ -19,10 +19,10 @@ public final class ReclaimPass {
     private static final double GAIN_MIN = 0.1;
 
     private static final double GAIN_MIN_WHEN_SHORT = 0.002;
-    /** The rest as a multiple of the time that a pass has read tables. */
-    private static final int REST = 5;
+    /** The rest for each byte that a pass has read: 20 MB a second, and 200 MB. */
+    private static final int REST_NANOS_PER_BYTE = 50;
 
-    private static final int REST_WHEN_SHORT = 1;
+    private static final int REST_NANOS_PER_BYTE_WHEN_SHORT = 5;
     private static final long REST_NANOS_MIN = 500_000_000;
 
     private final CompactionRunner runner;
@@ -32,7 +32,7 @@ public final class ReclaimPass {
     private long doneId;
 
     private long lastId;
-    private long readNanos;
+    private long readBytes;
     private long endedNanos;
 
     public ReclaimPass(CompactionRunner runner, LongSupplier nanos) {
@@ -44,13 +44,13 @@ public final class ReclaimPass {
     /** The table to look at now; null during a rest. */
     public @Nullable Sstable next(List<Sstable> tables, boolean isShort) {
         if (doneId == lastId) {
-            long restNanos = Math.max(REST_NANOS_MIN, readNanos * (isShort ? REST_WHEN_SHORT : REST));
-            if (nanos.getAsLong() - endedNanos < restNanos) {
+            long restNanos = readBytes * (isShort ? REST_NANOS_PER_BYTE_WHEN_SHORT : REST_NANOS_PER_BYTE);
+            if (nanos.getAsLong() - endedNanos < Math.max(REST_NANOS_MIN, restNanos)) {
                 return null;
             }
             doneId = -1;
             lastId = tables.stream().mapToLong(Sstable::fileId).max().orElse(-1);
-            readNanos = 0;
+            readBytes = 0;
         }
         Sstable next = tables.stream()
                 .filter(table -> table.fileId() > doneId && table.fileId() <= lastId && table.damage() == null)
@@ -68,11 +68,10 @@ public final class ReclaimPass {
      */
     public Optional<CompactionTask> taskFor(
             Sstable table, List<Sstable> tables, Horizon horizon, boolean isShort, long roomBytes) throws IOException {
-        long startNanos = nanos.getAsLong();
         double kept = runner.keptShare(
                 table, tables.stream().filter(other -> other != table).toList(), horizon);
         endedNanos = nanos.getAsLong();
-        readNanos += endedNanos - startNanos;
+        readBytes += table.bytes();
         return 1 - kept >= (isShort ? GAIN_MIN_WHEN_SHORT : GAIN_MIN) && kept * table.bytes() <= roomBytes
                 ? Optional.of(new CompactionTask(CompactionTask.Kind.RECLAIM, -1, List.of(TableInfo.of(table))))
                 : Optional.empty();

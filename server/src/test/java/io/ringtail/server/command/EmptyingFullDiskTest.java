@@ -10,6 +10,7 @@ import io.ringtail.server.clients.LocalCluster;
 import io.ringtail.server.process.SmallDisk;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,17 +85,21 @@ final class EmptyingFullDiskTest {
                 Store store = cluster.store(i);
                 store.flush();
                 takeAll(disks.get(i).path());
-                store.writeLock().lock();
-                try (StoreSession session = store.session()) {
-                    session.merge(
-                            new Key().set(1, new byte[] {(byte) round}),
-                            new Record().setValue(1, 1, 0, value, 0, value.length));
-                } finally {
-                    store.writeLock().unlock();
-                }
+                put(store, "late" + round, value);
                 store.flush();
                 takeAll(disks.get(i).path());
             }
+        }
+    }
+
+    private static void put(Store store, String key, byte[] value) {
+        store.writeLock().lock();
+        try (StoreSession session = store.session()) {
+            session.merge(
+                    new Key().set(0, key.getBytes(StandardCharsets.UTF_8)),
+                    new Record().setValue(1, 1, 0, value, 0, value.length));
+        } finally {
+            store.writeLock().unlock();
         }
     }
 
@@ -182,6 +187,11 @@ final class EmptyingFullDiskTest {
     void allMembersAreEmptied() throws Exception {
         RespSocket client = start(3, 3);
         fillDisks();
+        put(cluster.store(0), "uneven", new byte[3]);
+        put(cluster.store(1), "uneven", new byte[3]);
+        assertThat(client.ask("STRLEN uneven"))
+                .as("what the first full replica has missed")
+                .isEqualTo(":3");
         cluster.await(
                 "the outage to be seen", () -> cluster.view(0).availability().unwritable() > 0);
         assertOnlyRemovalsAreTaken(client);

@@ -2,8 +2,8 @@ package io.ringtail.server.command.path;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.quorum.QuorumException;
-import io.ringtail.engine.WriteKind;
 import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.WriteKind;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestDecoder;

@@ -1,6 +1,6 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.engine.WriteKind;
+import io.ringtail.engine.record.WriteKind;
 import io.ringtail.lua.Script;
 import io.ringtail.lua.ScriptFlag;
 import io.ringtail.protocol.Request;

@@ -4,7 +4,7 @@ import io.netty.channel.EventLoop;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ForwardHandler;
-import io.ringtail.engine.WriteKind;
+import io.ringtail.engine.record.WriteKind;
 import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.security.Security;

@@ -1,7 +1,7 @@
-package io.ringtail.engine;
+package io.ringtail.engine.record;
 
 /**
- * What a write does to the size of the store. A full disk refuses the kinds in this order, as its {@link DiskReserve}
+ * What a write does to the size of the store. A full disk refuses the kinds in this order, as its reserve
  * runs out. Messages between nodes carry the ordinal.
  */
 public enum WriteKind {
