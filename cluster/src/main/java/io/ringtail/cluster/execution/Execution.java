@@ -294,6 +294,7 @@ public final class Execution implements AutoCloseable {
     /** Throws if a write of a key would be refused now. Only on an event loop of a cluster. */
     public void checkWritable(Key key) {
         Objects.requireNonNull(peers).quorums().checkWritable(key, client.writeLevel());
+        long ignored = forwarder().primary(client, key);
     }
 
     /** Throws unless all nodes can read collections of a type. Only on an event loop of a cluster. */

@@ -148,17 +148,10 @@ class WholeTransactionsTest {
     @Test
     void transactionInPartsDoesNotBeginIfAPartWouldBeRefused() throws IOException {
         try (WireClient client = new WireClient(three.port(0))) {
-            assertThat(client.text("RT.KEYSPACE", "SET", "any:", "write-consistency", "ONE"))
+            assertThat(client.text("RT.KEYSPACE", "SET", "any:", "quorum", "sloppy"))
                     .isEqualTo("OK");
             assertThat(client.text(
-                            "RT.KEYSPACE",
-                            "SET",
-                            "far:",
-                            "replication-factor",
-                            "far:1",
-                            "write-consistency",
-                            "LOCAL_ONE",
-                            "FORCE"))
+                            "RT.KEYSPACE", "SET", "far:", "replication-factor", "far:1", "quorum", "sloppy", "FORCE"))
                     .isEqualTo("OK");
             assertThat(exec(client, "INCR any:a", "INCR far:b")).startsWith("-NOREPLICAS");
             assertThat(client.text("GET", "any:a")).isEqualTo("(nil)");
