@@ -20,7 +20,8 @@ import io.ringtail.server.session.WatchedKey;
  * {@code MULTI} to {@code EXEC}, and {@code WATCH}.
  *
  * <p>{@code WATCH} keeps the version of what a key holds, and {@code EXEC} looks whether it is still that; so nothing
- * has to be noted when keys are written. A key that was not there, was made and was deleted again counts as unchanged.
+ * has to be noted when keys are written. Of a key that is not there it keeps an
+ * {@link io.ringtail.cluster.execution.Absence}.
  *
  * <p>Safe for concurrent use.
  */

@@ -273,7 +273,8 @@ final class Placement {
         Attempt attempt = client.attempt;
         // What a client tracks is noted where it is connected.
         boolean stays = attempt.clears || attempt.readsNothing || attempt.writesHere || request.count() > FORWARDED_MAX
-                || (session.tracker() != null && command.has(CommandFlag.READONLY));
+                || (session.tracker() != null && command.has(CommandFlag.READONLY))
+                || watchesMissingKey(session);
         boolean hasOneLock = !stays && execution.haveOneLock(plan.list());
         if (hasOneLock && attempt.mayRunBeside && canRunBeside(command, session)) {
             return client.unsettled.isEmpty() ? Outcome.BESIDE : Outcome.BEHIND;
@@ -295,6 +296,12 @@ final class Placement {
         }
         execution.fetcher().fetchLocked(client, plan.keys(), plan.count(), session.connection()::runAgain);
         return Outcome.AWAITED;
+    }
+
+    /** A forwarded transaction does not say since when a watched key has been missing. */
+    private static boolean watchesMissingKey(Session session) {
+        return session.transaction() != null && !session.watched().isEmpty()
+                && session.watched().stream().anyMatch(watched -> watched.absence() != null);
     }
 
     private Outcome awaitLeader(Session session) {
