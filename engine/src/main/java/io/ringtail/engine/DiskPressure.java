@@ -26,6 +26,9 @@ final class DiskPressure {
     private final LongSupplier nanos;
     private final RemovalBudget budget = new RemovalBudget();
     private volatile long untilNanos;
+    /** When the disk last had room, or got some back. */
+    private volatile long roomNanos;
+
     private volatile long lacksRoomUntilNanos;
 
     // Confined to the thread that flushes.
@@ -39,6 +42,7 @@ final class DiskPressure {
         nanos = options.sources().nanos();
         untilNanos = nanos.getAsLong();
         flushedNanos = untilNanos;
+        roomNanos = untilNanos;
         lacksRoomUntilNanos = untilNanos;
         budget.progressed(untilNanos);
     }
@@ -53,6 +57,10 @@ final class DiskPressure {
 
     boolean lacksRoom() {
         return isShort() || nanos.getAsLong() - lacksRoomUntilNanos < 0;
+    }
+
+    boolean isMakingRoom() {
+        return isShort() && nanos.getAsLong() - roomNanos < RemovalBudget.PATIENCE_NANOS;
     }
 
     void prolong() {
@@ -75,7 +83,8 @@ final class DiskPressure {
     /** Notes that a table has been written again, and is smaller. */
     void reclaimed() {
         prolong();
-        budget.progressed(nanos.getAsLong());
+        roomNanos = nanos.getAsLong();
+        budget.progressed(roomNanos);
     }
 
     /** Why the disk has no room for a write of about so many bytes, as an error reply; null if it has. */
@@ -114,6 +123,9 @@ final class DiskPressure {
         long unflushedBytes = Math.min(view.active.memtable.usedBytes() / 2, reserve.sizeBytes() / 8);
         long spareBytes = reserve.spareBytes() - unflushedBytes;
         budget.renew(spareBytes, reserve.sizeBytes(), store.loggedBytes(), nanos.getAsLong());
+        if (!isShort()) {
+            roomNanos = nanos.getAsLong();
+        }
         if (reserve.isTight()) {
             prolong();
         }

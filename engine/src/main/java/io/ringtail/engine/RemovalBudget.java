@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class RemovalBudget {
     /** Clients wait no longer than this for a sign of progress. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** @param loggedBytes the count of the log when {@code bytes} were left */
     private record Grant(long bytes, long loggedBytes, long reserveBytes) {

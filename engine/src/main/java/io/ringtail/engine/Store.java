@@ -400,6 +400,11 @@ public final class Store implements Closeable {
         return pressure != null && pressure.asksToWait(kind);
     }
 
+    /** Whether the disk is full, but has had room or got some back within the last seconds. */
+    public boolean isMakingRoom() {
+        return pressure != null && pressure.isMakingRoom();
+    }
+
     /** Whether the disk is full, or has just been too full for a large write. */
     public boolean lacksRoom() {
         return pressure != null && pressure.lacksRoom();

@@ -490,7 +490,10 @@ public final class ClusterDataSource implements DataSource {
 
     @Override
     public boolean asksToWait(WriteKind kind) {
-        return store.asksToWait(kind);
+        // Writers of a cache that have outrun eviction wait for it.
+        return kind == WriteKind.ADDS
+                ? store.isMakingRoom() && node.ring().topology().keyspaces().getFirst().eviction().isOn()
+                : store.asksToWait(kind);
     }
 
     @Override

@@ -184,6 +184,15 @@ final class EmptyingFullDiskTest {
     }
 
     @Test
+    void aCacheEvictsOnAFullDisk() throws Exception {
+        RespSocket client = start(1, 1);
+        fillDisks();
+        assertThat(client.ask("CONFIG SET maxmemory 500kb maxmemory-policy allkeys-random"))
+                .isEqualTo("OK");
+        awaitRoom(client);
+    }
+
+    @Test
     void allMembersAreEmptied() throws Exception {
         RespSocket client = start(3, 3);
         fillDisks();
