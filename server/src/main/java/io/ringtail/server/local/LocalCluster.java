@@ -265,6 +265,7 @@ public final class LocalCluster implements AutoCloseable {
         plan.save(planFile());
         LocalNode node = node(plan, plan.nodes());
         node.start(List.of());
+        UserCopy.toNewNode(node, nodes(before), START_TIMEOUT_MILLIS);
         awaitMember(node, 2);
         out.println("node " + node.number() + " has joined; redis-cli -p " + node.port());
         return node.number();
