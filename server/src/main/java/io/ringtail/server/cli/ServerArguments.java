@@ -2,6 +2,7 @@ package io.ringtail.server.cli;
 
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.ConfigurationException;
+import io.ringtail.server.config.ConfigurationFile;
 import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.config.PipedFiles;
 import io.ringtail.server.config.Settings;
@@ -115,9 +116,11 @@ record ServerArguments(List<String> files, List<Option> options, boolean asksFor
     }
 
     /** The file that {@code CONFIG REWRITE} writes: the last one that is no pipe. */
-    @Nullable Path rewritable() {
+    @Nullable ConfigurationFile rewritable() {
         List<Path> regular = files.stream().filter(file -> !isPipe(file)).map(Path::of).toList();
-        return regular.isEmpty() ? null : regular.getLast();
+        return regular.isEmpty()
+                ? null
+                : new ConfigurationFile(regular.getLast(), regular.subList(0, regular.size() - 1));
     }
 
     /** Whether they name a file that only one server could read. */

@@ -125,8 +125,8 @@ final class ServerCommand {
             if (configuration.isYes(Settings.DAEMONIZE) && !isSupervised && !Background.isThisProcess()) {
                 return Background.start(configuration.pipes().handover(), out);
             }
-            if (arguments.rewritable() instanceof Path file) {
-                configuration.file(new ConfigurationFile(file));
+            if (arguments.rewritable() instanceof ConfigurationFile file) {
+                configuration.file(file);
             }
             pidPath = reader.outputFile(Settings.PIDFILE);
             logAsConfigured(configuration, reader.outputFile(Settings.LOGFILE));

@@ -25,9 +25,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigurationFile {
     private final Path path;
+    private final List<Path> earlier;
 
     public ConfigurationFile(Path path) {
+        this(path, List.of());
+    }
+
+    /** @param earlier the files that a start reads before this one. They count as if this one included them */
+    public ConfigurationFile(Path path, List<Path> earlier) {
         this.path = path.toAbsolutePath();
+        this.earlier = List.copyOf(earlier);
     }
 
     public Path path() {
@@ -68,7 +75,8 @@ public final class ConfigurationFile {
         }
         if (changesUsers) {
             if (ownUsers < said.users().size()) {
-                throw new IOException("an included file has 'user' lines; move them to this file or to an aclfile");
+                throw new IOException("an included or earlier file has 'user' lines; move them to this file or to an"
+                        + " aclfile");
             }
             configuration.users().forEach(words -> lines.add(ConfigurationText.line(
                     words.stream().map(Directive::quoted).collect(Collectors.joining(" ", "user ", "")))));
@@ -92,9 +100,14 @@ public final class ConfigurationFile {
         replace(real, after);
     }
 
-    private Configuration said(byte[] text, PipedFiles pipes) {
+    private Configuration said(byte[] text, PipedFiles pipes) throws IOException {
         Configuration said = new Configuration();
         SettingsReader reader = new SettingsReader(said, pipes);
+        try {
+            earlier.forEach(reader::file);
+        } catch (ConfigurationException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         reader.text(path.toString(), text);
         reader.finish();
         return said;

@@ -1,5 +1,6 @@
 package io.ringtail.server.cli;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -83,7 +84,20 @@ class NoSettingIsLostTest {
         assertThat(arguments.read(configuration).problems()).isEmpty();
         assertThat(configuration.text(Settings.REQUIREPASS)).isEqualTo("x");
         assertThat(configuration.integer(Settings.TIMEOUT)).isEqualTo(2);
-        assertThat(arguments.rewritable()).isEqualTo(second);
+        assertThat(requireNonNull(arguments.rewritable()).path()).isEqualTo(second);
+    }
+
+    /** A user in both files would stop the next start, and the last file may be less private than the first. */
+    @Test
+    void rewriteAddsOnlyWhatTheEarlierFilesDoNotSay(@TempDir Path dir) throws IOException {
+        Path first = Files.writeString(dir.resolve("a.conf"), "requirepass x\nuser app on\ntimeout 1\n");
+        Path second = Files.writeString(dir.resolve("b.conf"), "");
+        Configuration configuration = new Configuration();
+        ServerArguments arguments = arguments(first.toString(), "--config", second.toString());
+        assertThat(arguments.read(configuration).problems()).isEmpty();
+        configuration.start("timeout", "0");
+        requireNonNull(arguments.rewritable()).rewrite(configuration);
+        assertThat(second).hasContent("timeout 0");
     }
 
     @Test
