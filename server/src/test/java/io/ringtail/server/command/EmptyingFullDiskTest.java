@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Another program fills the disks of a node, of one member, or of all. Clients delete, and the room comes back. */
 final class EmptyingFullDiskTest {
-    private static final String[] PATIENT = {"write-timeout", "30000", "read-timeout", "30000", "peer-timeout", "30000"
+    private static final String[] SETTINGS = {
+        "write-timeout", "30000", "read-timeout", "30000", "peer-timeout", "30000", "keyspace", "sloppy: quorum sloppy"
     };
     private static final int KEYS = 200;
     private static final String REFUSED = "-(MISCONF|NOREPLICAS).*";
@@ -52,7 +53,7 @@ final class EmptyingFullDiskTest {
         for (int i = 0; i < onSmallDisks; i++) {
             disks.add(new SmallDisk(directory.resolve("node" + i), "size=64m"));
         }
-        cluster = LocalCluster.start(directory, nodes, PATIENT);
+        cluster = LocalCluster.start(directory, nodes, SETTINGS);
         RespSocket client = clients.open(cluster.port(nodes - 1), "RT.CONSISTENCY WRITE ALL");
         for (int i = 0; i < KEYS; i++) {
             assertThat(client.ask("SET big" + i + " " + noise())).isEqualTo("OK");
@@ -62,6 +63,9 @@ final class EmptyingFullDiskTest {
                 "SADD set a b c",
                 "ZADD zset 1 a 2 b 3 c",
                 "RPUSH list a b c d",
+                "HSET sloppy:hash a 1 b 2",
+                "RPUSH sloppy:list a b",
+                "MSET sloppy:a 1 x 1 y 1",
                 "XADD stream 1 a b",
                 "MSET a 1 b 2 c 3 d 4 e 5 f 6")) {
             assertThat(client.ask(command)).doesNotStartWith("-");
@@ -117,17 +121,27 @@ final class EmptyingFullDiskTest {
     private static void assertOnlyRemovalsAreTaken(RespSocket client) throws IOException {
         assertThat(client.ask("SET new 1")).matches(REFUSED);
         assertThat(client.ask("HSET hash d 4")).matches(REFUSED);
+        assertThat(client.ask("SET sloppy:new 1")).startsWith("-");
         for (String command : List.of(
                 "DEL a",
                 "UNLINK b",
                 "EXPIRE c 100",
                 "HDEL hash a",
                 "SREM set a",
+                "HDEL sloppy:hash a",
+                "DEL sloppy:a",
                 "ZREM zset a",
                 "XTRIM stream MAXLEN 0")) {
             assertThat(client.ask(command)).as(command).isEqualTo(":1");
         }
-        for (String command : List.of("GETDEL d", "LPOP list", "LTRIM list 0 1", "HEXPIRE hash 100 FIELDS 1 b")) {
+        for (String command : List.of(
+                "GETDEL d",
+                "LPOP list",
+                "BLPOP list 1",
+                "RPOP sloppy:list",
+                "DEL x y",
+                "LTRIM list 0 1",
+                "HEXPIRE hash 100 FIELDS 1 b")) {
             assertThat(client.ask(command)).as(command).doesNotStartWith("-");
         }
         assertThat(transaction(client, "DEL e", "SPOP set")).doesNotStartWith("-");
@@ -175,7 +189,7 @@ final class EmptyingFullDiskTest {
         fillDisks();
         cluster.close();
         takeAll(disks.getFirst().path());
-        cluster = LocalCluster.start(directory, 1, PATIENT);
+        cluster = LocalCluster.start(directory, 1, SETTINGS);
         RespSocket client = clients.open(cluster.port(0));
         assertOnlyRemovalsAreTaken(client);
         deleteMostKeys(client);
