@@ -82,6 +82,11 @@ public final class CompactionRunner {
             return walk(inputs, purgeOf(outside, horizon, discarded), shadows, outputs) < 0
                     ? Optional.empty()
                     : Optional.of(outputs.finish(task, inputs));
+        } catch (UncheckedIOException e) {
+            // Planning the outputs reads the inputs' indexes.
+            throw e.getCause();
+        } catch (OutOfMemoryError e) {
+            throw noMemory(e);
         }
     }
 
