@@ -1500,6 +1500,9 @@ final class Writes {
 
     private static String error(WriteOperation operation) {
         String why = operation.reason == null ? "" : ": " + operation.reason;
+        if (operation.needed > 0 && operation.replicas == 0) {
+            return "NOREPLICAS this key has no replicas yet" + why;
+        }
         String counts = operation.needed == 0 ? "it was not sent to its replicas in time" : operation.counts();
         // Even a write that no replica has accepted may appear later: a hint or this node's own store may have it.
         return "TIMEOUT the outcome of this write is unknown: " + counts + why;
