@@ -60,10 +60,8 @@ final class IgnoredLines {
      * named behind an option. Null if there is nothing of the kind.
      */
     static @Nullable String swallowed(Directive directive) {
-        if (directive.name().equalsIgnoreCase("loadmodule")) {
-            // A module has arguments of its own, such as TIMEOUT.
-            return null;
-        }
+        // A module has arguments of its own, such as TIMEOUT.
+        boolean isModule = directive.name().equalsIgnoreCase("loadmodule");
         List<String> values = directive.values();
         int end = directive.commentIndex() < 0 ? values.size() : directive.commentIndex();
         for (int i = 0; i < end; i++) {
@@ -71,7 +69,7 @@ final class IgnoredLines {
                     .toLowerCase(Locale.ROOT)
                     .replaceFirst("^-+", "")
                     .replaceFirst("=.*", "");
-            if (end > 1 && effectiveNames().anyMatch(word::equals) && !isShutdownFlag(directive, word)) {
+            if (!isModule && end > 1 && effectiveNames().anyMatch(word::equals) && !isShutdownFlag(directive, word)) {
                 return "'" + word + "' stands among its values, where it would be lost";
             }
             if (directive.isOption() && isConfigurationFile(directive, i)) {

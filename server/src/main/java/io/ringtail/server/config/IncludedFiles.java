@@ -24,6 +24,10 @@ final class IncludedFiles {
      */
     static List<Path> of(Path base, String pattern) {
         Path path = Path.of(pattern);
+        if (Files.isRegularFile(base.resolve(path))) {
+            // The name of a file is no pattern, whatever characters it has.
+            return List.of(base.resolve(path));
+        }
         Path root = path.getRoot();
         List<Path> found = List.of(root == null ? base : root);
         for (Path part : path) {

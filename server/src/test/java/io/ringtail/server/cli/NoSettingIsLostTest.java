@@ -111,7 +111,10 @@ class NoSettingIsLostTest {
         String file =
                 Files.writeString(dir.resolve("a.conf"), "requirepass x\n").toString();
         for (ServerArguments wrong : List.of(
-                arguments("--appendonly", "yes", file), arguments("--hz", "10", file), arguments("--save", file))) {
+                arguments("--appendonly", "yes", file),
+                arguments("--hz", "10", file),
+                arguments("--loadmodule", "x.so", file),
+                arguments("--save", file))) {
             assertThat(wrong.read(new Configuration()).problems())
                     .singleElement()
                     .asString()

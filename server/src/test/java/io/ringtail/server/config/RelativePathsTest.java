@@ -41,6 +41,12 @@ class RelativePathsTest {
     }
 
     @Test
+    void aFileWhoseNameLooksLikeAPatternIsRead(@TempDir Path dir) throws IOException {
+        read("include " + Files.writeString(dir.resolve("secret[1].conf"), "requirepass x\n") + "\n");
+        assertThat(configuration.text(Settings.REQUIREPASS)).isEqualTo("x");
+    }
+
+    @Test
     void patternWithoutAMatchIsSaid(@TempDir Path dir) {
         read("dir " + dir + "\ninclude absent/*.conf\n");
         assertThat(reader.problems()).isEmpty();
