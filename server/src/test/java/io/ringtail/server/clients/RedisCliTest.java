@@ -119,7 +119,7 @@ class RedisCliTest {
     void repliesAreShownAsJson() throws Exception {
         assertThat(ask("--json", "hello"))
                 .matches(
-                        "\\{\"server\":\"redis\",\"version\":\"7[.]2[.]\\d+\","
+                        "\\{\"server\":\"redis\",\"version\":\"7[.]4[.]\\d+\","
                             + "\"proto\":3,\"id\":\\d+,\"mode\":\"\\w+\","
                             + "\"role\":\"master\",\"modules\":\\[]}");
         assertThat(ask("--json", "set", "json", "v")).isEqualTo("\"OK\"");
