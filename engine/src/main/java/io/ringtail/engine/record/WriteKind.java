@@ -23,7 +23,7 @@ public enum WriteKind {
 
     /** The kind of a write that does both. */
     public WriteKind and(WriteKind other) {
-        return ordinal() <= other.ordinal() ? this : other;
+        return compareTo(other) <= 0 ? this : other;
     }
 
     public boolean adds() {

@@ -93,7 +93,7 @@ public final class Reporter implements AutoCloseable {
     private static Status.SlowCommand slow(SlowLog.Entry entry, String self) {
         String command = entry.arguments().stream()
                 .limit(SHOWN_ARGUMENTS)
-                .map(argument -> Shown.name(argument, false))
+                .map(Shown::loggedArgument)
                 .collect(Collectors.joining(" ", "", entry.arguments().size() > SHOWN_ARGUMENTS ? " ..." : ""));
         long secondsAgo = Math.max(0, System.currentTimeMillis() / 1000 - entry.unixSeconds());
         return new Status.SlowCommand(command, entry.durationMicros(), secondsAgo, entry.peer(), self);

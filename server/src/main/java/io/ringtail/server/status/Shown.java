@@ -1,5 +1,8 @@
 package io.ringtail.server.status;
 
+import io.ringtail.server.metrics.SlowLog;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -11,7 +14,8 @@ final class Shown {
     private Shown() {}
 
     /** Text without characters that steer a terminal or hide themselves: those become {@code \xNN}, byte by byte. */
-    static String name(byte[] bytes, boolean isCut) {
+    static String name(byte[] given, boolean isCut) {
+        byte[] bytes = isCut ? withoutCutCharacter(given) : given;
         String decoded = new String(bytes, StandardCharsets.UTF_8);
         boolean isUtf8 = Arrays.equals(decoded.getBytes(StandardCharsets.UTF_8), bytes);
         Charset charset = isUtf8 ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
@@ -24,6 +28,21 @@ final class Shown {
             }
         });
         return bytes.length == 0 ? "\"\"" : text + (isCut ? "..." : "");
+    }
+
+    /** Text that was cut inside a character is text up to that character. Other bytes stay as they are. */
+    private static byte[] withoutCutCharacter(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        boolean isText = !StandardCharsets.UTF_8.newDecoder()
+                .decode(in, CharBuffer.allocate(bytes.length), false)
+                .isError();
+        return isText ? Arrays.copyOf(bytes, in.position()) : bytes;
+    }
+
+    /** An argument in the slow log, which puts a remark behind the bytes that it keeps of a long one. */
+    static String loggedArgument(byte[] logged) {
+        boolean isCut = logged.length > SlowLog.MAX_ARGUMENT_BYTES;
+        return name(isCut ? Arrays.copyOf(logged, SlowLog.MAX_ARGUMENT_BYTES) : logged, isCut);
     }
 
     static String count(double count) {

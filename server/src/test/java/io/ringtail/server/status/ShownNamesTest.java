@@ -1,0 +1,32 @@
+package io.ringtail.server.status;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+class ShownNamesTest {
+    @Test
+    void lettersBeforeACutCharacterStayLetters() {
+        byte[] name = "ключ鍵".getBytes(UTF_8);
+        assertThat(Shown.name(Arrays.copyOf(name, 7), true)).isEqualTo("клю...");
+        assertThat(Shown.name(Arrays.copyOf(name, 10), true)).isEqualTo("ключ...");
+        assertThat(Shown.name(name, true)).isEqualTo("ключ鍵...");
+    }
+
+    @Test
+    void bytesThatAreNoTextAreAllShown() {
+        assertThat(Shown.name(new byte[] {'a', (byte) 0xd0}, false)).isEqualTo("a\\xd0");
+        assertThat(Shown.name(new byte[] {(byte) 0xff, (byte) 0xd0}, true)).isEqualTo("\\xff\\xd0...");
+    }
+
+    @Test
+    void anArgumentThatTheSlowLogHasCutStaysText() {
+        ByteArrayOutputStream logged = new ByteArrayOutputStream();
+        logged.write(("k" + "ю".repeat(100)).getBytes(UTF_8), 0, 128);
+        logged.writeBytes("... (73 more bytes)".getBytes(UTF_8));
+        assertThat(Shown.loggedArgument(logged.toByteArray())).isEqualTo("k" + "ю".repeat(63) + "...");
+    }
+}
