@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Transaction;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * A client that books numbered rounds on a thread of its own. Each round sets a string, reads it back, and then changes
@@ -21,21 +22,31 @@ final class Ledger implements AutoCloseable {
     /** Rounds go to so many accounts in turn, so that every node leads some of them. */
     private static final int ACCOUNTS = 32;
 
+    /** What the oldest node of the cluster can do. */
+    enum Program {
+        /** Has no lists. A node that stops cuts off the command that it is carrying out, whose outcome is unknown. */
+        WITHOUT_LEADERS,
+        WITH_LEADERS
+    }
+
     private final String name;
-    private final boolean withLists;
+    private final Program program;
     private final AtomicInteger rounds = new AtomicInteger();
     private final CompletableFuture<Void> work;
     private volatile boolean isStopping;
 
-    /** Takes the connection over. Lists can be left out for a program that has none. */
-    Ledger(String name, Jedis client, boolean withLists) {
+    /** The account whose transaction was cut off. It gets no more rounds, and is not checked. Negative for none. */
+    private volatile int doubtfulAccount = -1;
+
+    /** Takes the connection over. */
+    Ledger(String name, Jedis client, Program program) {
         this.name = name;
-        this.withLists = withLists;
+        this.program = program;
         work = CompletableFuture.runAsync(
                 () -> {
                     try (client) {
                         while (!isStopping) {
-                            book(client, rounds.get());
+                            bookUnlessDoubtful(client, rounds.get());
                             rounds.incrementAndGet();
                         }
                     }
@@ -45,6 +56,19 @@ final class Ledger implements AutoCloseable {
 
     private String key(int account, String kind) {
         return "{" + name + ":" + account + "}" + kind;
+    }
+
+    private void bookUnlessDoubtful(Jedis client, int round) {
+        try {
+            if (round % ACCOUNTS != doubtfulAccount) {
+                book(client, round);
+            }
+        } catch (JedisDataException e) {
+            if (program == Program.WITH_LEADERS || doubtfulAccount >= 0 || !e.getMessage().startsWith("TIMEOUT")) {
+                throw e;
+            }
+            doubtfulAccount = round % ACCOUNTS;
+        }
     }
 
     private void book(Jedis client, int round) {
@@ -58,7 +82,7 @@ final class Ledger implements AutoCloseable {
         Transaction transaction = client.multi();
         transaction.incr(key(account, "count"));
         transaction.sadd(key(account, "set"), entry);
-        if (withLists) {
+        if (program == Program.WITH_LEADERS) {
             transaction.rpush(key(account, "list"), entry);
             expected.add(count);
         }
@@ -80,13 +104,16 @@ final class Ledger implements AutoCloseable {
     /** Reads all accounts back, after {@link #close}. */
     void check(Jedis client) {
         for (int account = 0; account < ACCOUNTS; account++) {
+            if (account == doubtfulAccount) {
+                continue;
+            }
             List<String> entries = IntStream.iterate(account, round -> round < rounds(), round -> round + ACCOUNTS)
                     .mapToObj(Integer::toString)
                     .toList();
             assertThat(client.get(key(account, "last"))).isEqualTo(entries.getLast());
             assertThat(client.get(key(account, "count"))).isEqualTo(Integer.toString(entries.size()));
             assertThat(client.smembers(key(account, "set"))).containsExactlyInAnyOrderElementsOf(entries);
-            assertThat(client.lrange(key(account, "list"), 0, -1)).isEqualTo(withLists ? entries : List.of());
+            assertThat(client.lrange(key(account, "list"), 0, -1)).isEqualTo(program == Program.WITH_LEADERS ? entries : List.of());
         }
     }
 

@@ -26,7 +26,7 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * Upgrades a running cluster of a released program to this one, node by node and under load, as {@code
- * docs/upgrading.md} describes it. Clients of the other nodes get no error, and nothing is lost or done in half.
+ * docs/upgrading.md} describes it. Nothing is lost or done in half. Clients of the other nodes get no error, but for one {@code TIMEOUT} when a node of 0.1.0 stops.
  *
  * <p>{@code ./ringtail soak upgrade} builds the releases and runs this class. The suite has {@link RollingUpgradeTest}
  * instead, which needs no other program.
@@ -66,11 +66,11 @@ final class UpgradeSoak {
             servers[node] = ServerProcess.launchFrom(checkout, ports[node], data(node), options(node));
         }
         awaitWhole(NODES);
-        boolean hasLists = hasLists();
+        Ledger.Program released = hasLists() ? Ledger.Program.WITH_LEADERS : Ledger.Program.WITHOUT_LEADERS;
 
         for (int node = 0; node < NODES; node++) {
             int upgraded = node;
-            List<Ledger> load = startLoad(IntStream.range(0, NODES).filter(other -> other != upgraded), hasLists);
+            List<Ledger> load = startLoad(IntStream.range(0, NODES).filter(other -> other != upgraded), released);
             assertThat(servers[node].terminate()).isZero();
             goOn(load);
             startThisProgram(node);
@@ -79,7 +79,7 @@ final class UpgradeSoak {
         }
 
         await("what only this version can do").atMost(Patience.LIMIT).until(this::hasLists);
-        List<Ledger> load = startLoad(IntStream.range(0, NODES), true);
+        List<Ledger> load = startLoad(IntStream.range(0, NODES), Ledger.Program.WITH_LEADERS);
         startThisProgram(NODES);
         awaitWhole(NODES + 1);
         finish(load, "a new node joins");
@@ -91,10 +91,10 @@ final class UpgradeSoak {
         }
     }
 
-    private List<Ledger> startLoad(IntStream nodes, boolean withLists) {
+    private List<Ledger> startLoad(IntStream nodes, Ledger.Program program) {
         List<Ledger> load = new ArrayList<>();
         nodes.forEach(
-                node -> load.add(new Ledger("ledger" + (ledgers.size() + load.size()), connect(node), withLists)));
+                node -> load.add(new Ledger("ledger" + (ledgers.size() + load.size()), connect(node), program)));
         ledgers.addAll(load);
         goOn(load);
         return load;
