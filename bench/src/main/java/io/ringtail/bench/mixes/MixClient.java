@@ -26,7 +26,7 @@ final class MixClient implements Client {
     private final long totalWeight;
     private final Waiting waiting;
     private final Draws draws;
-    private final ErrorReplies errors;
+    private final ErrorTally errors;
     private final ByteBuffer out;
 
     /** Replies, and elements of arrays, whose first line has not come yet. */
@@ -37,7 +37,7 @@ final class MixClient implements Client {
 
     private long missing;
 
-    MixClient(List<Operation> operations, int pipeline, Waiting waiting, Draws draws, ErrorReplies errors) {
+    MixClient(List<Operation> operations, int pipeline, Waiting waiting, Draws draws, ErrorTally errors) {
         this.operations = operations.toArray(Operation[]::new);
         this.totalWeight = operations.stream().mapToLong(Operation::count).sum();
         this.waiting = waiting;

@@ -131,7 +131,7 @@ public final class MixesCommand implements Callable<Integer> {
 
     private void measure(Trial.Plan plan, Mix mix, Contestant contestant, Report report) {
         String title = mix.name() + ", " + contestant.name();
-        ErrorReplies errors = new ErrorReplies();
+        ErrorTally errors = new ErrorTally();
         Map<Integer, Map<Figure, Double>> measured = Map.of();
         try (SystemUnderTest system = contestant.starter().start()) {
             versions.put(contestant.name(), Info.of(system.servers().getFirst()).version());

@@ -47,10 +47,10 @@ final class Trial {
     private final Plan plan;
     private final Mix mix;
     private final SystemUnderTest system;
-    private final ErrorReplies errors;
+    private final ErrorTally errors;
     private final Draws draws = new Draws(1, System::currentTimeMillis);
 
-    Trial(Plan plan, Mix mix, SystemUnderTest system, ErrorReplies errors) {
+    Trial(Plan plan, Mix mix, SystemUnderTest system, ErrorTally errors) {
         this.plan = plan;
         this.mix = mix;
         this.system = system;

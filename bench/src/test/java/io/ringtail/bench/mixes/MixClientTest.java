@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class MixClientTest {
     private static final long SEED = 7;
 
-    private ErrorReplies errors = new ErrorReplies();
+    private ErrorTally errors = new ErrorTally();
 
     @Test
     void placeholdersExpand() {
@@ -67,7 +67,7 @@ class MixClientTest {
     void errorsAreCountedAtAnyDepthHoweverTheRepliesAreSplit() throws IOException {
         String replies = "*3|:1|-WRONGTYPE inner|*0|-ERR outer|$-1|$8|-ERR|no|".replace("|", "\r\n");
         for (int split = 0; split < replies.length(); split++) {
-            errors = new ErrorReplies();
+            errors = new ErrorTally();
             MixClient client = client("write 1 A; B", 2, Waiting.NEVER);
             client.next(2);
             ByteBuffer in = US_ASCII.encode(replies).limit(split);

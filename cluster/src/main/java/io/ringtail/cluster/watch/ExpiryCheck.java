@@ -54,7 +54,7 @@ final class ExpiryCheck {
             // Compaction may have removed the value since it expired.
             return record.isEmpty() || record.maxHlc() == due.writtenHlc() ? due.expectedKind() : null;
         }
-        Deadline found = Forecast.next(key, record, millis - 1);
+        Deadline found = ExpiryForecast.next(key, record, millis - 1);
         if (found.millis() != millis) {
             return due.expectedKind() == Kind.OTHER ? Kind.OTHER : null;
         }
@@ -67,7 +67,7 @@ final class ExpiryCheck {
 
     private @Nullable Kind ofField(Key key, Record field, long millis, long nowMillis) throws IOException {
         Key hash = owner(key);
-        boolean hasDeadline = Forecast.next(key, field, millis - 1).millis() == millis;
+        boolean hasDeadline = ExpiryForecast.next(key, field, millis - 1).millis() == millis;
         if (!hasDeadline || !readHash(hash, millis) || !header.hasMember(field, millis - 1)) {
             return null;
         }

@@ -138,7 +138,7 @@ public final class KeyWatch {
         }
         long nowMillis = clock.millis();
         // What repair brings may have expired long ago.
-        Deadline next = Forecast.next(key, written, nowMillis - LATE_MILLIS);
+        Deadline next = ExpiryForecast.next(key, written, nowMillis - LATE_MILLIS);
         if (key.hasSubkey() && next != Deadline.NEVER) {
             witnesses.put(Deadlines.copyOf(ExpiryCheck.owner(key)), next.key(), key.size());
         }
@@ -270,7 +270,7 @@ public final class KeyWatch {
         Key key = Deadlines.decode(due.key());
         Key owner = ExpiryCheck.owner(key);
         try {
-            Deadline next = Forecast.next(key, check.read(key, record), due.millis());
+            Deadline next = ExpiryForecast.next(key, check.read(key, record), due.millis());
             Expiry.Kind kind = isReported(owner, due.millis()) ? null : check.find(key, record, due, clock.millis());
             if (kind == null) {
                 boolean ignored = pass(due, next);
@@ -322,7 +322,7 @@ public final class KeyWatch {
             while (!isStopped && cursor.next()) {
                 Record record = cursor.record();
                 if (record.hasEnds() && Long.compareUnsigned(record.maxHlc(), throughHlc) <= 0) {
-                    addFrom(from, Forecast.next(cursor.key(), record, from.millis() - 1));
+                    addFrom(from, ExpiryForecast.next(cursor.key(), record, from.millis() - 1));
                 }
             }
         } catch (UncheckedIOException e) {

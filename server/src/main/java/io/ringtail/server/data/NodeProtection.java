@@ -3,7 +3,7 @@ package io.ringtail.server.data;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.server.loop.OffloadPool;
-import io.ringtail.server.peer.KnownMembers;
+import io.ringtail.server.peer.MemberKeys;
 import io.ringtail.server.peer.Protection;
 import io.ringtail.server.security.NodePasswords;
 import java.io.IOException;
@@ -12,9 +12,9 @@ import java.util.List;
 /** Gives the node port what it needs of the node's users and of its data directory. Safe for concurrent use. */
 record NodeProtection(NodePasswords ofUsers) implements Protection {
     /** Waits for the disk. */
-    static KnownMembers knownMembers(NodeFile file, OffloadPool pool) throws IOException {
+    static MemberKeys knownMembers(NodeFile file, OffloadPool pool) throws IOException {
         List<Member> stored = TopologyFile.othersBefore(file.files(), file.directory());
-        return KnownMembers.open(file, stored.stream().map(Member::id).toList(), pool::offer);
+        return MemberKeys.open(file, stored.stream().map(Member::id).toList(), pool::offer);
     }
 
     @Override

@@ -58,7 +58,7 @@ final class Destination {
     /** Returns false if the server has no such database. */
     static boolean select(RemoteServer server, int database) throws IOException {
         Reply reply = Retries.ask(server, request("SELECT", database));
-        boolean isBeyond = database > 0 && Outcome.of(reply) == Outcome.REJECTED;
+        boolean isBeyond = database > 0 && ReplyVerdict.of(reply) == ReplyVerdict.REJECTED;
         return !isBeyond && database < Key.MAX_DATABASES && Replies.text(reply).equals("OK");
     }
 
@@ -89,7 +89,7 @@ final class Destination {
     void sendAlone(long database, List<byte[]> request) throws IOException {
         Reply reply = ask(database, List.of(request)).getFirst();
         if (reply instanceof Reply.Failure failure) {
-            settle(new Repetition.Write(database, request, Outcome.of(reply), failure.text()));
+            settle(new Repetition.Write(database, request, ReplyVerdict.of(reply), failure.text()));
         }
     }
 
@@ -124,16 +124,16 @@ final class Destination {
             Reply reply = server.receive();
             if (reply instanceof Reply.Failure failure) {
                 // Without its SELECT, the writes that follow have gone to another database.
-                Outcome outcome = sent.selects ? Outcome.FATAL : Outcome.of(reply);
+                ReplyVerdict outcome = sent.selects ? ReplyVerdict.FATAL : ReplyVerdict.of(reply);
                 settle(new Repetition.Write(sent.database, sent.request, outcome, failure.text()));
             } else if (!sinceFailure.isEmpty() && !sent.selects) {
-                sinceFailure.add(new Repetition.Write(sent.database, sent.request, Outcome.DONE, ""));
+                sinceFailure.add(new Repetition.Write(sent.database, sent.request, ReplyVerdict.DONE, ""));
             }
         }
     }
 
     private void settle(Repetition.Write failed) throws IOException {
-        if (failed.outcome() == Outcome.FATAL) {
+        if (failed.outcome() == ReplyVerdict.FATAL) {
             throw new IOException(stoppedAt(failed));
         } else if (failed.outcome().mayPass() || !sinceFailure.isEmpty()) {
             sinceFailure.add(failed);

@@ -169,7 +169,7 @@ public final class Export {
         }
         // A value that is too large for the server's memory stays so, and must not end the export.
         Reply dumped = server.ask("DUMP", key);
-        for (Backoff backoff = new Backoff(server.endpoint()); Outcome.of(dumped).mayPass() && backoff.pause(); ) {
+        for (Backoff backoff = new Backoff(server.endpoint()); ReplyVerdict.of(dumped).mayPass() && backoff.pause(); ) {
             dumped = server.ask("DUMP", key);
         }
         if (!writeDumped(key, endMillis, dumped)) {

@@ -25,7 +25,7 @@ import java.util.Set;
  */
 final class Repetition {
     /** @param error the text of the reply; empty if the write is done */
-    record Write(long database, List<byte[]> request, Outcome outcome, String error) {}
+    record Write(long database, List<byte[]> request, ReplyVerdict outcome, String error) {}
 
     sealed interface Plan {}
 
@@ -64,7 +64,7 @@ final class Repetition {
         }
         List<Write> rejected = new ArrayList<>();
         for (int i = repeated.nextClearBit(0); i < writes.size(); i = repeated.nextClearBit(i + 1)) {
-            if (writes.get(i).outcome == Outcome.REJECTED) {
+            if (writes.get(i).outcome == ReplyVerdict.REJECTED) {
                 rejected.add(writes.get(i));
             }
         }

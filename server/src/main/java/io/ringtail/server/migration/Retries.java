@@ -43,7 +43,7 @@ final class Retries {
                 replies.set(index, server.receive());
             }
             open = IntStream.of(open)
-                    .filter(index -> Outcome.of(replies.get(index)).mayPass())
+                    .filter(index -> ReplyVerdict.of(replies.get(index)).mayPass())
                     .toArray();
             if (open.length == 0) {
                 return replies;

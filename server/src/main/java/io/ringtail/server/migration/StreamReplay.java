@@ -262,7 +262,7 @@ final class StreamReplay {
     /** A stream that was left out has no groups to ask for. Then this command is left out, too. */
     private Reply ask(Object... read) throws IOException {
         Reply reply = destination.ask(database, List.of(request(read))).getFirst();
-        if (reply instanceof Reply.Failure failure && Outcome.of(reply) == Outcome.REJECTED) {
+        if (reply instanceof Reply.Failure failure && ReplyVerdict.of(reply) == ReplyVerdict.REJECTED) {
             throw new CommandException(failure.text());
         }
         return reply;

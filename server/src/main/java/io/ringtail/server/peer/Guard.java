@@ -37,7 +37,7 @@ final class Guard {
     }
 
     private final Protection protection;
-    private final KnownMembers known;
+    private final MemberKeys known;
 
     /** The incarnations that nodes without a key have told when this node connected to them. */
     private final Map<Long, Long> incarnations = new ConcurrentHashMap<>();
@@ -45,7 +45,7 @@ final class Guard {
     /** Changed under the monitor. */
     private volatile Stage stage = Stage.JOINING;
 
-    Guard(Protection protection, KnownMembers known) {
+    Guard(Protection protection, MemberKeys known) {
         this.protection = protection;
         this.known = known;
     }
@@ -58,7 +58,7 @@ final class Guard {
         return protection.passwords();
     }
 
-    KnownMembers known() {
+    MemberKeys known() {
         return known;
     }
 

@@ -59,7 +59,7 @@ public final class PeerNetwork implements Links {
     private volatile IntSupplier oldestVersion = () -> Handshake.VERSION_MIN;
     private volatile VersionListener versionListener = (_, _, _) -> {};
     private volatile PeerSecrets secrets;
-    private volatile Guard guard = new Guard(Protection.NONE, KnownMembers.inMemory());
+    private volatile Guard guard = new Guard(Protection.NONE, MemberKeys.inMemory());
     private volatile @Nullable Tls tls;
 
     /** @param control the control loop's, made of {@code sockets} as all other loops are */
@@ -100,7 +100,7 @@ public final class PeerNetwork implements Links {
     }
 
     /** Before {@link #open}: what decides which nodes are let in. Without it, only a cluster secret does. */
-    public void protect(Protection protection, KnownMembers known) {
+    public void protect(Protection protection, MemberKeys known) {
         guard = new Guard(protection, known);
     }
 

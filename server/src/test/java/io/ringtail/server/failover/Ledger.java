@@ -64,7 +64,9 @@ final class Ledger implements AutoCloseable {
                 book(client, round);
             }
         } catch (JedisDataException e) {
-            if (program == Program.WITH_LEADERS || doubtfulAccount >= 0 || !e.getMessage().startsWith("TIMEOUT")) {
+            if (program == Program.WITH_LEADERS
+                    || doubtfulAccount >= 0
+                    || !e.getMessage().startsWith("TIMEOUT")) {
                 throw e;
             }
             doubtfulAccount = round % ACCOUNTS;
@@ -113,7 +115,8 @@ final class Ledger implements AutoCloseable {
             assertThat(client.get(key(account, "last"))).isEqualTo(entries.getLast());
             assertThat(client.get(key(account, "count"))).isEqualTo(Integer.toString(entries.size()));
             assertThat(client.smembers(key(account, "set"))).containsExactlyInAnyOrderElementsOf(entries);
-            assertThat(client.lrange(key(account, "list"), 0, -1)).isEqualTo(program == Program.WITH_LEADERS ? entries : List.of());
+            assertThat(client.lrange(key(account, "list"), 0, -1))
+                    .isEqualTo(program == Program.WITH_LEADERS ? entries : List.of());
         }
     }
 

@@ -26,7 +26,8 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * Upgrades a running cluster of a released program to this one, node by node and under load, as {@code
- * docs/upgrading.md} describes it. Nothing is lost or done in half. Clients of the other nodes get no error, but for one {@code TIMEOUT} when a node of 0.1.0 stops.
+ * docs/upgrading.md} describes it. Nothing is lost or done in half. Clients of the other nodes get no error, but for
+ * one {@code TIMEOUT} when a node of 0.1.0 stops.
  *
  * <p>{@code ./ringtail soak upgrade} builds the releases and runs this class. The suite has {@link RollingUpgradeTest}
  * instead, which needs no other program.
@@ -93,8 +94,7 @@ final class UpgradeSoak {
 
     private List<Ledger> startLoad(IntStream nodes, Ledger.Program program) {
         List<Ledger> load = new ArrayList<>();
-        nodes.forEach(
-                node -> load.add(new Ledger("ledger" + (ledgers.size() + load.size()), connect(node), program)));
+        nodes.forEach(node -> load.add(new Ledger("ledger" + (ledgers.size() + load.size()), connect(node), program)));
         ledgers.addAll(load);
         goOn(load);
         return load;

@@ -54,7 +54,7 @@ class GuardTest {
     /** It has a control loop only, so it makes one connection to each member. */
     private static PeerNode node(long id, String password, SmallFile file, Long... stored) throws IOException {
         PeerNode node = new PeerNode(PeerNode.impatient(id, 60_000, 60_000, 1 << 20), 0);
-        node.network.protect(new Password(password), KnownMembers.open(file, List.of(stored), _ -> true));
+        node.network.protect(new Password(password), MemberKeys.open(file, List.of(stored), _ -> true));
         node.network.clusterId(CLUSTER);
         return node;
     }

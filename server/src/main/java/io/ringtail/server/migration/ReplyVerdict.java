@@ -3,7 +3,7 @@ package io.ringtail.server.migration;
 import io.ringtail.protocol.client.Reply;
 
 /** What a reply of Ringtail says has become of a request: {@code docs/consistency.md}, under Errors. Pure. */
-enum Outcome {
+enum ReplyVerdict {
     DONE,
 
     /** Nothing was changed, and the same request on the same data will fail again. */
@@ -19,7 +19,7 @@ enum Outcome {
     FATAL;
 
     /** A client has only the text. Where the text does not say that nothing was changed, the outcome is unknown. */
-    static Outcome of(Reply reply) {
+    static ReplyVerdict of(Reply reply) {
         if (!(reply instanceof Reply.Failure failure)) {
             return DONE;
         }

@@ -9,8 +9,8 @@ import io.ringtail.engine.record.ShownElements;
 import java.util.List;
 
 /** Says what will expire of one record, unless it is written again. Pure. */
-final class Forecast {
-    private Forecast() {}
+final class ExpiryForecast {
+    private ExpiryForecast() {}
 
     /** The first moment after another at which a reader sees less of a record. */
     static Deadline next(Key key, Record record, long afterMillis) {

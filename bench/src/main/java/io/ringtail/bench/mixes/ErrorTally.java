@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Counts the error replies to all clients of a load, and keeps the text of the first. Confined to one thread. */
-final class ErrorReplies {
+final class ErrorTally {
     private long count;
     private String first = "";
 

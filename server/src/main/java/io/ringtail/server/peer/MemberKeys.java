@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * <p>Safe for concurrent use. Changes are guarded by the monitor, and written by another thread soon after. A change
  * that a crash loses costs little: the member then has to prove a password once more.
  */
-public final class KnownMembers {
-    private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
+public final class MemberKeys {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberKeys.class);
 
     private sealed interface Entry {}
 
@@ -40,15 +40,15 @@ public final class KnownMembers {
 
     private Set<Long> members = Set.of();
 
-    private KnownMembers(SmallFile file, Predicate<Runnable> offload, NodeKey ownKey) {
+    private MemberKeys(SmallFile file, Predicate<Runnable> offload, NodeKey ownKey) {
         this.file = file;
         this.offload = offload;
         this.ownKey = ownKey;
     }
 
     /** With a new key, and without a file. */
-    static KnownMembers inMemory() {
-        return new KnownMembers(SmallFile.NONE, _ -> true, NodeKey.random());
+    static MemberKeys inMemory() {
+        return new MemberKeys(SmallFile.NONE, _ -> true, NodeKey.random());
     }
 
     /**
@@ -57,16 +57,16 @@ public final class KnownMembers {
      * @param storedMembers the others in the stored topology. Without a file they are from before there were keys
      * @param offload runs a task that waits for the disk; false if it has no room for it
      */
-    public static KnownMembers open(SmallFile file, Collection<Long> storedMembers, Predicate<Runnable> offload)
+    public static MemberKeys open(SmallFile file, Collection<Long> storedMembers, Predicate<Runnable> offload)
             throws IOException {
         ByteBuffer in = ByteBuffer.wrap(file.read());
         if (!in.hasRemaining()) {
-            KnownMembers known = new KnownMembers(file, offload, NodeKey.random());
+            MemberKeys known = new MemberKeys(file, offload, NodeKey.random());
             storedMembers.forEach(id -> known.entries.put(id, new Keyless()));
             return known;
         }
         try {
-            KnownMembers known = new KnownMembers(file, offload, NodeKey.read(in));
+            MemberKeys known = new MemberKeys(file, offload, NodeKey.read(in));
             while (in.hasRemaining()) {
                 known.entries.put(in.getLong(), in.get() == 0 ? new Keyless() : new Keyed(NodeKey.Public.read(in)));
             }
