@@ -386,12 +386,29 @@
         </plugins>
       </build>
     </profile>
-    <!-- ./ringtail test with the option quick: all but the tests that checks/slow-tests.txt names. -->
+    <!-- ./ringtail test with the option quick: all but the tests that checks/slow-tests.txt names, and no checks of the source. -->
     <profile>
       <id>quick</id>
       <properties>
         <surefire.excludesFile>${project.basedir}/../checks/slow-tests.txt</surefire.excludesFile>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution><id>default-compile</id><configuration><compilerArgs combine.self="override"/></configuration></execution>
+              <execution><id>default-testCompile</id><configuration><compilerArgs combine.self="override"/></configuration></execution>
+            </executions>
+            <configuration>
+              <fork>false</fork>
+              <showWarnings>false</showWarnings>
+              <compilerArgs combine.self="override"/>
+              <annotationProcessorPaths combine.self="override"/>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- ./ringtail builds with this profile what it is to run: without tests, without checks of the source, and without the downloads that only these need. -->
     <profile>
