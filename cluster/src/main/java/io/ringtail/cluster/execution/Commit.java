@@ -33,7 +33,9 @@ public interface Commit extends ChangeSink {
 
     /** Whether all nodes can read a header that holds elements. Throws when they cannot read the type at all. */
     default boolean mayHoldElements(CollectionType type) {
-        if (type.isTree() && ProtocolVersion.NEWEST < ProtocolVersion.TREES) {
+        // A single node stores sets and hashes at any version.
+        int least = ProtocolVersion.leastFor(type);
+        if (least > ProtocolVersion.ELEMENTS && ProtocolVersion.NEWEST < least) {
             throw new QuorumException("ERR a " + type.title() + " cannot be written: this node is held to version "
                     + ProtocolVersion.NEWEST + " of the node protocol");
         }

@@ -299,9 +299,7 @@ public final class Execution implements AutoCloseable {
 
     /** Throws unless all nodes can read collections of a type. Only on an event loop of a cluster. */
     public void checkVersion(CollectionType type) {
-        int version = type.isTree() ? ProtocolVersion.TREES
-                : type == CollectionType.SET ? ProtocolVersion.SIBLINGS : ProtocolVersion.ELEMENTS;
-        switch (Objects.requireNonNull(peers).versions().reach(version)) {
+        switch (Objects.requireNonNull(peers).versions().reach(ProtocolVersion.leastFor(type))) {
             case Verdict.Reached _ -> {}
             case Verdict.TooOld(String reason) ->
                     throw new QuorumException("ERR a " + type.title() + " cannot be written: " + reason);

@@ -1,5 +1,7 @@
 package io.ringtail.cluster.message;
 
+import io.ringtail.engine.record.CollectionType;
+
 /**
  * The versions of the protocol between nodes that this program speaks. Two nodes speak the newest that both do; what a
  * version has that the one before it has not is listed in {@code docs/formats/node-protocol.md}. A node of version n
@@ -59,6 +61,15 @@ public final class ProtocolVersion {
     public static final int NEWEST = newest(Integer.getInteger(PROPERTY, LATEST));
 
     private ProtocolVersion() {}
+
+    /** The oldest version that knows a type. No collection of the type is written until all nodes speak it. */
+    public static int leastFor(CollectionType type) {
+        return switch (type) {
+            case SET -> SIBLINGS;
+            case HASH -> ELEMENTS;
+            case LIST, SORTED_SET, STREAM -> TREES;
+        };
+    }
 
     private static int newest(int asked) {
         if (asked < OLDEST || asked > LATEST) {

@@ -2,24 +2,33 @@ package io.ringtail.engine.record;
 
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of collections. A new kind is a constant here and a family of commands. */
+/**
+ * The kinds of collections, and how each is stored. Higher layers describe them in switches without a default, so the
+ * compiler asks for what a new kind lacks.
+ */
 public enum CollectionType {
-    SET(Record.TYPE_SET, "set", false),
-    HASH(2, "hash", true),
-    LIST(3, "list", true),
-    SORTED_SET(4, "zset", true),
-    STREAM(5, "stream", true);
+    SET(Record.TYPE_SET, "set", Form.NAMES),
+    HASH(2, "hash", Form.NAMES_WITH_VALUES),
+    LIST(3, "list", Form.TREE),
+    SORTED_SET(4, "zset", Form.TREE),
+    STREAM(5, "stream", Form.TREE);
+
+    private enum Form {
+        NAMES,
+        NAMES_WITH_VALUES,
+        TREE
+    }
 
     private static final CollectionType[] ALL = values();
 
     private final int id;
     private final String title;
-    private final boolean hasValues;
+    private final Form form;
 
-    CollectionType(int id, String title, boolean hasValues) {
+    CollectionType(int id, String title, Form form) {
         this.id = id;
         this.title = title;
-        this.hasValues = hasValues;
+        this.form = form;
     }
 
     /** What records and the keys of elements say; never changes. */
@@ -34,12 +43,12 @@ public enum CollectionType {
 
     /** Whether an element has a value beside its name. */
     public boolean hasValues() {
-        return hasValues;
+        return form != Form.NAMES;
     }
 
     /** Whether it is stored as a tree: the header holds the root as its one element, and the members are pages. */
     public boolean isTree() {
-        return id >= LIST.id;
+        return form == Form.TREE;
     }
 
     /** The type of an id; null for one of a later version. */
