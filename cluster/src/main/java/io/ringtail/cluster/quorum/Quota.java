@@ -28,7 +28,8 @@ final class Quota {
      */
     static void checkHasReplicas(String what, Ring ring, Requirement requirement) {
         if (requirement.replicas() == 0 && !requirement.isAnywhere()) {
-            throw new QuorumException("NOREPLICAS the key has no replicas in data center '" + ring.datacenters().name(requirement.datacenter(0))
+            throw new QuorumException.NoReplicas("the key has no replicas in data center '"
+                    + ring.datacenters().name(requirement.datacenter(0))
                     + "', where this node is: a LOCAL_ level cannot be met here, to " + what);
         }
     }

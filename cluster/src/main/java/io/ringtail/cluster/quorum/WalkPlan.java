@@ -1,5 +1,6 @@
 package io.ringtail.cluster.quorum;
 
+import io.ringtail.cluster.quorum.QuorumException.NoReplicas;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;
@@ -94,14 +95,14 @@ final class WalkPlan {
     /**
      * @param selfId who asks: what is near is where it is
      * @param throughToken where the stretch ends at the latest
-     * @throws QuorumException when too few replicas of the first partition can be reached
+     * @throws NoReplicas when too few replicas of the first partition can be reached
      */
     static Stretch of(
             Ring ring, long selfId, long fromToken, long throughToken, @Nullable ConsistencyLevel level, Candidates candidates) {
         WalkPlan plan = new WalkPlan(ring, selfId, level, candidates);
         int first = ring.topology().partitionOf(fromToken);
         int last = ring.topology().partitionOf(throughToken);
-        QuorumException failure = plan.extend(first);
+        NoReplicas failure = plan.extend(first);
         if (failure != null) {
             throw failure;
         }
@@ -119,9 +120,9 @@ final class WalkPlan {
     }
 
     /** Adds members until they are enough for a partition; why they cannot be, else null. */
-    private @Nullable QuorumException extend(int partition) {
+    private @Nullable NoReplicas extend(int partition) {
         for (int i = 0; i < fewestReplicasFirst.size(); i++) {
-            QuorumException failure = extend(partition, fewestReplicasFirst.get(i));
+            NoReplicas failure = extend(partition, fewestReplicasFirst.get(i));
             if (failure != null) {
                 return failure;
             }
@@ -129,7 +130,7 @@ final class WalkPlan {
         return null;
     }
 
-    private @Nullable QuorumException extend(int partition, Keyspace keyspace) {
+    private @Nullable NoReplicas extend(int partition, Keyspace keyspace) {
         ReplicaSet replicaSet = ring.replicasOf(keyspace, partition);
         int[] preference = replicaSet.preference();
         Requirement requirement = Quota.of(ring, replicaSet, level == null ? keyspace.readLevel() : level, selfId);
@@ -159,7 +160,7 @@ final class WalkPlan {
             } else {
                 Quota.checkReachable("walk the keys", ring, requirement, counts);
             }
-        } catch (QuorumException e) {
+        } catch (NoReplicas e) {
             return e;
         }
         for (int part = 0; part < parts; part++) {

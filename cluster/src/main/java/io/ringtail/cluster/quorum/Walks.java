@@ -125,8 +125,8 @@ final class Walks {
             WalkPlan.Stretch planned;
             try {
                 planned = WalkPlan.of(ringView.ring(), selfId, fromToken, throughToken, level, this);
-            } catch (QuorumException e) {
-                end(null, failure(String.valueOf(e.getMessage())));
+            } catch (QuorumException.NoReplicas e) {
+                end(null, (timedOut ? e.asTimeout() : e.getMessage()) + (reason == null ? "" : ": " + reason));
                 return;
             }
             stretch = planned;
@@ -155,12 +155,6 @@ final class Walks {
             if (now == round) {
                 lookWhetherDone();
             }
-        }
-
-        private String failure(String message) {
-            String why = reason == null ? "" : ": " + reason;
-            String text = message + why;
-            return timedOut && text.startsWith("NOREPLICAS ") ? "TIMEOUT " + text.substring("NOREPLICAS ".length()) : text;
         }
 
         private void ask(long memberId, long epoch, ReplicaScan.Request request) {
