@@ -75,6 +75,9 @@ final class Changes {
     private long borrowedBytes;
     private long keptBytes;
     private long keptBorrowedBytes;
+    private int jobStart;
+    private long jobStartBytes;
+    private long jobStartBorrowedBytes;
 
     int count() {
         return count;
@@ -260,7 +263,8 @@ final class Changes {
             Change change = changes.get(kept);
             change.isLast = kept == count - 1;
             Change before = change.kind == Kind.WHOLE_RECORD ? change.beneath : null;
-            if (before != null && before.kind == Kind.WHOLE_RECORD && before.beneath != null && before.isLast) {
+            if (before != null && before.kind == Kind.WHOLE_RECORD && before.beneath != null && before.isLast
+                    && before.index >= jobStart) {
                 before.kind = Kind.SUPERSEDED;
                 before.encoded = NONE;
                 bytes -= before.size;
@@ -268,6 +272,22 @@ final class Changes {
         }
         keptBytes = bytes;
         keptBorrowedBytes = borrowedBytes;
+    }
+
+    /** Puts the changes so far out of the reach of {@link #rollBackJob}. */
+    void keepJob() {
+        keep();
+        jobStart = count;
+        jobStartBytes = bytes;
+        jobStartBorrowedBytes = borrowedBytes;
+    }
+
+    /** Drops the changes since the last {@link #keepJob}. */
+    void rollBackJob() {
+        kept = jobStart;
+        keptBytes = jobStartBytes;
+        keptBorrowedBytes = jobStartBorrowedBytes;
+        rollBack();
     }
 
     /** Drops the changes since the last {@link #keep}. */
@@ -353,6 +373,9 @@ final class Changes {
             borrowedBytes = 0;
             keptBytes = 0;
             keptBorrowedBytes = 0;
+            jobStart = 0;
+            jobStartBytes = 0;
+            jobStartBorrowedBytes = 0;
         }
     }
 

@@ -228,6 +228,21 @@ public final class Execution implements AutoCloseable {
         overlay.changes.rollBack();
     }
 
+    /** One job of a group has ended well: neither {@link #rollBackJob} nor {@link #rollBack} goes back further. */
+    public void keepJob() {
+        overlay.changes.keepJob();
+    }
+
+    /** One job of a group has failed: all that it has staged is dropped, also what {@link #keep} has kept. */
+    public void rollBackJob() {
+        overlay.changes.rollBackJob();
+    }
+
+    /** About how many bytes the staged changes take in a message. */
+    public long stagedBytes() {
+        return overlay.changes.encodedBytes();
+    }
+
     /** Commits the staged changes as one. They are visible at once, and durable with the {@linkplain #endTurn turn}. */
     public void commit() {
         if (!isDistributed || led == null || !led.commit(overlay)) {
