@@ -21,6 +21,7 @@ public interface NodeFactory {
      * @param topologies told of each topology that comes into force at the node
      * @param mending how replicas that missed something come to have it
      * @param flaws planted
+     * @param program its version and settings
      */
     record Setup(
             SimulatedMachine machine,
@@ -30,7 +31,8 @@ public interface NodeFactory {
             List<Keyspace> keyspaces,
             TopologyListener topologies,
             Mending mending,
-            Set<Flaw> flaws) {}
+            Set<Flaw> flaws,
+            Program program) {}
 
     /** Told of what comes into force. */
     @FunctionalInterface

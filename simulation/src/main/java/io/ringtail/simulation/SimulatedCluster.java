@@ -43,6 +43,7 @@ final class SimulatedCluster {
     private final List<Integer> leastMembers;
     private final int dataLoops;
     private final Mending mending;
+    private final Deployment deployment;
     private final List<List<String>> contacts = new ArrayList<>();
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<Runnable> crashListeners = new ArrayList<>();
@@ -64,7 +65,9 @@ final class SimulatedCluster {
             List<Keyspace> keyspaces,
             List<Integer> leastMembers,
             int dataLoops,
-            Mending mending) {
+            Mending mending,
+            Deployment deployment) {
+        this.deployment = deployment;
         this.world = world;
         this.random = world.newRandom();
         this.factory = factory;
@@ -189,7 +192,8 @@ final class SimulatedCluster {
                 keyspaces,
                 (epoch, fingerprint) -> adopted(machine, epoch, fingerprint),
                 mending,
-                options.flaws());
+                options.flaws(),
+                deployment.programOf(machine.index()));
     }
 
     /** One or two of the nodes that start before: so some join by one member and some by another. */
@@ -402,6 +406,7 @@ final class SimulatedCluster {
             return;
         }
         machine.switchOn();
+        deployment.maybeUpgrade(machine.index());
         try {
             SimulatedNode next = factory.create(setup(machine));
             nodes.set(machine.index(), next);

@@ -3,6 +3,7 @@ package io.ringtail.simulation;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.simulation.check.BoundsKept;
 import io.ringtail.simulation.check.Convergence;
 import io.ringtail.simulation.check.EveryIncrementCounts;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -87,8 +89,9 @@ public final class Simulation {
         this.skewMaxMillis = clocksAgree ? 0 : 1 + random.nextLong(SKEW_MAX_MILLIS);
         this.workload = new Workload(random, nodes, datacenters(seed), (seed & 16) == 0, seed % 5 < 2);
         this.hasDatacenters = datacenters(seed) != Workload.Datacenters.NONE;
-        this.cluster = new SimulatedCluster(
-                world, factory, options, workload.keyspaces(), workload.leastMembers(), 1 + random.nextInt(2), mending(seed));
+        Deployment deployment = Deployment.draw(new SplittableRandom(seed), nodes, SyncPolicy.ALWAYS);
+        this.cluster = new SimulatedCluster(world, factory, options, workload.keyspaces(), workload.leastMembers(),
+                1 + random.nextInt(2), mending(seed), deployment);
     }
 
     /** The kinds that there can be in this run. */

@@ -100,7 +100,7 @@ class LeaderRulesTest {
             stage.cut(A, C, false);
             String first = stage.ask(B, "GET " + keys.get(0));
             stage.cut(B, C, true);
-            stage.pass(300);
+            stage.pass(450);
             return first + " " + stage.insist(C, "GET " + keys.get(1));
         });
     }

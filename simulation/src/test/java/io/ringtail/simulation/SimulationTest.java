@@ -75,7 +75,8 @@ class SimulationTest {
                         setup.keyspaces(),
                         setup.topologies(),
                         setup.mending(),
-                        Set.of(Flaw.MERGE_BY_ARRIVAL)));
+                        Set.of(Flaw.MERGE_BY_ARRIVAL),
+                        setup.program()));
         int code = new CommandLine(new SimulationCommand(() -> flawed))
                 .setOut(new PrintWriter(output))
                 .execute("--seed", "21", "--minutes", "0.5", "--nodes", "4");

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import io.ringtail.simulation.world.SimulatedWorld;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -25,6 +29,7 @@ final class Stage implements AutoCloseable {
 
     private final SimulatedWorld world = new SimulatedWorld(1);
     private final SimulatedCluster cluster;
+    private final Deployment deployment;
     private int clients;
 
     Stage(Set<Flaw> flaws) {
@@ -32,9 +37,15 @@ final class Stage implements AutoCloseable {
     }
 
     Stage(Set<Flaw> flaws, int nodes) {
+        this(flaws, Collections.nCopies(nodes, ProtocolVersion.NEWEST));
+    }
+
+    /** @param versions of the node protocol, one for each node */
+    Stage(Set<Flaw> flaws, List<Integer> versions) {
+        deployment = new Deployment(new SplittableRandom(1), SyncPolicy.ALWAYS, versions);
         cluster = new SimulatedCluster(world, new RunningNodeFactory(), SimulationOptions.DEFAULT.withFlaws(flaws),
-                List.of(Keyspace.DEFAULT), List.of(), 1, Mending.HINTS);
-        cluster.start(nodes, 0);
+                List.of(Keyspace.DEFAULT), List.of(), 1, Mending.HINTS, deployment);
+        cluster.start(versions.size(), 0);
         pass(3000);
     }
 
@@ -100,6 +111,13 @@ final class Stage implements AutoCloseable {
 
     void crash(int node, long millis) {
         cluster.suffer(new Fault(world.nowNanos(), Fault.Kind.CRASH, node, node, millis * MILLI, 0));
+    }
+
+    /** Starts the node again, with the newest program. */
+    void upgrade(int node) {
+        deployment.upgrade(node);
+        crash(node, 10);
+        pass(3000);
     }
 
     /** Writes large values until the node has noticed. */

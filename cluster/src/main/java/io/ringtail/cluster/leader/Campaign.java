@@ -194,7 +194,7 @@ final class Campaign {
 
     /** A member that has not been reached yet does not count as old: it may be down for good. */
     private boolean areAllNew() {
-        return ProtocolVersion.NEWEST >= ProtocolVersion.LEADERS && !node.has(Flaw.NO_LEADERS)
+        return node.protocolVersion >= ProtocolVersion.LEADERS && !node.has(Flaw.NO_LEADERS)
                 && node.ringView.ring().topology().members().stream()
                         .mapToInt(member -> at.calls.version(member.id()))
                         .allMatch(version -> version == 0 || version >= ProtocolVersion.LEADERS);

@@ -38,6 +38,7 @@ public final class Leadership {
     final NodeClock clock;
     final QuorumOptions options;
     final EntryLog log;
+    final int protocolVersion;
     final List<Leaders> loops = new CopyOnWriteArrayList<>();
 
     /** Grows with each proposal that is held or applied, and is odd while one is applied. */
@@ -67,8 +68,14 @@ public final class Leadership {
     private volatile @Nullable Shards shards;
     private volatile @Nullable CurrentKeys currentKeys;
 
-    /** @param randomId where the ids of this node's proposals begin */
-    public Leadership(Store store, RingView ringView, NodeClock clock, QuorumOptions options, long randomId) {
+    /**
+     * @param protocolVersion the newest that this node speaks
+     * @param randomId where the ids of this node's proposals begin
+     */
+    public Leadership(
+            Store store, RingView ringView, NodeClock clock, QuorumOptions options, int protocolVersion,
+            long randomId) {
+        this.protocolVersion = protocolVersion;
         this.selfId = store.nodeId();
         this.actor = store.actor();
         this.store = store;
@@ -85,7 +92,7 @@ public final class Leadership {
     public void start(BooleanSupplier isMember) {
         Leaders first = loops.getFirst();
         Campaign begun = new Campaign(first, isMember);
-        isActive = ProtocolVersion.NEWEST >= ProtocolVersion.LEADERS && !has(Flaw.NO_LEADERS);
+        isActive = protocolVersion >= ProtocolVersion.LEADERS && !has(Flaw.NO_LEADERS);
         campaign = begun;
         first.loop.execute(begun::tick);
     }

@@ -60,8 +60,9 @@ final class Admission {
     }
 
     private @Nullable String objection(ReplyPath from, JoinMessage message, Topology topology) {
-        if (message.protocolVersion() < ProtocolVersion.OLDEST || message.protocolVersion() > ProtocolVersion.NEWEST) {
-            return "protocol version " + message.protocolVersion() + ", this cluster speaks " + ProtocolVersion.OLDEST + " to " + ProtocolVersion.NEWEST;
+        if (message.protocolVersion() < ProtocolVersion.OLDEST || message.protocolVersion() > versions.newest()) {
+            return "protocol version " + message.protocolVersion() + ", this cluster speaks " + ProtocolVersion.OLDEST
+                    + " to " + versions.newest();
         }
         int oldest = Math.max(versions.reached(), TopologyCodec.versionOf(topology));
         if (from.version() < oldest) {

@@ -14,11 +14,21 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class ClusterVersion {
     private final AtomicInteger reached = new AtomicInteger(ProtocolVersion.OLDEST);
+    private final int newest;
     private final Runnable raised;
 
-    /** @param raised called by the thread that has raised the version */
-    public ClusterVersion(Runnable raised) {
+    /**
+     * @param newest the newest version that this node speaks
+     * @param raised called by the thread that has raised the version
+     */
+    public ClusterVersion(int newest, Runnable raised) {
+        this.newest = newest;
         this.raised = raised;
+    }
+
+    /** The newest version that this node speaks. */
+    public int newest() {
+        return newest;
     }
 
     public int reached() {
@@ -34,6 +44,6 @@ public final class ClusterVersion {
 
     /** This node is the only member. Whatever data it holds, this program may have written. */
     public void ofOnlyMember(boolean holdsData) {
-        reached.set(holdsData ? ProtocolVersion.NEWEST : ProtocolVersion.OLDEST);
+        reached.set(holdsData ? newest : ProtocolVersion.OLDEST);
     }
 }

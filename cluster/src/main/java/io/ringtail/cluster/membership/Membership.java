@@ -3,7 +3,6 @@ package io.ringtail.cluster.membership;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.register.TopologyAcceptor;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.register.TopologyProposer;
@@ -188,9 +187,9 @@ public final class Membership {
     /** False, and the node is refused, if its cluster has gone beyond what this program speaks. */
     private boolean takesUpVersion(Topology topology) {
         int version = listener.rememberedVersion(topology);
-        if (version > ProtocolVersion.NEWEST) {
+        if (version > surroundings.versions().newest()) {
             isStopped = true;
-            listener.refused(Admission.tooOld(version, ProtocolVersion.NEWEST));
+            listener.refused(Admission.tooOld(version, surroundings.versions().newest()));
             return false;
         }
         surroundings.versions().remember(version);

@@ -1,6 +1,5 @@
 package io.ringtail.cluster.membership;
 
-import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.VersionGate.Verdict;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
@@ -38,6 +37,11 @@ public final class SpokenVersions {
         return cluster.reached();
     }
 
+    /** The newest version that this node speaks. */
+    public int newest() {
+        return cluster.newest();
+    }
+
     /** The cluster had reached a version before this node was started. */
     void remember(int version) {
         cluster.raise(version);
@@ -45,7 +49,7 @@ public final class SpokenVersions {
 
     /** The newest version that all members are known to speak, whether they are up or down; 0 if one is unknown. */
     public int spokenByAll(Topology topology) {
-        int version = ProtocolVersion.NEWEST;
+        int version = newest();
         for (Member member : topology.members()) {
             version = Math.min(version, versionOf(member));
         }
@@ -99,8 +103,8 @@ public final class SpokenVersions {
     }
 
     private Verdict askMembersThatAreUp(Topology topology, int needed) {
-        if (needed > ProtocolVersion.NEWEST) {
-            return new Verdict.TooOld(needs(needed) + "this node speaks " + ProtocolVersion.NEWEST);
+        if (needed > newest()) {
+            return new Verdict.TooOld(needs(needed) + "this node speaks " + newest());
         }
         Verdict verdict = Verdict.REACHED;
         for (Member member : topology.members()) {
@@ -118,7 +122,7 @@ public final class SpokenVersions {
     }
 
     private int versionOf(Member member) {
-        return member.id() == self ? ProtocolVersion.NEWEST : spokenBy.applyAsInt(member.id());
+        return member.id() == self ? newest() : spokenBy.applyAsInt(member.id());
     }
 
     private static String needs(int version) {

@@ -57,6 +57,9 @@ public final class ProtocolVersion {
     /**
      * The newest that this process speaks: {@link #LATEST}, unless {@code -Dringtail.protocol.version} holds it to an
      * older one, to have a node of the version before beside newer ones, or to keep a way back.
+     *
+     * <p>A server gives this to its node as an option. The nodes of a simulation differ, so code that runs in a node
+     * asks the node or the link for its version.
      */
     public static final int NEWEST = newest(Integer.getInteger(PROPERTY, LATEST));
 

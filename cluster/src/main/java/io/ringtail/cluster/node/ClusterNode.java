@@ -22,7 +22,6 @@ import io.ringtail.cluster.membership.Surroundings;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
-import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.cluster.replica.NodeClock;
@@ -161,7 +160,8 @@ public final class ClusterNode implements RingView {
                 options.heldElementsMax());
         none = Ring.of(Topology.alone(
                 1, "none", new Member(selfId, "none", 1, 1, 1, ""), 1, List.of(Keyspace.DEFAULT)));
-        leadership = new Leadership(store, this, clock, options.quorums(), place.random().nextLong());
+        leadership = new Leadership(
+                store, this, clock, options.quorums(), options.protocolVersion(), place.random().nextLong());
         calls = new Calls(place.transport(), place.loop());
         times = new SettledTimes(options.maxDriftMillis(), options.flaws());
         gossiper = new Gossiper(
@@ -182,7 +182,8 @@ public final class ClusterNode implements RingView {
                 ClusterNode.this.heardOfEpoch(memberId, epoch);
             }
         });
-        clusterVersion = new ClusterVersion(() -> place.loop().execute(this::followVersions));
+        clusterVersion = new ClusterVersion(
+                options.protocolVersion(), () -> place.loop().execute(this::followVersions));
         versions = spokenVersions(calls);
         place.hints().ageOnlyWhile(() -> clock.refusal() == null);
         hintDelivery = new HintDelivery(
@@ -346,7 +347,7 @@ public final class ClusterNode implements RingView {
             toldVersion = 0;
             return;
         }
-        if (clusterVersion.reached() < ProtocolVersion.NEWEST) {
+        if (clusterVersion.reached() < options.protocolVersion()) {
             versions.follow(topology);
         }
         int reached = clusterVersion.reached();

@@ -12,6 +12,7 @@ import java.util.Set;
  * @param maxDriftMillis how far ahead of this node's clock others may be
  * @param streamBytesPerSecond {@code stream-rate}: handed over to new replicas, to all together
  * @param heldElementsMax of a collection that is one record
+ * @param protocolVersion the newest version of the node protocol that this node speaks
  */
 public record NodeOptions(
         QuorumOptions quorums,
@@ -19,7 +20,8 @@ public record NodeOptions(
         RepairOptions repair,
         long maxDriftMillis,
         long streamBytesPerSecond,
-        int heldElementsMax) {
+        int heldElementsMax,
+        int protocolVersion) {
     public static final long DEFAULT_STREAM_BYTES_PER_SECOND = 50L << 20;
     public static final int DEFAULT_HELD_ELEMENTS_MAX = 128;
 

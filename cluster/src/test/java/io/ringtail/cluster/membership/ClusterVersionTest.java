@@ -5,6 +5,7 @@ import static io.ringtail.cluster.message.ProtocolVersion.OLDEST;
 import static io.ringtail.cluster.message.ProtocolVersion.TREES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.VersionGate.Verdict;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
@@ -24,7 +25,7 @@ class ClusterVersionTest {
 
     private final Map<Long, Integer> spoken = new HashMap<>();
     private final Set<Long> down = new HashSet<>();
-    private final ClusterVersion cluster = new ClusterVersion(() -> {});
+    private final ClusterVersion cluster = new ClusterVersion(ProtocolVersion.NEWEST, () -> {});
     private final SpokenVersions versions =
             new SpokenVersions(1, cluster, down::contains, id -> spoken.getOrDefault(id, 0));
 

@@ -4,6 +4,7 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
@@ -153,7 +154,8 @@ final class SimulatedNodes {
             Membership started = new Membership(
                     settings,
                     new Surroundings(this, calls, this, () -> !hasData, random,
-                            new SpokenVersions(id, new ClusterVersion(() -> {}), other -> false, calls::version)),
+                            new SpokenVersions(id, new ClusterVersion(ProtocolVersion.NEWEST, () -> {}),
+                                    other -> false, calls::version)),
                     new TopologyFile(files, DIRECTORY, id),
                     new MembershipListener() {
                         @Override

@@ -24,7 +24,8 @@ class SpokenVersionsTest {
     }
 
     private static SpokenVersions versions(Set<Long> down, Map<Long, Integer> spoken) {
-        return new SpokenVersions(1, new ClusterVersion(() -> {}), down::contains, id -> spoken.getOrDefault(id, 0));
+        return new SpokenVersions(1, new ClusterVersion(ProtocolVersion.NEWEST, () -> {}),
+                down::contains, id -> spoken.getOrDefault(id, 0));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.ringtail.cluster.membership.MembershipSettings;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.QuorumOptions;
 import io.ringtail.cluster.register.TopologyAcceptor;
 import io.ringtail.cluster.register.TopologyFile;
@@ -82,7 +83,7 @@ final class CarryingNode implements AutoCloseable {
                     new NodeOptions(
                             QuorumOptions.DEFAULT, GossipOptions.DEFAULT, RepairOptions.DEFAULT, NodeClock.DEFAULT_MAX_DRIFT_MILLIS,
                             NodeOptions.DEFAULT_STREAM_BYTES_PER_SECOND,
-                        NodeOptions.DEFAULT_HELD_ELEMENTS_MAX),
+                        NodeOptions.DEFAULT_HELD_ELEMENTS_MAX, ProtocolVersion.NEWEST),
                     new ClusterNode.Place(
                             store, hints, new TopologyFile(files, DIRECTORY, store.nodeId()), () -> 1_700_000_000_000L, loop, transport,
                             new Links() {

@@ -373,7 +373,8 @@ public final class QuorumWorld implements AutoCloseable {
             }
             clock = new NodeClock(this::wallMillis, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
             calls = new Calls(this, this);
-            Leadership leadership = new Leadership(store, this, clock, QuorumOptions.DEFAULT, 1);
+            Leadership leadership =
+                    new Leadership(store, this, clock, QuorumOptions.DEFAULT, ProtocolVersion.NEWEST, 1);
             locks = leadership.locks;
             data = new ReplicaData(store, times, leadership.unapplied, Set.of());
             Reachability reachability = this::isReachable;

@@ -12,6 +12,7 @@ import io.ringtail.cluster.hint.HintStore;
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.membership.MembershipSettings;
 import io.ringtail.cluster.memory.MemoryBudget;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.node.ForwardHandler;
@@ -160,7 +161,8 @@ public final class ClusterDataSource implements DataSource {
                                 .withGrace(graceMillis(configuration)),
                         configuration.number(Settings.CLOCK_DRIFT_MAX) * 1000,
                         configuration.number(Settings.STREAM_RATE),
-                        NodeOptions.DEFAULT_HELD_ELEMENTS_MAX),
+                        NodeOptions.DEFAULT_HELD_ELEMENTS_MAX,
+                        ProtocolVersion.NEWEST),
                 new ClusterNode.Place(
                         store,
                         hints,

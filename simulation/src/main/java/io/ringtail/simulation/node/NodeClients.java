@@ -69,7 +69,7 @@ final class NodeClients {
         this.store = store;
         this.loop = loop;
         this.syncSoon = syncSoon;
-        transport = machine.world().network().open(loop, kind, store.nodeId());
+        transport = machine.world().network().open(loop, kind, store.nodeId(), new NodeDialect(() -> node));
         NettyLoop iterations = new NettyLoop(loop);
         data.add(iterations, this);
         clients = new DirectClients(iterations, services, new Workers(loop));

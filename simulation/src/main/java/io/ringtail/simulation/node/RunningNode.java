@@ -11,6 +11,7 @@ import io.ringtail.cluster.membership.MembershipSettings;
 import io.ringtail.cluster.membership.Seed;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.NodeOptions;
 import io.ringtail.cluster.quorum.QuorumOptions;
@@ -32,7 +33,6 @@ import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.StoreSources;
-import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.engine.record.Causal;
 import io.ringtail.engine.record.Context;
@@ -73,8 +73,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One life of a production node: stores without threads on the machine's disk, a control loop and the
- * {@linkplain NodeClients loops} that clients are spread over. The log is synced before anything is acknowledged, so
- * that a power cut costs nothing.
+ * {@linkplain NodeClients loops} that clients are spread over.
  *
  * <p>Made by {@link RunningNodeFactory}. Confined to the world's thread. Frees the stores' memory in {@link #crash} or
  * {@link #close}.
@@ -114,13 +113,14 @@ final class RunningNode implements SimulatedNode {
     private @Nullable Topology fingerprinted;
     private String fingerprint = "";
 
-    RunningNode(NodeFactory.Setup setup, WrittenVersions versions) throws IOException {
+    RunningNode(NodeFactory.Setup setup, WrittenVersions versions, Map<Integer, Integer> reachedVersions)
+            throws IOException {
         this.setup = setup;
         this.machine = setup.machine();
         controlLoop = machine.newLoop("control");
         StoreOptions options = StoreOptions.of(DIRECTORY)
                 .withFileSystem(machine.disk())
-                .withSyncPolicy(SyncPolicy.ALWAYS)
+                .withSyncPolicy(setup.program().syncPolicy())
                 .withCompression(Compression.NONE)
                 .withSizes(MEMTABLE_BYTES, 0, MEMTABLE_BYTES, SEGMENT_BYTES)
                 .withTombstoneRule(TombstoneRule.KEEP)
@@ -136,7 +136,7 @@ final class RunningNode implements SimulatedNode {
         });
         hints = openHints(options);
         reader = store.session();
-        controlTransport = machine.world().network().open(controlLoop, 0, store.nodeId());
+        controlTransport = machine.world().network().open(controlLoop, 0, store.nodeId(), new NodeDialect(this::node));
         RepairOptions repair = setup.mending().repairs() ? REPAIR : NO_REPAIR;
         QuorumOptions quorums = new QuorumOptions(TIMEOUT_MILLIS, TIMEOUT_MILLIS, NodeClients.PENDING_BYTES_MAX, setup.flaws());
         node = new ClusterNode(
@@ -146,7 +146,8 @@ final class RunningNode implements SimulatedNode {
                         repair,
                         MAX_DRIFT_MILLIS,
                         NodeOptions.DEFAULT_STREAM_BYTES_PER_SECOND,
-                        HELD_ELEMENTS_MAX),
+                        HELD_ELEMENTS_MAX,
+                        setup.program().protocolVersion()),
                 new ClusterNode.Place(
                         store,
                         hints,
@@ -166,6 +167,16 @@ final class RunningNode implements SimulatedNode {
                             public void epochBegan(Topology topology) {
                                 setup.topologies().began(topology.epoch(), fingerprint(topology));
                             }
+
+                            @Override
+                            public int rememberedVersion(Topology topology) {
+                                return reachedVersions.getOrDefault(machine.index(), ProtocolVersion.OLDEST);
+                            }
+
+                            @Override
+                            public void versionReached(Topology topology, int version) {
+                                reachedVersions.put(machine.index(), version);
+                            }
                         },
                         StoreListener.NONE,
                         this::report));
@@ -177,6 +188,10 @@ final class RunningNode implements SimulatedNode {
         for (int i = 0; i < setup.dataLoops(); i++) {
             loops.add(new NodeClients(setup, versions, node, store, data, services, machine.newLoop("data-" + i), i + 1, this::syncSoon));
         }
+    }
+
+    private ClusterNode node() {
+        return node;
     }
 
     private HintStore openHints(StoreOptions options) throws IOException {

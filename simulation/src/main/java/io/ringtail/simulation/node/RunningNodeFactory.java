@@ -4,15 +4,20 @@ import io.ringtail.simulation.NodeFactory;
 import io.ringtail.simulation.SimulatedNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
 
-/** Makes nodes of the production code. Remembers nothing: what a node is to find again is on its disk. */
+/** Makes nodes of the production code. What a node is to find again is on its disk, but for its cluster's version. */
 public final class RunningNodeFactory implements NodeFactory {
     private final WrittenVersions versions = new WrittenVersions();
+
+    /** By the index of the machine. It stands for the file in which a server keeps its cluster's version. */
+    private final Map<Integer, Integer> reachedVersions = new HashMap<>();
 
     @Override
     public SimulatedNode create(Setup setup) {
         try {
-            return new RunningNode(setup, versions);
+            return new RunningNode(setup, versions, reachedVersions);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -220,7 +220,7 @@ final class SimulatedLink {
             }
             if (size > 0 && network.arrivesTwice(bytes[offset] & 0xFF)) {
                 byte[] copy = Arrays.copyOfRange(bytes, offset, offset + size);
-                ReplyPath nowhere = new DeadReplyPath(from.memberId());
+                ReplyPath nowhere = new DeadReplyPath(from.memberId(), from.versionWith(to));
                 to.loop().arrive(network.random().nextLong(DUPLICATE_SPREAD_NANOS), () -> to.listener()
                         .request(nowhere, copy, 0, copy.length));
             }
@@ -242,6 +242,11 @@ final class SimulatedLink {
         }
 
         @Override
+        public int version() {
+            return initiator.versionWith(acceptor);
+        }
+
+        @Override
         public void send(byte[] message, int offset, int size) {
             if (upAtAcceptor && acceptor.loop().isAlive() && !replies.add(message, offset, size)) {
                 // The asker does not read: what a server does with such a peer.
@@ -251,7 +256,7 @@ final class SimulatedLink {
     }
 
     /** Of a link that is long gone. */
-    private record DeadReplyPath(long memberId) implements ReplyPath {
+    private record DeadReplyPath(long memberId, int version) implements ReplyPath {
         @Override
         public boolean isOpen() {
             return false;

@@ -65,8 +65,8 @@ public final class SimulatedNetwork {
      * @param kind which loops talk to each other: 0 the control loop, from 1 on the loops for data; when the other side
      * has fewer of these they are shared
      */
-    public SimulatedTransport open(SimulatedLoop loop, int kind, long memberId) {
-        SimulatedTransport transport = new SimulatedTransport(this, loop, kind, memberId);
+    public SimulatedTransport open(SimulatedLoop loop, int kind, long memberId, Dialect dialect) {
+        SimulatedTransport transport = new SimulatedTransport(this, loop, kind, memberId, dialect);
         String address = address(loop.machine().host(), SimulatedMachine.NODE_PORT);
         listening.computeIfAbsent(address, unused -> new TreeMap<>()).put(kind, transport);
         return transport;

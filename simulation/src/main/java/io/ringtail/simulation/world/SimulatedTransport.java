@@ -38,6 +38,7 @@ public final class SimulatedTransport implements Transport, Links {
         private @Nullable SimulatedLink link;
         private boolean connecting;
         private boolean wanted;
+        private int version;
 
         private Peer(long memberId, String host, int port, boolean wanted) {
             this.memberId = memberId;
@@ -51,11 +52,13 @@ public final class SimulatedTransport implements Transport, Links {
     private final SimulatedLoop loop;
     private final int kind;
     private final long memberId;
+    private final Dialect dialect;
     private final Map<Long, Peer> peers = new LinkedHashMap<>();
     private final List<SimulatedLink.Channel> toFlush = new ArrayList<>();
     private @Nullable TransportListener listener;
 
-    SimulatedTransport(SimulatedNetwork network, SimulatedLoop loop, int kind, long memberId) {
+    SimulatedTransport(SimulatedNetwork network, SimulatedLoop loop, int kind, long memberId, Dialect dialect) {
+        this.dialect = dialect;
         this.network = network;
         this.loop = loop;
         this.kind = kind;
@@ -102,6 +105,27 @@ public final class SimulatedTransport implements Transport, Links {
         Peer peer = peers.get(memberId);
         SimulatedLink link = peer == null ? null : peer.link;
         return link != null && link.isUp() && link.silentNanos() < RESPONSIVE_NANOS;
+    }
+
+    @Override
+    public int version(long memberId) {
+        Peer peer = peers.get(memberId);
+        return peer == null ? 0 : peer.version;
+    }
+
+    /** The newest version that both speak. */
+    int versionWith(SimulatedTransport other) {
+        return Math.min(dialect.newest(), other.dialect.newest());
+    }
+
+    /** Returns whether the two have a version in common. */
+    private boolean shakeHands(SimulatedTransport other) {
+        if (versionWith(other) < Math.max(dialect.oldest(), other.dialect.oldest())) {
+            return false;
+        }
+        dialect.heard(other.memberId, other.dialect.oldest());
+        other.dialect.heard(memberId, dialect.oldest());
+        return true;
     }
 
     void hasSent(SimulatedLink.Channel channel) {
@@ -167,7 +191,7 @@ public final class SimulatedTransport implements Transport, Links {
     public void meet(String host, int port, LongConsumer reached) {
         loop.arrive(roundTripNanos(), () -> {
             SimulatedTransport other = network.answering(loop.machine(), host, port, kind);
-            if (other == null || other.memberId == memberId) {
+            if (other == null || other.memberId == memberId || !shakeHands(other)) {
                 return;
             }
             Peer known = peers.get(other.memberId);
@@ -199,7 +223,7 @@ public final class SimulatedTransport implements Transport, Links {
                 return;
             }
             SimulatedTransport other = network.answering(loop.machine(), peer.host, peer.port, kind);
-            if (other != null && other.memberId == peer.memberId) {
+            if (other != null && other.memberId == peer.memberId && shakeHands(other)) {
                 establish(peer, other);
             } else {
                 retry(peer);
@@ -218,6 +242,7 @@ public final class SimulatedTransport implements Transport, Links {
     private void establish(Peer peer, SimulatedTransport other) {
         SimulatedLink link = new SimulatedLink(network, this, other);
         peer.link = link;
+        peer.version = versionWith(other);
         network.established(link);
         listener().linkUp(peer.memberId);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.simulation.Entrance;
 import io.ringtail.simulation.Mending;
 import io.ringtail.simulation.NodeFactory;
+import io.ringtail.simulation.Program;
 import io.ringtail.simulation.SimulatedNode;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedWorld;
@@ -52,7 +53,8 @@ final class FormedCluster implements AutoCloseable {
     private SimulatedNode make(int of, long clockAheadMillis) {
         List<String> contacts = nodes.isEmpty() ? List.of() : List.of(world.machines().getFirst().host());
         setups.add(new NodeFactory.Setup(
-                world.addMachine(clockAheadMillis, 0), contacts, of, 1, keyspaces, (epoch, fingerprint) -> {}, mending, flaws));
+                world.addMachine(clockAheadMillis, 0), contacts, of, 1, keyspaces, (epoch, fingerprint) -> {},
+                mending, flaws, Program.DURABLE));
         nodes.add(new RunningNodeFactory().create(setups.getLast()));
         return nodes.getLast();
     }

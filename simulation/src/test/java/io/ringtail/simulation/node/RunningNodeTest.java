@@ -10,6 +10,7 @@ import io.ringtail.simulation.Entrance;
 import io.ringtail.simulation.Fault.Kind;
 import io.ringtail.simulation.Mending;
 import io.ringtail.simulation.NodeFactory;
+import io.ringtail.simulation.Program;
 import io.ringtail.simulation.SeedRange;
 import io.ringtail.simulation.SimulatedNode;
 import io.ringtail.simulation.Simulation;
@@ -67,7 +68,8 @@ class RunningNodeTest {
                 List<String> contacts = i == 0 ? List.of() : List.of(world.machines().getFirst().host());
                 nodes.add(new RunningNodeFactory()
                         .create(new NodeFactory.Setup(
-                                world.addMachine(0, 0), contacts, 3, 1, List.of(Keyspace.DEFAULT), (epoch, fingerprint) -> {}, Mending.HINTS, Set.of())));
+                                world.addMachine(0, 0), contacts, 3, 1, List.of(Keyspace.DEFAULT),
+                                (epoch, fingerprint) -> {}, Mending.HINTS, Set.of(), Program.DURABLE)));
             }
             SimulatedNode first = nodes.getFirst();
             first.start();

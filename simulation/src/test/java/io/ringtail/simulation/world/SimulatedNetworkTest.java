@@ -2,6 +2,7 @@ package io.ringtail.simulation.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.TransportListener;
@@ -32,7 +33,7 @@ class SimulatedNetworkTest {
         Node(SimulatedMachine machine) {
             this.machine = machine;
             this.loop = machine.newLoop("data-0");
-            this.transport = world.network().open(loop, 1, id(machine));
+            this.transport = world.network().open(loop, 1, id(machine), () -> ProtocolVersion.NEWEST);
             transport.start(this);
         }
 
@@ -352,7 +353,8 @@ class SimulatedNetworkTest {
     void loopsTalkToLoopsOfTheirKindAsFarAsThereAre() {
         SimulatedMachine three = world.addMachine(0, 0);
         List<SimulatedTransport> transports = IntStream.range(0, 3)
-                .mapToObj(kind -> world.network().open(three.newLoop("loop-" + kind), kind, 3))
+                .mapToObj(kind -> world.network()
+                        .open(three.newLoop("loop-" + kind), kind, 3, () -> ProtocolVersion.NEWEST))
                 .toList();
         transports.forEach(transport -> transport.start(new Quiet()));
         assertThat(world.network().answering(one, three.host(), SimulatedMachine.NODE_PORT, 0)).isSameAs(transports.get(0));
