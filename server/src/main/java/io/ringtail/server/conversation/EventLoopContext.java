@@ -131,7 +131,7 @@ public final class EventLoopContext {
     void beginTurn() {
         if (!inTurn) {
             inTurn = true;
-            turnMillis = System.currentTimeMillis();
+            turnMillis = services.data().wallMillis();
             turnNanos = System.nanoTime();
             ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(endIteration);
         }
@@ -345,7 +345,7 @@ public final class EventLoopContext {
 
     public void everySecond() {
         usher.everySecond();
-        long now = System.currentTimeMillis();
+        long now = services.data().wallMillis();
         for (Conversation connection : List.copyOf(connections)) {
             connection.everySecond(now);
         }

@@ -37,6 +37,11 @@ public final class DirectClients {
         return handler.session();
     }
 
+    /** To be called once a second, as a listener does: waiting clients renew their places then. */
+    public void everySecond() {
+        context.everySecond();
+    }
+
     /** The log is durable up to and including {@code position}. */
     public void durable(long position) {
         context.durable(position);

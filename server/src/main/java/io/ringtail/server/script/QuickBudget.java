@@ -25,6 +25,7 @@ public final class QuickBudget {
     static final long FIRST_READING_NANOS = 100_000;
 
     private final LongSupplier processorNanos;
+    private final long baseNanos;
     private int commands;
     private boolean hasRead;
     private long firstReadingNanos;
@@ -39,7 +40,17 @@ public final class QuickBudget {
     }
 
     QuickBudget(LongSupplier processorNanos) {
+        this(processorNanos, BASE_NANOS);
+    }
+
+    private QuickBudget(LongSupplier processorNanos, long baseNanos) {
         this.processorNanos = processorNanos;
+        this.baseNanos = baseNanos;
+    }
+
+    /** A budget that is never spent. */
+    static QuickBudget unlimited() {
+        return new QuickBudget(() -> 0, Long.MAX_VALUE / 2);
     }
 
     /** A program that embeds a node may have switched the measuring off. The monotonic clock stands in then. */
@@ -55,12 +66,17 @@ public final class QuickBudget {
         lookedNanos = nowNanos;
     }
 
+    /** Whether a client whose scripts have taken so long should let other clients go first. */
+    public boolean isLong(long nanos) {
+        return nanos > baseNanos;
+    }
+
     public void countCommand() {
         commands++;
     }
 
     public boolean isSpent(long nowNanos) {
-        long budgetNanos = BASE_NANOS + (commands <= MODERATE_COMMANDS_MAX ? commands * NANOS_PER_COMMAND : 0);
+        long budgetNanos = baseNanos + (commands <= MODERATE_COMMANDS_MAX ? commands * NANOS_PER_COMMAND : 0);
         if (usedNanos + (nowNanos - lookedNanos) < (hasRead ? budgetNanos : FIRST_READING_NANOS)) {
             return false;
         }

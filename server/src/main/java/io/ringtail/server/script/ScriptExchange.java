@@ -66,9 +66,9 @@ final class ScriptExchange implements Announcer.Table<ScriptExchange.Name> {
         if (hasLearnt || links.node().isAlone()) {
             return false;
         }
-        firstAskedNanos.compareAndSet(0, System.nanoTime());
+        firstAskedNanos.compareAndSet(0, links.loop().nanoTime());
         hasLearnt = others().allMatch(heardFrom::contains)
-                || System.nanoTime() - firstAskedNanos.get() > timeoutMillis * 1_000_000L;
+                || links.loop().nanoTime() - firstAskedNanos.get() > timeoutMillis * 1_000_000L;
         return !hasLearnt;
     }
 

@@ -36,6 +36,7 @@ public final class Scripts {
     private final long memoryBytes;
     private volatile long timeLimitMillis;
     private volatile boolean isWarm;
+    private volatile boolean ignoresTime;
     private volatile boolean allowsDebug;
 
     /** There from the first loop on, if the data are those of a node. */
@@ -83,6 +84,19 @@ public final class Scripts {
 
     public long timeLimitMillis() {
         return timeLimitMillis;
+    }
+
+    /**
+     * No script leaves its event loop for the time that it takes. A simulation calls this before it opens loops,
+     * because its runs must not depend on the speed of the processor.
+     */
+    public void ignoreTime() {
+        ignoresTime = true;
+        isWarm = true;
+    }
+
+    public QuickBudget newQuickBudget() {
+        return ignoresTime ? QuickBudget.unlimited() : new QuickBudget();
     }
 
     public Interpreter newInterpreter() {

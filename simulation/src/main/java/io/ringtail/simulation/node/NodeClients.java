@@ -145,6 +145,14 @@ final class NodeClients {
 
     void start() {
         transport.start(data());
+        tickLater();
+    }
+
+    private void tickLater() {
+        loop.schedule(() -> {
+            clients.everySecond();
+            tickLater();
+        }, TimeUnit.SECONDS.toMillis(1));
     }
 
     void members(List<Member> others) {

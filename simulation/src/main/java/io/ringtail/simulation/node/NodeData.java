@@ -1,6 +1,7 @@
 package io.ringtail.simulation.node;
 
 import io.netty.channel.EventLoop;
+import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ClusterNode;
@@ -25,11 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class NodeData implements DataSource, ClusterView {
     private final Store store;
     private final ClusterNode node;
+    private final WallClock clock;
     private final Map<EventLoop, NodeClients> loops = new HashMap<>();
     private final PeerFaults faults = new PeerFaults();
     private final PeerMetrics traffic = new PeerMetrics();
 
-    NodeData(Store store, ClusterNode node) {
+    NodeData(Store store, ClusterNode node, WallClock clock) {
+        this.clock = clock;
         this.store = store;
         this.node = node;
     }
@@ -47,6 +50,11 @@ final class NodeData implements DataSource, ClusterView {
     @Override
     public MemoryBudget memory() {
         return node.options().quorums().memory();
+    }
+
+    @Override
+    public long wallMillis() {
+        return clock.millis();
     }
 
     /** Workers would wait for other nodes: only commands of a node that is alone come to one. */

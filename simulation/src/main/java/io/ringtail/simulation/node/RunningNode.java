@@ -180,11 +180,12 @@ final class RunningNode implements SimulatedNode {
                         },
                         StoreListener.NONE,
                         this::report));
-        NodeData data = new NodeData(store, node);
+        NodeData data = new NodeData(store, node, machine.clock());
         Configuration configuration = new Configuration();
         configuration.start("repair-interval", Long.toString(repair.intervalMillis() / 1000));
         configuration.start("repair-rate", Long.toString(repair.bytesPerSecond()));
         Services services = Server.services(configuration, data, DataCommands::register, flush -> {});
+        services.scripts().ignoreTime();
         for (int i = 0; i < setup.dataLoops(); i++) {
             loops.add(new NodeClients(setup, versions, node, store, data, services, machine.newLoop("data-" + i), i + 1, this::syncSoon));
         }

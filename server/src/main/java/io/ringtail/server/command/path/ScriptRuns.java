@@ -32,7 +32,7 @@ final class ScriptRuns {
     private final Scripts scripts;
     private final Plan plan;
     private final StagedMessages ownMessages;
-    private final QuickBudget quickBudget = new QuickBudget();
+    private final QuickBudget quickBudget;
     private @Nullable Interpreter interpreter;
     private long beganNanos;
     private long elsewhereNanos;
@@ -42,6 +42,7 @@ final class ScriptRuns {
         this.runner = runner;
         this.call = call;
         this.scripts = scripts;
+        quickBudget = scripts.newQuickBudget();
         plan = new Plan(runner.services.table(), call);
         ownMessages = call.messages();
         replies = new ReplyWriter(new BufferMemory() {
@@ -100,7 +101,7 @@ final class ScriptRuns {
 
     /** Whether a script has begun long after a moment: the client's next requests should let others go first. */
     boolean isLateAfter(long startNanos) {
-        return runsInAttempt > 0 && beganNanos - startNanos > QuickBudget.BASE_NANOS;
+        return runsInAttempt > 0 && quickBudget.isLong(beganNanos - startNanos);
     }
 
     void tookElsewhere(long nanos) {

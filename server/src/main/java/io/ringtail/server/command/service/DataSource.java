@@ -28,6 +28,11 @@ public interface DataSource extends AutoCloseable {
     /** What one worker runs commands with. The caller closes it. */
     Execution workerExecution();
 
+    /** The node's wall clock. Waiting clients are served in the order of their arrival by this clock. */
+    default long wallMillis() {
+        return System.currentTimeMillis();
+    }
+
     default SmallFile functions() {
         return SmallFile.NONE;
     }
