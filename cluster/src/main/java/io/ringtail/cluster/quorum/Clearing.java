@@ -5,12 +5,9 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.replica.HintSink;
-import io.ringtail.cluster.replica.ReplicaClock;
-import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;
-import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
@@ -33,43 +30,19 @@ import org.jspecify.annotations.Nullable;
  * Confined to the loop.
  */
 final class Clearing {
-    private final long selfId;
-    private final Calls calls;
-    private final RingView ringView;
-    private final Reachability reachability;
-    private final ReplicaData data;
-    private final ReplicaClock clock;
+    private final QuorumContext node;
     private final HintSink hints;
-    private final QuorumOptions options;
-    private final Outboxes outboxes;
     private final AwaitedLog hintLog;
     private final MessageWriter message = new MessageWriter();
 
-    Clearing(
-            long selfId,
-            Calls calls,
-            RingView ringView,
-            Reachability reachability,
-            ReplicaData data,
-            ReplicaClock clock,
-            HintSink hints,
-            QuorumOptions options,
-            Outboxes outboxes,
-            AwaitedLog hintLog) {
-        this.selfId = selfId;
-        this.calls = calls;
-        this.ringView = ringView;
-        this.reachability = reachability;
-        this.data = data;
-        this.clock = clock;
+    Clearing(QuorumContext node, HintSink hints, AwaitedLog hintLog) {
+        this.node = node;
         this.hints = hints;
-        this.options = options;
-        this.outboxes = outboxes;
         this.hintLog = hintLog;
     }
 
     void clear(int database, long hlc, WriteGroup group, int replyIndex) {
-        Attempt attempt = new Attempt(ringView.ring(), database, hlc, group, replyIndex);
+        Attempt attempt = new Attempt(node.ringView().ring(), database, hlc, group, replyIndex);
         check(attempt);
         group.began();
         attempt.tell(group.acceptances());
@@ -77,14 +50,14 @@ final class Clearing {
     }
 
     void check() {
-        check(new Attempt(ringView.ring(), 0, 0, new WriteGroup(), 0));
+        check(new Attempt(node.ringView().ring(), 0, 0, new WriteGroup(), 0));
     }
 
     private void check(Attempt attempt) {
         Ring ring = attempt.ring;
         Set<Long> unreachable = new HashSet<>();
         for (Member member : ring.topology().members()) {
-            if (member.id() != selfId && !reachability.isReachable(member.id())) {
+            if (!node.isReachable(member.id())) {
                 unreachable.add(member.id());
             }
         }
@@ -151,18 +124,18 @@ final class Clearing {
         void begin() {
             missing.clear();
             unsafeHints = 0;
-            data.lock();
+            node.data().lock();
             try {
-                data.clear(database, hlc);
+                node.data().clear(database, hlc);
             } finally {
-                data.unlock();
+                node.data().unlock();
             }
-            acceptedBy(selfId);
+            acceptedBy(node.selfId());
             // This one until all are asked.
             unanswered = 1;
             for (Member member : ring.topology().members()) {
-                if (member.id() != selfId) {
-                    send(member.id(), !reachability.isReachable(member.id()));
+                if (member.id() != node.selfId()) {
+                    send(member.id(), !node.reachability().isReachable(member.id()));
                 }
             }
             unanswered--;
@@ -171,7 +144,7 @@ final class Clearing {
 
         private void send(long memberId, boolean unreachable) {
             Calls.begin(message, MessageType.CLEAR).writeLong(ring.epoch()).writeLong(hlc).writeByte(database);
-            if (!unreachable && calls.send(memberId, message, options.writeTimeoutMillis(), this)) {
+            if (!unreachable && node.calls().send(memberId, message, node.options().writeTimeoutMillis(), this)) {
                 unanswered++;
             } else {
                 miss(memberId);
@@ -186,7 +159,7 @@ final class Clearing {
             }
             long missed = hlc;
             unsafeHints++;
-            outboxes.beginTurn();
+            node.outboxes().beginTurn();
             hintLog.add(failure -> {
                 if (missed == hlc) {
                     unsafeHints--;
@@ -222,16 +195,16 @@ final class Clearing {
         }
 
         private boolean suffices(ReplicaSet replicaSet, ConsistencyLevel level, Set<Long> without) {
-            Requirement requirement = Quota.of(ring, replicaSet, level, selfId);
+            Requirement requirement = Quota.of(ring, replicaSet, level, node.selfId());
             if (requirement.replicas() == 0 && !requirement.isAnywhere()) {
                 // None of them is here, where the level would count them: so a majority, wherever it is.
-                requirement = Quota.of(ring, replicaSet, ConsistencyLevel.QUORUM, selfId);
+                requirement = Quota.of(ring, replicaSet, ConsistencyLevel.QUORUM, node.selfId());
             }
             int[] preference = replicaSet.preference();
             int[] present = new int[requirement.parts()];
             for (int i = 0; i < replicaSet.count(); i++) {
                 int part = Quota.partOf(requirement, ring, preference[i]);
-                if (part >= 0 && !without.contains(WriteOperation.memberAt(ring, preference, i))) {
+                if (part >= 0 && !without.contains(Quota.memberAt(ring, preference, i))) {
                     present[part]++;
                 }
             }
@@ -250,7 +223,7 @@ final class Clearing {
             if (done) {
                 acceptedBy(memberId);
                 long known = body.readLong();
-                if (Long.compareUnsigned(known, latest) > 0 && !clock.isTooFarAhead(known)) {
+                if (Long.compareUnsigned(known, latest) > 0 && !node.clock().isTooFarAhead(known)) {
                     latest = known;
                 }
             } else {
@@ -277,7 +250,7 @@ final class Clearing {
                     acceptances.changed(accepted, 0);
                 }
                 accepted = 0;
-                hlc = clock.tickAbove(latest);
+                hlc = node.clock().tickAbove(latest);
                 begin();
                 return;
             }

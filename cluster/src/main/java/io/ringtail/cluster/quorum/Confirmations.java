@@ -6,16 +6,11 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.replica.ReplicaClock;
-import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;
-import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
-import io.ringtail.cluster.transport.Calls;
-import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -42,14 +37,8 @@ import org.jspecify.annotations.Nullable;
 final class Confirmations {
     private static final int MAX_ASKED = Ring.MAX_PREFERENCE;
 
-    private final Calls calls;
-    private final Loop loop;
-    private final RingView ringView;
-    private final ReplicaData data;
-    private final ReplicaClock clock;
-    private final QuorumOptions options;
-    private final Outboxes outboxes;
-    private final Writes writes;
+    private final QuorumContext node;
+    private final WriteSender writes;
     private final Hedges hedges;
     private final Neighbours neighbours;
     private final Digest digest = new Digest();
@@ -61,24 +50,8 @@ final class Confirmations {
 
     long doubted;
 
-    Confirmations(
-            Calls calls,
-            Loop loop,
-            RingView ringView,
-            ReplicaData data,
-            ReplicaClock clock,
-            QuorumOptions options,
-            Outboxes outboxes,
-            Writes writes,
-            Hedges hedges,
-            Neighbours neighbours) {
-        this.calls = calls;
-        this.loop = loop;
-        this.ringView = ringView;
-        this.data = data;
-        this.clock = clock;
-        this.options = options;
-        this.outboxes = outboxes;
+    Confirmations(QuorumContext node, WriteSender writes, Hedges hedges, Neighbours neighbours) {
+        this.node = node;
         this.writes = writes;
         this.hedges = hedges;
         this.neighbours = neighbours;
@@ -98,22 +71,22 @@ final class Confirmations {
 
     /** The same of a part of the value: versions are what is confirmed. */
     boolean read(Key key, @Nullable ConsistencyLevel level, Record into, ValuePart part, ReadGroup group, int replyIndex) {
-        if (ringView.isFrozen()) {
+        if (node.ringView().isFrozen()) {
             return false;
         }
-        Ring ring = ringView.ring();
+        Ring ring = node.ringView().ring();
         neighbours.of(ring);
         Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
         ReplicaSet replicaSet = ring.replicas(keyspace, key.token());
         Plan plan = plan(ring, keyspace, replicaSet, level == null ? keyspace.readLevel() : level);
-        if (!plan.possible || (plan.count > 0 && data.unapplied().mayHave(key.token()))
-                || !data.read(key, into, part)) {
+        if (!plan.possible || (plan.count > 0 && node.data().unapplied().mayHave(key.token()))
+                || !node.data().read(key, into, part)) {
             return false;
         }
         long newest = into.maxHlc();
-        if (Long.compareUnsigned(newest, clock.nowHlc()) > 0) {
+        if (Long.compareUnsigned(newest, node.clock().nowHlc()) > 0) {
             // What is written here from now on comes after what has been read here.
-            clock.observe(newest);
+            node.clock().observe(newest);
         }
         if (plan.count > 0) {
             int read = group.add(replyIndex, key.token(), plan.count);
@@ -187,7 +160,7 @@ final class Confirmations {
             }
         }
         int needed = plan.sloppy ? Math.min(requirement.needed(), others + 1) : requirement.needed();
-        plan.count = options.flaws().contains(Flaw.READ_UNCONFIRMED) ? 0 : needed - 1;
+        plan.count = node.has(Flaw.READ_UNCONFIRMED) ? 0 : needed - 1;
         return isHere && others >= plan.count;
     }
 
@@ -211,12 +184,12 @@ final class Confirmations {
         if (outbox.confirmationReads().count() == 0) {
             return;
         }
-        MessageWriter message = outbox.finishConfirmations(outbox.confirmationsEpoch, clock.nowHlc());
+        MessageWriter message = outbox.finishConfirmations(outbox.confirmationsEpoch, node.clock().nowHlc());
         Batch batch = new Batch(outbox);
-        if (calls.send(outbox.memberId, message, options.readTimeoutMillis(), batch)) {
+        if (node.calls().send(outbox.memberId, message, node.options().readTimeoutMillis(), batch)) {
             hedges.sent(batch);
         } else {
-            loop.execute(() -> batch.failed(outbox.memberId, false));
+            node.loop().execute(() -> batch.failed(outbox.memberId, false));
         }
     }
 
@@ -236,9 +209,9 @@ final class Confirmations {
 
         @Override
         public void replied(long member, MessageType type, MessageReader body) {
-            outboxes.beginTurn();
+            node.outboxes().beginTurn();
             ended(true);
-            if (Refusal.read(memberId, body, ringView) != null) {
+            if (Refusal.read(memberId, body, node.ringView()) != null) {
                 doubtRest();
                 return;
             }
@@ -279,7 +252,7 @@ final class Confirmations {
 
         @Override
         public void failed(long member, boolean timedOut) {
-            outboxes.beginTurn();
+            node.outboxes().beginTurn();
             ended(timedOut);
             doubtRest();
         }

@@ -26,8 +26,6 @@ final class Outbox {
     private final MessageWriter writes = new MessageWriter();
     private final WriteEntries writeEntries = new WriteEntries();
     final MessageWriter reads = new MessageWriter();
-    /** The epoch whose ring the writes were planned on; likewise the others. A message tells one. */
-    long writesEpoch;
     ReadOperation[] readOperations = new ReadOperation[64];
     byte[] readTargets = new byte[64];
     /**
@@ -35,6 +33,7 @@ final class Outbox {
      */
     int[] readAttempts = new int[64];
     int readCount;
+    /** The epoch whose ring the reads were planned on; likewise the confirmations. A message tells one. */
     long readsEpoch;
     final MessageWriter confirmations = new MessageWriter();
     private final AwaitingReads confirmationReads = new AwaitingReads();
@@ -61,7 +60,7 @@ final class Outbox {
         if (writeEntries.count == 0) {
             begin(writes, MessageType.WRITE);
         }
-        writes.makeRoom(operation.size + ENTRY_OVERHEAD);
+        writes.makeRoom(operation.body.size() + ENTRY_OVERHEAD);
         writeEntries.add(operation, target);
         return writes;
     }

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class Quorums {
     private final Outboxes outboxes;
     private final Writes writes;
+    private final WriteQuorums writeQuorums;
+    private final PeerLatency writeLatency = new PeerLatency();
     private final Reads reads;
     private final Confirmations confirmations;
     private final Neighbours neighbours;
@@ -32,6 +34,7 @@ public final class Quorums {
     private final Nearness nearness;
     private final Clearing clearing;
     private final Walks walks;
+    private final AwaitedLog log = new AwaitedLog();
     private final AwaitedLog hintLog = new AwaitedLog();
     private final HintSink hints;
     private final ReplicaData data;
@@ -60,17 +63,15 @@ public final class Quorums {
         this.memory = options.memory();
         this.nearness = new Nearness(selfId, loop, latency);
         this.neighbours = new Neighbours(selfId, reachability, nearness, outboxes);
-        this.writes = new Writes(
-                selfId, calls, loop, ringView, reachability, data, clock, hints, options, outboxes, neighbours,
-                hintLog);
-        this.clearing = new Clearing(
-                selfId, calls, ringView, reachability, data, clock, hints, options, outboxes, hintLog);
+        QuorumContext node = new QuorumContext(
+                selfId, calls, loop, ringView, reachability, data, clock, options, outboxes, writeLatency);
+        this.writeQuorums = new WriteQuorums(node, neighbours);
+        this.writes = new Writes(node, writeQuorums, hints, log, hintLog);
+        this.clearing = new Clearing(node, hints, hintLog);
         Hedges hedges = new Hedges(loop, latency, outboxes);
-        this.reads = new Reads(
-                selfId, calls, loop, ringView, reachability, data, clock, options, outboxes, writes, nearness, hedges);
-        this.confirmations = new Confirmations(
-                calls, loop, ringView, data, clock, options, outboxes, writes, hedges, neighbours);
-        this.walks = new Walks(selfId, calls, loop, ringView, reachability, data, clock, options, nearness);
+        this.reads = new Reads(node, writes, nearness, hedges);
+        this.confirmations = new Confirmations(node, writes.sender, hedges, neighbours);
+        this.walks = new Walks(node, nearness);
     }
 
     /**
@@ -80,7 +81,7 @@ public final class Quorums {
      * @throws QuorumException when too few of its replicas can be reached
      */
     public void checkWritable(Key key, @Nullable ConsistencyLevel level) {
-        writes.check(key, level);
+        writeQuorums.check(key, level);
     }
 
     /**
@@ -92,7 +93,7 @@ public final class Quorums {
      * @return whether this node is a replica that shows the write from now on
      */
     public boolean write(Key key, Record record, @Nullable ConsistencyLevel level, WriteGroup group, int replyIndex) {
-        return writes.write(key, record, level, group, replyIndex, false);
+        return writes.write(key, record, WriteOperation.Origin.BLIND, level, group, replyIndex);
     }
 
     /**
@@ -100,7 +101,7 @@ public final class Quorums {
      * lock: what hides it somewhere came after it, and it is never given a later version.
      */
     public boolean writeComputed(Key key, Record record, @Nullable ConsistencyLevel level, WriteGroup group, int replyIndex) {
-        return writes.write(key, record, level, group, replyIndex, true);
+        return writes.write(key, record, WriteOperation.Origin.COMPUTED, level, group, replyIndex);
     }
 
     /**
@@ -204,7 +205,7 @@ public final class Quorums {
 
     /** Throws when there is no memory for so many writes under way at a time. */
     public void checkRoomForWrites(int count) {
-        long bytes = (long) count * Writes.OPERATION_BYTES;
+        long bytes = (long) count * WritePool.OPERATION_BYTES;
         if (!memory.hasRoomFor(bytes)) {
             throw new QuorumException(memory.refusal(bytes));
         }
@@ -222,7 +223,7 @@ public final class Quorums {
 
     /** How many replicas have accepted a write to the key when it is acknowledged. */
     public int quorumOfWrite(Key key, @Nullable ConsistencyLevel level) {
-        return writes.quorum(key, level);
+        return writeQuorums.quorum(key, level);
     }
 
     /** How many nodes have all that a client has written; see {@link Acceptances#copies}. */
@@ -232,7 +233,7 @@ public final class Quorums {
 
     /** Whether so much waits for replicas that clients should not be read from for a while. */
     public boolean isCongested() {
-        return writes.pendingBytes() > maxPendingBytes;
+        return writes.pool.pendingBytes() > maxPendingBytes;
     }
 
     /** The connection with a member has ended. */
@@ -252,18 +253,18 @@ public final class Quorums {
     public void endTurn() {
         List<RelayOutbox> relays = outboxes.takeRelays();
         for (int i = 0; i < relays.size(); i++) {
-            writes.send(relays.get(i));
+            writes.relays.send(relays.get(i));
         }
         List<Outbox> taken = outboxes.take();
         for (int i = 0; i < taken.size(); i++) {
             Outbox outbox = taken.get(i);
             // Writes first: on an ordered link a read finds what was written before it.
-            writes.send(outbox);
+            writes.sender.send(outbox);
             reads.send(outbox);
             confirmations.send(outbox);
         }
         neighbours.endTurn();
-        writes.endTurn();
+        writes.relays.endTurn();
     }
 
     /**
@@ -273,15 +274,15 @@ public final class Quorums {
      * @param failure why the log did not take it; null when it did
      */
     public void logged(long position, @Nullable String failure) {
-        writes.logged(position, failure);
+        log.logged(position, failure);
     }
 
     public void durable(long position) {
-        writes.durable(position);
+        log.durable(position);
     }
 
     public void durableNoMore(String failure) {
-        writes.durableNoMore(failure);
+        log.durableNoMore(failure);
     }
 
     /** Whether the acknowledgement of something waits for hints that were left in this turn. */
@@ -307,25 +308,25 @@ public final class Quorums {
     }
 
     public long pendingWrites() {
-        return writes.pendingCount();
+        return writes.pool.pendingCount();
     }
 
     public long pendingWriteBytes() {
-        return writes.pendingBytes();
+        return writes.pool.pendingBytes();
     }
 
     public long writesRevised() {
-        return writes.revised;
+        return writes.revised();
     }
 
     /** Records that were sent to another data center once for several of its replicas. */
     public long writesRelayed() {
-        return writes.relayed;
+        return writes.relays.relayed();
     }
 
     /** Messages that a replica was sent itself because a relay had not passed them on. */
     public long relaysFailed() {
-        return writes.relaysFailed;
+        return writes.relays.failed();
     }
 
     public long readsRepaired() {
@@ -359,11 +360,11 @@ public final class Quorums {
 
     /** The mean time a member takes to answer a write. */
     public long writeMicros(long memberId) {
-        return writes.latency().meanMicros(memberId);
+        return writeLatency.meanMicros(memberId);
     }
 
     /** Counts the answer to a proposal for {@link #writeMicros}. */
     public void noteWriteLatency(long memberId, long nanos) {
-        writes.latency().note(memberId, nanos);
+        writeLatency.note(memberId, nanos);
     }
 }

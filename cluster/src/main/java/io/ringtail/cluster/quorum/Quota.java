@@ -59,6 +59,11 @@ final class Quota {
         return requirement.isAnywhere() || datacenters == null ? "" : " in data center '" + datacenters.name(requirement.datacenter(part)) + "'";
     }
 
+    /** The id of the member at an index of a preference list. */
+    static long memberAt(Ring ring, int[] preference, int index) {
+        return ring.topology().members().get(preference[index]).id();
+    }
+
     /** The part of a requirement that a member counts for, by its index in the ring's topology; -1 for none. */
     static int partOf(Requirement requirement, Ring ring, int member) {
         return requirement.isAnywhere() ? 0 : requirement.partOf(ring.datacenters().of(member));

@@ -28,14 +28,19 @@ final class ReadOperation {
     /** Is given the merge without having answered. */
     static final byte GIVEN = 4;
 
-    private final Reads reads;
+    /** Told when a repair of the present attempt ends. */
+    interface RepairListener {
+        void repaired(ReadOperation operation, int candidate, boolean accepted);
+    }
+
+    private final RepairListener repairs;
     final Key key = new Key();
     /** The merge of all records that have come. A large one is left to whoever is told of it, who may keep it. */
     Record merged = new Record();
     final Digest mergedDigest = new Digest();
 
     /** In order of preference, the nearest first. */
-    long[] candidates = new long[WriteOperation.USUAL_TARGETS];
+    long[] candidates = new long[WriteTally.USUAL_TARGETS];
     byte[] states = new byte[candidates.length];
     Digest[] digests = Stream.generate(Digest::new).limit(candidates.length).toArray(Digest[]::new);
     /** Those whose record is wanted again, whole. */
@@ -103,8 +108,8 @@ final class ReadOperation {
     @Nullable ReadListener listener;
     @Nullable RequestTrace trace;
 
-    ReadOperation(Reads reads) {
-        this.reads = reads;
+    ReadOperation(RepairListener repairs) {
+        this.repairs = repairs;
     }
 
     void addCandidate(long memberId) {
@@ -342,10 +347,14 @@ final class ReadOperation {
         return false;
     }
 
+    void repairMetOtherEpoch(int ofAttempt) {
+        otherEpoch |= ofAttempt == attempt;
+    }
+
     /** Told by a repair's end; ignored when this operation has become another. */
     void repaired(int ofAttempt, long memberId, boolean accepted) {
         if (ofAttempt == attempt && repairing) {
-            reads.repaired(this, indexOf(memberId), accepted);
+            repairs.repaired(this, indexOf(memberId), accepted);
         }
     }
 }

@@ -7,17 +7,12 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.replica.Replica;
-import io.ringtail.cluster.replica.ReplicaClock;
-import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;
-import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
-import io.ringtail.cluster.transport.Calls;
-import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.TransportListener;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -70,15 +65,7 @@ final class Reads {
         }
     }
 
-    private final long selfId;
-    private final Calls calls;
-    private final Loop loop;
-    private final RingView ringView;
-    private final Reachability reachability;
-    private final ReplicaData data;
-    private final ReplicaClock clock;
-    private final QuorumOptions options;
-    private final Outboxes outboxes;
+    private final QuorumContext node;
     private final Writes writes;
     private final Nearness nearness;
     private final Hedges hedges;
@@ -96,28 +83,8 @@ final class Reads {
     long hedged;
     long mismatched;
 
-    Reads(
-            long selfId,
-            Calls calls,
-            Loop loop,
-            RingView ringView,
-            Reachability reachability,
-            ReplicaData data,
-            ReplicaClock clock,
-            QuorumOptions options,
-            Outboxes outboxes,
-            Writes writes,
-            Nearness nearness,
-            Hedges hedges) {
-        this.selfId = selfId;
-        this.calls = calls;
-        this.loop = loop;
-        this.ringView = ringView;
-        this.reachability = reachability;
-        this.data = data;
-        this.clock = clock;
-        this.options = options;
-        this.outboxes = outboxes;
+    Reads(QuorumContext node, Writes writes, Nearness nearness, Hedges hedges) {
+        this.node = node;
         this.writes = writes;
         this.nearness = nearness;
         this.hedges = hedges;
@@ -148,7 +115,7 @@ final class Reads {
         }
         beginsWaiting = true;
         try {
-            long nowNanos = loop.nanoTime();
+            long nowNanos = node.loop().nanoTime();
             Waiting next;
             while (pendingCount < MAX_BEGUN && (next = waiting.poll()) != null) {
                 try {
@@ -165,16 +132,16 @@ final class Reads {
     private void begin(Key key, @Nullable ConsistencyLevel level, boolean leavesValue, long nowNanos, ReadListener listener) {
         ReadOperation operation = pool.poll();
         if (operation == null) {
-            operation = new ReadOperation(this);
+            operation = new ReadOperation(this::repaired);
         }
         operation.key.setEncoded(key.bytes(), 0, key.size());
         operation.level = level;
         operation.leavesValue = leavesValue;
         operation.listener = listener;
         operation.trace = listener.trace();
-        operation.deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(options.readTimeoutMillis());
+        operation.deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(node.options().readTimeoutMillis());
         pendingCount++;
-        if (ringView.isFrozen()) {
+        if (node.ringView().isFrozen()) {
             planLater(operation);
             return;
         }
@@ -199,22 +166,18 @@ final class Reads {
     }
 
     long nanoTime() {
-        return loop.nanoTime();
-    }
-
-    private boolean isReachable(long memberId) {
-        return memberId == selfId || reachability.isReachable(memberId);
+        return node.loop().nanoTime();
     }
 
     /** Chooses whom to ask on the ring as it is now. */
     private void plan(ReadOperation operation) {
-        Ring ring = ringView.ring();
+        Ring ring = node.ringView().ring();
         Key key = operation.key;
         Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
         ReplicaSet replicaSet = ring.replicas(keyspace, key.token());
         int[] preference = replicaSet.preference();
         ConsistencyLevel level = operation.level == null ? keyspace.readLevel() : operation.level;
-        Requirement requirement = Quota.of(ring, replicaSet, level, selfId);
+        Requirement requirement = Quota.of(ring, replicaSet, level, node.selfId());
         operation.isStrict = !keyspace.sloppy() && replicaSet.isMajority(level)
                 && !(operation.listener != null && operation.listener.passesEntries());
         if (replicaSet.isJoint() && !keyspace.sloppy()) {
@@ -228,8 +191,8 @@ final class Reads {
         int needed = requirement.needed();
         int listed = keyspace.sloppy() ? preference.length : replicas;
         for (int i = 0; i < listed && operation.candidateCount < replicas; i++) {
-            long memberId = WriteOperation.memberAt(ring, preference, i);
-            if (isReachable(memberId)) {
+            long memberId = Quota.memberAt(ring, preference, i);
+            if (node.isReachable(memberId)) {
                 operation.addCandidate(memberId);
             }
         }
@@ -254,8 +217,8 @@ final class Reads {
         int listed = keyspace.sloppy() ? preference.length : replicaSet.count();
         for (int i = 0; i < listed; i++) {
             int part = Quota.partOf(requirement, ring, preference[i]);
-            long memberId = WriteOperation.memberAt(ring, preference, i);
-            if (part >= 0 && reachable[part] < requirement.replicas(part) && isReachable(memberId)) {
+            long memberId = Quota.memberAt(ring, preference, i);
+            if (part >= 0 && reachable[part] < requirement.replicas(part) && node.isReachable(memberId)) {
                 operation.addCandidate(memberId);
                 reachable[part]++;
             }
@@ -309,7 +272,7 @@ final class Reads {
             for (int i = 0; i < operation.candidateCount && left > 0; i++) {
                 if (operation.partOf[i] == part) {
                     left--;
-                    if (operation.candidates[i] == selfId) {
+                    if (operation.candidates[i] == node.selfId()) {
                         here = true;
                     } else {
                         post(operation, i, i != nearest);
@@ -318,7 +281,7 @@ final class Reads {
             }
         }
         if (here) {
-            readHere(operation, operation.indexOf(selfId));
+            readHere(operation, operation.indexOf(node.selfId()));
         }
         if (operation.attempt == attempt) {
             evaluate(operation);
@@ -365,7 +328,7 @@ final class Reads {
         int attempt = operation.attempt;
         int needed = operation.needed;
         // Others first, so that their answers are under way when this node's own is looked at.
-        int first = operation.candidates[0] == selfId ? 1 : 0;
+        int first = operation.candidates[0] == node.selfId() ? 1 : 0;
         operation.nextCandidate = needed;
         for (int i = first; i < needed; i++) {
             post(operation, i, i != 0);
@@ -380,20 +343,20 @@ final class Reads {
 
     private void readHere(ReadOperation operation, int candidate) {
         if (operation.trace != null) {
-            operation.trace.note(selfId, "read here", null);
+            operation.trace.note(node.selfId(), "read here", null);
         }
         operation.states[candidate] = ReadOperation.ASKED;
         operation.outstanding++;
-        if (!operation.isStrict || !data.unapplied().mayHave(operation.key.token())) {
+        if (!operation.isStrict || !node.data().unapplied().mayHave(operation.key.token())) {
             readStore(operation, candidate);
             return;
         }
         if (operation.trace != null) {
-            operation.trace.note(selfId, "wait for entry", "a change of the key is under way");
+            operation.trace.note(node.selfId(), "wait for entry", "a change of the key is under way");
         }
         int attempt = operation.attempt;
-        data.unapplied().await(operation.key.token(), loop, isSettled -> {
-            outboxes.beginTurn();
+        node.data().unapplied().await(operation.key.token(), node.loop(), isSettled -> {
+            node.outboxes().beginTurn();
             if (operation.attempt == attempt && !isSettled) {
                 fail(operation, candidate, UnappliedKeys.UNSETTLED, true);
             } else if (operation.attempt == attempt) {
@@ -420,27 +383,27 @@ final class Reads {
 
     private void readStore(ReadOperation operation, int candidate) {
         ValuePart part = operation.leavesValue ? ValuePart.NONE : ValuePart.ALL;
-        if (data.read(operation.key, record, part)) {
+        if (node.data().read(operation.key, record, part)) {
             answeredHere(operation, candidate, record);
             return;
         }
         Key copied = new Key().setEncoded(operation.key.bytes(), 0, operation.key.size());
         int attempt = operation.attempt;
-        boolean taken = loop.offload(() -> {
+        boolean taken = node.loop().offload(() -> {
             Record found = new Record();
             boolean failed;
             try {
-                data.readWaiting(copied, found, part);
+                node.data().readWaiting(copied, found, part);
                 failed = false;
             } catch (IOException | OutOfMemoryError e) {
                 failed = true;
             }
             boolean unreadable = failed;
-            loop.execute(() -> {
+            node.loop().execute(() -> {
                 if (operation.attempt != attempt) {
                     return;
                 }
-                outboxes.beginTurn();
+                node.outboxes().beginTurn();
                 if (unreadable) {
                     fail(operation, candidate, "this node cannot read its data", false);
                 } else {
@@ -486,9 +449,9 @@ final class Reads {
         operation.states[candidate] = ReadOperation.ASKED;
         operation.tellsVersions[candidate] = (flags & Replica.ENTRY_DIGEST) != 0;
         operation.outstanding++;
-        Outbox outbox = outboxes.of(operation.candidates[candidate]);
+        Outbox outbox = node.outboxes().of(operation.candidates[candidate]);
         if (outbox.readsEpoch != operation.epoch) {
-            writes.send(outbox);
+            writes.sender.send(outbox);
             send(outbox);
             outbox.readsEpoch = operation.epoch;
         }
@@ -496,7 +459,7 @@ final class Reads {
         message.writeByte(flags | strictFlag(operation)).writeKey(operation.key);
         if (outbox.readsAreMany()) {
             // On an ordered link a read finds what was written before it.
-            writes.send(outbox);
+            writes.sender.send(outbox);
             send(outbox);
         }
     }
@@ -520,12 +483,12 @@ final class Reads {
             return;
         }
         Batch batch = new Batch(outbox);
-        MessageWriter message = outbox.finishReads(outbox.readsEpoch, clock.nowHlc());
+        MessageWriter message = outbox.finishReads(outbox.readsEpoch, node.clock().nowHlc());
         outbox.readCount = 0;
-        if (calls.send(outbox.memberId, message, options.readTimeoutMillis(), batch)) {
+        if (node.calls().send(outbox.memberId, message, node.options().readTimeoutMillis(), batch)) {
             hedges.sent(batch);
         } else {
-            loop.execute(() -> batch.failed(outbox.memberId, false));
+            node.loop().execute(() -> batch.failed(outbox.memberId, false));
         }
         message.sent();
     }
@@ -539,7 +502,7 @@ final class Reads {
     }
 
     private void askOne(ReadOperation operation, int candidate, boolean digestOnly) {
-        if (operation.candidates[candidate] == selfId) {
+        if (operation.candidates[candidate] == node.selfId()) {
             readHere(operation, candidate);
         } else {
             post(operation, candidate, digestOnly);
@@ -599,9 +562,9 @@ final class Reads {
 
         @Override
         public void replied(long member, MessageType type, MessageReader body) {
-            outboxes.beginTurn();
+            node.outboxes().beginTurn();
             ended(true);
-            Refusal refusal = Refusal.read(memberId, body, ringView);
+            Refusal refusal = Refusal.read(memberId, body, node.ringView());
             if (refusal != null) {
                 refusedAsAWhole(refusal);
                 return;
@@ -674,7 +637,7 @@ final class Reads {
 
         @Override
         public void failed(long member, boolean timedOut) {
-            outboxes.beginTurn();
+            node.outboxes().beginTurn();
             ended(timedOut);
             failAll(null, timedOut);
         }
@@ -756,7 +719,7 @@ final class Reads {
     }
 
     private void replan(ReadOperation operation, int candidate) {
-        if (operation.repairing || operation.ended || operation.deadlineNanos - loop.nanoTime() <= 0) {
+        if (operation.repairing || operation.ended || operation.deadlineNanos - node.loop().nanoTime() <= 0) {
             fail(operation, candidate, "the topology is changing", false);
             return;
         }
@@ -773,16 +736,16 @@ final class Reads {
      */
     private void planLater(ReadOperation operation) {
         int attempt = operation.attempt;
-        loop.schedule(
+        node.loop().schedule(
                 () -> {
                     if (operation.attempt != attempt) {
                         return;
                     }
-                    outboxes.beginTurn();
+                    node.outboxes().beginTurn();
                     operation.restart();
                     // Frozen before the ring is read: so no epoch can come about unseen in between.
-                    if (ringView.isFrozen()) {
-                        if (operation.deadlineNanos - loop.nanoTime() <= 0) {
+                    if (node.ringView().isFrozen()) {
+                        if (operation.deadlineNanos - node.loop().nanoTime() <= 0) {
                             end(operation, "NOREPLICAS the read was not tried: the topology is changing");
                         } else {
                             planLater(operation);
@@ -873,15 +836,15 @@ final class Reads {
         }
         operation.fetching[candidate] = true;
         operation.tellsVersions[candidate] = false;
-        if (operation.candidates[candidate] == selfId) {
+        if (operation.candidates[candidate] == node.selfId()) {
             throw new IllegalStateException("this node answered itself with versions only");
         }
         operation.outstanding++;
-        Outbox outbox = outboxes.of(operation.candidates[candidate]);
+        Outbox outbox = node.outboxes().of(operation.candidates[candidate]);
         outbox.addRead(operation, candidate).writeByte(recordFlags(operation)).writeKey(operation.key);
         if (outbox.readsAreMany()) {
             // On an ordered link a read finds what was written before it.
-            writes.send(outbox);
+            writes.sender.send(outbox);
             send(outbox);
         }
     }
@@ -894,9 +857,9 @@ final class Reads {
     /** All versions are known and the newest is here: writes to whoever is behind, and answers when it is safe to. */
     private void settle(ReadOperation operation) {
         long newest = operation.merged.maxHlc();
-        if (Long.compareUnsigned(newest, clock.nowHlc()) > 0) {
+        if (Long.compareUnsigned(newest, node.clock().nowHlc()) > 0) {
             // What is written here from now on comes after what has been read here.
-            clock.observe(newest);
+            node.clock().observe(newest);
         }
         int behind = 0;
         operation.holders = 0;
@@ -909,7 +872,7 @@ final class Reads {
                 }
             }
         }
-        if (behind == 0 || options.flaws().contains(Flaw.NO_READ_REPAIR)) {
+        if (behind == 0 || node.has(Flaw.NO_READ_REPAIR)) {
             end(operation, null);
             return;
         }
@@ -930,15 +893,15 @@ final class Reads {
                 if (operation.trace != null) {
                     operation.trace.note(operation.candidates[i], "repair", "is behind and gets the merge");
                 }
-                if (operation.candidates[i] == selfId) {
+                if (operation.candidates[i] == node.selfId()) {
                     here = i;
                 } else {
-                    writes.repair(operation.key, operation.merged, operation, operation.candidates[i]);
+                    writes.repair(operation.key, operation.merged, operation, operation.candidates[i], WriteKind.ADDS);
                 }
             }
         }
         if (here >= 0) {
-            writes.repair(operation.key, operation.merged, operation, selfId);
+            writes.repair(operation.key, operation.merged, operation, node.selfId(), WriteKind.ADDS);
         }
         if (operation.attempt == attempt && (!majority || operation.isConfirmed())) {
             end(operation, null);
@@ -980,7 +943,7 @@ final class Reads {
     }
 
     /** A replica that was behind has the record now, or could not be given it. */
-    void repaired(ReadOperation operation, int candidate, boolean accepted) {
+    private void repaired(ReadOperation operation, int candidate, boolean accepted) {
         operation.repairsPending--;
         if (accepted) {
             operation.holds(candidate);
@@ -988,7 +951,7 @@ final class Reads {
         if (operation.isConfirmed()) {
             end(operation, null);
         } else if (operation.repairsPending == 0) {
-            if (operation.otherEpoch && operation.deadlineNanos - loop.nanoTime() > 0) {
+            if (operation.otherEpoch && operation.deadlineNanos - node.loop().nanoTime() > 0) {
                 operation.restart();
                 planLater(operation);
                 return;

@@ -50,10 +50,9 @@ final class RelayChoice {
     /**
      * Goes on to the targets of the next data center, which it forgets.
      *
-     * @param members by target, of the operation
      * @return false when there is none left
      */
-    boolean next(long[] members) {
+    boolean next(WriteTally tally) {
         if (waiting == 0) {
             return false;
         }
@@ -69,15 +68,15 @@ final class RelayChoice {
             }
         }
         waiting = left;
-        relay = choose(members);
+        relay = choose(tally);
         return true;
     }
 
-    private int choose(long[] members) {
+    private int choose(WriteTally tally) {
         int chosen = NONE;
         long least = 0;
         for (int i = 0; i < groupSize && groupSize > 1; i++) {
-            long member = members[group[i]];
+            long member = tally.member(group[i]);
             long rank = rank(member);
             if ((chosen == NONE || rank < least) && calls.version(member) >= ProtocolVersion.RELAYS) {
                 chosen = group[i];

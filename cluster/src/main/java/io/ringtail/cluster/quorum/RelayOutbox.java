@@ -38,8 +38,6 @@ final class RelayOutbox {
     final long relayId;
     /** The relay's own part. */
     final WriteEntries own = new WriteEntries();
-    /** The epoch whose ring the writes were planned on. */
-    long epoch;
 
     private final List<Other> others = new ArrayList<>();
     private final MessageWriter entries = new MessageWriter();
@@ -63,7 +61,7 @@ final class RelayOutbox {
 
     /** Has the entry that was added last passed on to another target of its operation. */
     void passOn(WriteOperation operation, int target) {
-        long memberId = operation.targets[target];
+        long memberId = operation.tally.member(target);
         Other to = null;
         for (int i = 0; i < others.size() && to == null; i++) {
             to = others.get(i).memberId == memberId ? others.get(i) : null;
@@ -98,7 +96,7 @@ final class RelayOutbox {
         for (int i = 0; i < others.size(); i++) {
             concerned += others.get(i).entries.count > 0 ? 1 : 0;
         }
-        Calls.begin(message, MessageType.RELAY).writeLong(epoch).writeLong(hlc).writeVarint(concerned);
+        Calls.begin(message, MessageType.RELAY).writeLong(own.epoch).writeLong(hlc).writeVarint(concerned);
         for (int i = 0; i < others.size(); i++) {
             Other other = others.get(i);
             int count = other.entries.count;
@@ -116,13 +114,13 @@ final class RelayOutbox {
 
     /** Begins anew. */
     void clear() {
-        own.count = 0;
+        own.clear();
         if (others.size() > OTHERS_KEPT) {
             // Among them may be many who are no members any more.
             others.clear();
         }
         for (int i = 0; i < others.size(); i++) {
-            others.get(i).entries.count = 0;
+            others.get(i).entries.clear();
         }
     }
 }

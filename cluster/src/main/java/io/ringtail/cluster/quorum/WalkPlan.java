@@ -78,7 +78,7 @@ final class WalkPlan {
             Arrays.fill(speaks, false);
             int[] counts = new int[requirement.parts()];
             for (int i = 0; i < listed; i++) {
-                long memberId = WriteOperation.memberAt(ring, preference, i);
+                long memberId = Quota.memberAt(ring, preference, i);
                 int part = Quota.partOf(requirement, ring, preference[i]);
                 if (part < 0 || counts[part] == requirement.replicas(part) || passedOver.contains(memberId)) {
                     continue;
@@ -141,7 +141,7 @@ final class WalkPlan {
         int[] asked = new int[parts];
         int all = 0;
         for (int i = 0; i < listed; i++) {
-            long memberId = WriteOperation.memberAt(ring, preference, i);
+            long memberId = Quota.memberAt(ring, preference, i);
             int part = Quota.partOf(requirement, ring, preference[i]);
             if (part < 0 || counts[part] == requirement.replicas(part)) {
                 continue;

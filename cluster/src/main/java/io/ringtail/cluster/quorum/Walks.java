@@ -4,14 +4,10 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.replica.ReplicaClock;
-import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.replica.ReplicaScan;
 import io.ringtail.cluster.replica.UnappliedKeys;
-import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
-import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -35,35 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class Walks {
     private static final long REPLAN_MILLIS = 10;
 
-    private final long selfId;
-    private final Calls calls;
-    private final Loop loop;
-    private final RingView ringView;
-    private final Reachability reachability;
-    private final ReplicaData data;
-    private final ReplicaClock clock;
-    private final QuorumOptions options;
+    private final QuorumContext node;
     private final Nearness nearness;
     private final MessageWriter message = new MessageWriter();
 
-    Walks(
-            long selfId,
-            Calls calls,
-            Loop loop,
-            RingView ringView,
-            Reachability reachability,
-            ReplicaData data,
-            ReplicaClock clock,
-            QuorumOptions options,
-            Nearness nearness) {
-        this.selfId = selfId;
-        this.calls = calls;
-        this.loop = loop;
-        this.ringView = ringView;
-        this.reachability = reachability;
-        this.data = data;
-        this.clock = clock;
-        this.options = options;
+    Walks(QuorumContext node, Nearness nearness) {
+        this.node = node;
         this.nearness = nearness;
     }
 
@@ -71,7 +44,7 @@ final class Walks {
     void page(ReplicaScan.Request request, @Nullable ConsistencyLevel level, WalkListener listener) {
         Attempt attempt = new Attempt(request, level, listener);
         // Never from within this call: a page that fails at once would else be told before the caller has it.
-        loop.execute(attempt::begin);
+        node.loop().execute(attempt::begin);
     }
 
     /** One page being asked for. */
@@ -97,18 +70,19 @@ final class Walks {
             this.wanted = wanted;
             this.level = level;
             this.listener = listener;
-            this.deadlineNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.readTimeoutMillis());
+            this.deadlineNanos =
+                    node.loop().nanoTime() + TimeUnit.MILLISECONDS.toNanos(node.options().readTimeoutMillis());
         }
 
         @Override
         public boolean isReachable(long memberId) {
-            return !failed.contains(memberId) && (memberId == selfId || reachability.isReachable(memberId));
+            return !failed.contains(memberId) && node.isReachable(memberId);
         }
 
         @Override
         public double cost(long memberId) {
             // A member that has already been asked costs nothing more.
-            return answers.containsKey(memberId) ? -2 : nearness.cost(ringView.ring(), memberId);
+            return answers.containsKey(memberId) ? -2 : nearness.cost(node.ringView().ring(), memberId);
         }
 
         void begin() {
@@ -124,7 +98,7 @@ final class Walks {
             long fromToken = after.length == 0 ? wanted.fromToken() : Key.token(after, 0);
             WalkPlan.Stretch planned;
             try {
-                planned = WalkPlan.of(ringView.ring(), selfId, fromToken, throughToken, level, this);
+                planned = WalkPlan.of(node.ringView().ring(), node.selfId(), fromToken, throughToken, level, this);
             } catch (QuorumException.NoReplicas e) {
                 end(null, (timedOut ? e.asTimeout() : e.getMessage()) + (reason == null ? "" : ": " + reason));
                 return;
@@ -142,7 +116,7 @@ final class Walks {
                     continue;
                 }
                 answers.put(memberId, null);
-                if (memberId == selfId) {
+                if (memberId == node.selfId()) {
                     asksHere = true;
                 } else {
                     ask(memberId, planned.ring().epoch(), request);
@@ -160,13 +134,13 @@ final class Walks {
         private void ask(long memberId, long epoch, ReplicaScan.Request request) {
             Calls.begin(message, MessageType.SCAN)
                     .writeLong(epoch)
-                    .writeLong(clock.nowHlc());
+                    .writeLong(node.clock().nowHlc());
             request.write(message);
             int asked = round;
             // Half of the time at most for one, so that there is some left for another.
-            long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - loop.nanoTime());
-            long timeoutMillis = Math.clamp(options.readTimeoutMillis() / 2, 1, Math.max(1, leftMillis));
-            boolean sent = calls.send(memberId, message, timeoutMillis, new Calls.Callback() {
+            long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - node.loop().nanoTime());
+            long timeoutMillis = Math.clamp(node.options().readTimeoutMillis() / 2, 1, Math.max(1, leftMillis));
+            boolean sent = node.calls().send(memberId, message, timeoutMillis, new Calls.Callback() {
                 @Override
                 public void replied(long member, MessageType type, MessageReader body) {
                     if (asked == round && !ended) {
@@ -183,7 +157,7 @@ final class Walks {
                 }
             });
             if (!sent) {
-                loop.execute(() -> {
+                node.loop().execute(() -> {
                     if (asked == round && !ended) {
                         failedAt(memberId, null);
                     }
@@ -192,55 +166,56 @@ final class Walks {
         }
 
         private void readHere(ReplicaScan.Request request) {
-            if (request.fromToken() != request.throughToken() || !data.unapplied().mayHave(request.fromToken())) {
+            if (request.fromToken() != request.throughToken()
+                    || !node.data().unapplied().mayHave(request.fromToken())) {
                 readStore(request);
                 return;
             }
             int asked = round;
-            data.unapplied().await(request.fromToken(), loop, isSettled -> {
+            node.data().unapplied().await(request.fromToken(), node.loop(), isSettled -> {
                 if (asked == round && !ended && isSettled) {
                     readStore(request);
                 } else if (asked == round && !ended) {
-                    failedAt(selfId, UnappliedKeys.UNSETTLED);
+                    failedAt(node.selfId(), UnappliedKeys.UNSETTLED);
                 }
             });
         }
 
         private void readStore(ReplicaScan.Request request) {
             int asked = round;
-            boolean taken = loop.offload(() -> {
+            boolean taken = node.loop().offload(() -> {
                 byte[] page;
                 try {
                     MessageWriter out = new MessageWriter();
-                    data.page(request, true, out);
+                    node.data().page(request, true, out);
                     page = out.toByteArray();
                 } catch (UncheckedIOException e) {
                     page = null;
                 }
                 byte[] answer = page;
-                loop.execute(() -> {
+                node.loop().execute(() -> {
                     if (asked != round || ended) {
                         return;
                     }
                     if (answer == null) {
-                        failedAt(selfId, "this node cannot read its data");
+                        failedAt(node.selfId(), "this node cannot read its data");
                     } else {
-                        answers.put(selfId, answer);
+                        answers.put(node.selfId(), answer);
                         lookWhetherDone();
                     }
                 });
             });
             if (!taken) {
-                loop.execute(() -> {
+                node.loop().execute(() -> {
                     if (asked == round && !ended) {
-                        failedAt(selfId, "too many requests wait for the disk");
+                        failedAt(node.selfId(), "too many requests wait for the disk");
                     }
                 });
             }
         }
 
         private void replied(long memberId, MessageReader body) {
-            Refusal refusal = Refusal.read(memberId, body, ringView);
+            Refusal refusal = Refusal.read(memberId, body, node.ringView());
             if (refusal == null) {
                 int size = body.remaining();
                 int at = body.skip(size);
@@ -257,12 +232,12 @@ final class Walks {
 
         /** Another epoch: begins anew on the ring that both will know soon. */
         private void replan(long memberId) {
-            if (deadlineNanos - loop.nanoTime() <= 0) {
+            if (deadlineNanos - node.loop().nanoTime() <= 0) {
                 failedAt(memberId, "the topology is changing");
                 return;
             }
             int now = ++round;
-            loop.schedule(
+            node.loop().schedule(
                     () -> {
                         if (now == round) {
                             begin();

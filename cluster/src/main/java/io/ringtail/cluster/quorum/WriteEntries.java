@@ -12,6 +12,12 @@ final class WriteEntries {
     int[] attempts = new int[64];
 
     int count;
+    /** The epoch whose ring the entries were planned on. A message has only one. */
+    long epoch;
+
+    void clear() {
+        count = 0;
+    }
 
     void add(WriteOperation operation, int target) {
         if (count == operations.length) {
@@ -20,7 +26,8 @@ final class WriteEntries {
             attempts = Arrays.copyOf(attempts, 2 * count);
         }
         operations[count] = operation;
-        attempts[count] = operation.attempt;
+        epoch = operation.epoch();
+        attempts[count] = operation.attempt();
         targets[count++] = (byte) target;
     }
 }

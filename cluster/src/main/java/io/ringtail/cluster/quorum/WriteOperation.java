@@ -1,158 +1,243 @@
 package io.ringtail.cluster.quorum;
 
-import io.ringtail.cluster.message.MessageReader;
-import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.ring.Datacenters;
+import io.ringtail.cluster.quorum.WriteBody.Form;
+import io.ringtail.cluster.quorum.WriteTally.State;
+import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
+import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.record.WriteKind;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record on its way to its replicas, and the count of who has accepted it.
- *
- * <p>Made, counted and taken back by {@link Writes}; pooled. Confined to the loop. Knows nothing of sending: it is the
- * state, {@link Writes} acts on it.
+ * One record on its way to its replicas. It is the state of the write, and reports to the client's {@link WriteGroup}
+ * and {@link Acceptances}. It sends nothing. Taken from a {@link WritePool}; confined to the loop.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>Each target is in exactly one state; {@code accepted + refused + unresolved + failed} is the number of targets.
- *   <li>It ends once, as accepted or failed; targets may answer after that, and are then only looked at for hints.
- *   <li>Answers to an attempt that has been given up are told by their attempt number and not counted.
+ *   <li>A write ends once, as accepted or failed. Later answers only decide about hints and count for {@code WAIT}.
+ *   <li>Attempt numbers go on across uses, so an answer to an abandoned attempt is never counted.
  * </ol>
  */
 final class WriteOperation {
-    static final byte UNRESOLVED = 0;
-    static final byte ACCEPTED = 1;
-    static final byte REFUSED = 2;
-    static final byte FAILED = 3;
-    private static final int ANY = -1;
-    private static final byte[] NOTHING = new byte[0];
-
-    /** Three replicas, and those that take their place in a hand-over. With more an operation grows, once. */
-    static final int USUAL_TARGETS = 6;
-
-    /** A piece of memory that several operations' records stand in one behind the other. */
-    static final class Chunk {
-        static final int SIZE = 64 * 1024;
-
-        final MessageWriter writer = new MessageWriter();
-        int references;
-        /** Whether it is a whole message for one large record, whose header is written each time that it is sent. */
-        boolean isMessage;
+    /** Where a record comes from. That decides what a refusal means. */
+    enum Origin {
+        /** A command wrote it without reading the key. If later versions hide it, it gets a still later one. */
+        BLIND,
+        /**
+         * A command such as {@code INCR} computed it from a read under the slot's lock. A record that hides it was
+         * under way at the same time, so the command counts as having come just before that record. A later version
+         * could undo a command that has read the key since.
+         */
+        COMPUTED,
+        /** It is part of a leader's committed entry. Replicas take it as a copy, however old it is. */
+        COMMITTED,
+        /** A read brings it to one stale replica. It leaves no hints. */
+        REPAIR
     }
 
-    @Nullable Chunk chunk;
-    int offset;
-    int size;
+    private static final int MAX_REVISIONS = 16;
 
-    /** The encoded key and record, as they stand in a message. */
-    final MessageReader body = new MessageReader();
+    final WriteBody body = new WriteBody();
+    final WriteTally tally = new WriteTally();
 
-    long[] targets = new long[USUAL_TARGETS];
-    byte[] states = new byte[USUAL_TARGETS];
-    /** Whose place a target takes, 0 when it is a replica itself. */
-    long[] standsFor = new long[USUAL_TARGETS];
-    /** The part of the requirement that a target counts for; -1 for none. Kept where there are parts. */
-    byte[] partOf = new byte[USUAL_TARGETS];
+    private Origin origin = Origin.BLIND;
+    private WriteKind kind = WriteKind.ADDS;
+    private @Nullable ConsistencyLevel level;
+    private long deadlineNanos;
 
-    /** What has to be met data center by data center; null when all acceptances are one count, {@link #needed}. */
-    @Nullable Requirement parts;
-    /** By part, what has to be accepted: in a sloppy keyspace fewer than the level asks for may do. */
-    int[] neededOf = new int[2];
-    /** Names of the data centers that the parts are about. */
-    @Nullable Datacenters datacenters;
-
-    int targetCount;
-    int accepted;
-    int refused;
-    int unresolved;
-    int needed;
-    /** What the level asks for; in a sloppy keyspace {@code needed} may be less. */
-    int wanted;
-    /** Whether a hint for a replica that has not got the write could not be kept. */
-    boolean hintLost;
-    /** Hints of this attempt, in a sloppy keyspace, that are not durable yet. */
-    int unsafeHints;
-    /** Acceptances of this node as a stand-in whose hint is not durable, yet or any more: 0 or 1. */
-    int unsafeStandIns;
-    int replicas;
-    int attempt;
-    /** Of the ring that it was planned on. */
-    long epoch;
-    int revisions;
-    boolean sloppy;
-    /**
-     * Whether a command such as {@code INCR} computed the record from the value that it had read under the slot's lock.
-     * Such a record never gets a later version. A record that hides it was under way at the same time, so the command
-     * counts as having come just before that one. A later version could undo a command that has read the key since.
-     */
-    boolean computed;
-
-    /** Whether it is part of a committed entry. Replicas take it as a copy, however old it is. */
-    boolean committed;
-
-    /** Whether replicas with a full disk take it. */
-    WriteKind kind = WriteKind.ADDS;
-    /**
-     * Whether the record is the whole state of a key that keeps siblings. A version that hides this one was written
-     * after reading it. So the record never gets a later version, which would claim to supersede what has been written
-     * since.
-     */
-    boolean causal;
-
-    /**
-     * Whether the body is a change of some bytes of a large value, and not the whole record. This node holds the
-     * result: a replica that needs the whole record gets it from here.
-     */
-    boolean isPatch;
-
-    /** How often a replica has asked for the whole record in place of the change. */
-    int wholesSent;
-
-    /** Whether its keyspace did not keep siblings when it was planned. */
-    boolean decidedByVersion;
-
-    boolean ended;
-    /**
-     * Whether this node accepts the record in a later turn than that of the client's reply. The reply does not wait for
-     * that turn, so the acceptance counts only when the log has the record.
-     */
-    boolean late;
-
-    long deadlineNanos;
-    long hiddenByHlc;
-    @Nullable String reason;
-    @Nullable WriteGroup group;
-    @Nullable RequestTrace trace;
-    int replyIndex;
-    /** Counts every acceptance for {@code WAIT}, also after the write has ended; null when nobody will ask. */
+    private @Nullable WriteGroup group;
+    private int replyIndex;
+    private @Nullable RequestTrace trace;
+    /** Null when nobody will ask. */
     private @Nullable Acceptances acceptances;
+
+    private @Nullable ReadOperation repairOf;
+    private int repairAttempt;
+
+    private int attempt;
+    private long epoch;
+    /** As it was in the epoch; null before the first plan, and for a repair. */
+    private @Nullable Keyspace keyspace;
     /** Hints of this attempt for replicas that no other member stands in for. */
     private int hintsKept;
-    /** The read that this write repairs a replica for; it is not re-versioned and leaves no hints. */
-    @Nullable ReadOperation repairOf;
 
-    int repairAttempt;
-    /** What the connection asked for; null is what the keyspace says. */
-    @Nullable ConsistencyLevel level;
+    private int revisions;
+    private int wholesSent;
+    private long hiddenByHlc;
+    private @Nullable String reason;
+    private boolean awaitsLog;
+    private boolean hasEnded;
 
-    boolean isNew() {
-        return repairOf == null && !committed;
-    }
-
-    void tell(@Nullable Acceptances of) {
-        acceptances = of;
-        if (of != null) {
-            of.began();
+    /** @param asked by the connection; null is what the keyspace says */
+    void begin(Origin from, @Nullable ConsistencyLevel asked, WriteGroup of, int reply, long untilNanos) {
+        origin = of.isCommitted() ? Origin.COMMITTED : from;
+        kind = of.kind();
+        level = asked;
+        deadlineNanos = untilNanos;
+        group = of;
+        replyIndex = reply;
+        trace = of.trace();
+        awaitsLog = of.isStep();
+        of.began();
+        acceptances = of.acceptances();
+        if (acceptances != null) {
+            acceptances.began();
         }
     }
 
-    /** Notes a hint for a replica that will not accept it. */
+    /** Returns the only target. */
+    int beginRepair(ReadOperation read, long memberId, WriteKind as) {
+        origin = Origin.REPAIR;
+        kind = as;
+        repairOf = read;
+        repairAttempt = read.attempt;
+        trace = read.trace;
+        epoch = read.epoch;
+        tally.require(Requirement.ofAll(1, 1), 1, null);
+        return tally.addTarget(memberId, 0, 0);
+    }
+
+    void planOn(Ring ring, Keyspace of, Requirement requirement, int replicas) {
+        epoch = ring.epoch();
+        keyspace = of;
+        tally.require(requirement, replicas, ring.datacenters());
+    }
+
+    Origin origin() {
+        return origin;
+    }
+
+    @Nullable
+    ConsistencyLevel level() {
+        return level;
+    }
+
+    /** Tells replicas with a full disk whether to take the record. */
+    WriteKind kind() {
+        return kind;
+    }
+
+    long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    int attempt() {
+        return attempt;
+    }
+
+    /** Of the ring that the attempt was planned on. */
+    long epoch() {
+        return epoch;
+    }
+
+    /** The latest version that a target has refused the write for. */
+    long hiddenByHlc() {
+        return hiddenByHlc;
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    boolean isSloppy() {
+        return keyspace != null && keyspace.sloppy();
+    }
+
+    /** Whether the record is a client's new write, and not a copy. */
+    boolean isNew() {
+        return origin == Origin.BLIND || origin == Origin.COMPUTED;
+    }
+
+    /** Whether the write was planned to replace any earlier version. */
+    boolean isLastWriterWins() {
+        return isNew() && body.form() != Form.CAUSAL_STATE && keyspace != null && !keyspace.keepsSiblings();
+    }
+
+    /** The flags of the write's entry in a message. */
+    int entryFlags() {
+        return (isNew() ? Replica.ENTRY_NEW : 0)
+                | (body.isPatch() ? Replica.ENTRY_PATCH : 0)
+                | kind.ordinal() << Replica.ENTRY_KIND_SHIFT;
+    }
+
+    /** Whether a refusing target holds a successor of the write. A stand-in may hold what its replica lacks. */
+    boolean isOvertaken(int target) {
+        return switch (origin) {
+            case BLIND -> false;
+            case COMPUTED -> body.form() == Form.CAUSAL_STATE || tally.standsFor(target) == 0;
+            case COMMITTED, REPAIR -> true;
+        };
+    }
+
+    /** Whether the record may get a later version. A sloppy keyspace promises no order of concurrent writes. */
+    boolean mayBeRevised() {
+        return body.form() != Form.CAUSAL_STATE
+                && (origin == Origin.BLIND || (origin == Origin.COMPUTED && isSloppy()));
+    }
+
+    /** Counts a revision. Returns false if a later version is not allowed, or would not reach the quorum. */
+    boolean tryRevision() {
+        return mayBeRevised() && tally.refused() > 0 && tally.isWithinReachOfRefusing() && revisions++ < MAX_REVISIONS;
+    }
+
+    /** Counts a request for the whole record. Returns false if there have been more than targets. */
+    boolean tryWhole() {
+        return ++wholesSent <= tally.targetCount();
+    }
+
+    /** The client's reply waits only for the log of the client's turn. After that turn the write waits by itself. */
+    void leaveClientTurn() {
+        awaitsLog = origin != Origin.REPAIR;
+    }
+
+    /** Whether this node's acceptance counts only when the log has the record. */
+    boolean awaitsLog() {
+        return awaitsLog;
+    }
+
+    boolean isTraced() {
+        return trace != null;
+    }
+
+    void note(long memberId, String what, @Nullable String detail) {
+        if (trace != null) {
+            trace.note(memberId, what, detail);
+        }
+    }
+
+    /** Sets the reason that the client is given if the write fails. Null keeps the earlier reason. */
+    void explain(@Nullable String why) {
+        reason = why == null ? reason : why;
+    }
+
+    void accept(int target) {
+        tally.resolve(target, State.ACCEPTED);
+        if (acceptances != null) {
+            acceptances.changed(tally.accepted() - 1, tally.accepted());
+            acceptances.acceptedBy(tally.member(target));
+            if (tally.accepted() == tally.replicas()) {
+                acceptances.completed();
+            }
+        }
+        note(tally.member(target), "accepted", null);
+    }
+
+    void refuse(int target, long forHlc) {
+        hiddenByHlc = Long.compareUnsigned(forHlc, hiddenByHlc) > 0 ? forHlc : hiddenByHlc;
+        tally.resolve(target, State.REFUSED);
+        note(tally.member(target), "refused", "it holds a later version");
+    }
+
+    void fail(int target, @Nullable String why) {
+        explain(why);
+        tally.resolve(target, State.FAILED);
+        note(tally.member(target), "failed", reason);
+    }
+
     void hintKept(long memberId) {
         hintsKept++;
         if (acceptances != null) {
@@ -160,292 +245,93 @@ final class WriteOperation {
         }
     }
 
-    /** The client is told that it has failed. */
-    void tellFailed() {
-        if (acceptances != null) {
-            acceptances.failed(accepted, accepted == replicas);
-            acceptances = null;
+    /** Tells the read of a repair that its ring is out of date. */
+    void metOtherEpoch() {
+        if (repairOf != null) {
+            repairOf.repairMetOtherEpoch(repairAttempt);
         }
     }
 
-    /** Nobody is asked any more. Who refuses holds something later, and is as good as one that accepts. */
-    void tellResolved() {
-        Acceptances told = acceptances;
-        if (told == null || accepted == replicas) {
-            return;
-        }
-        int copies = accepted + refused;
-        told.changed(accepted, copies);
-        if (copies >= replicas) {
-            told.completed();
-        } else {
-            told.leftToHints(copies, replicas, copies + hintsKept < replicas);
-        }
-    }
-
-    /** Begins to count for a requirement; what it asks for may be lowered for a sloppy keyspace afterwards. */
-    void require(Requirement requirement, int all, Datacenters of) {
-        needed = all;
-        wanted = all;
-        parts = requirement.isAnywhere() ? null : requirement;
-        if (parts != null) {
-            datacenters = of;
-            if (neededOf.length < requirement.parts()) {
-                neededOf = new int[requirement.parts()];
-            }
-            for (int part = 0; part < requirement.parts(); part++) {
-                neededOf[part] = requirement.needed(part);
-            }
-        }
-    }
-
-    /** Asks for no more than there are targets, of each part and in all; of one at least. */
-    void requireOnlyTargets() {
-        needed = Math.min(needed, targetCount);
-        Requirement by = parts;
-        if (by == null) {
-            return;
-        }
-        int sum = 0;
-        for (int part = 0; part < by.parts(); part++) {
-            neededOf[part] = Math.min(neededOf[part], countOf(part, ANY));
-            sum += neededOf[part];
-        }
-        if (sum == 0) {
-            // None of those that count can be reached: whoever takes it will do.
-            parts = null;
-            needed = 1;
-        }
-    }
-
-    /** How many targets of a part are in a state. */
-    private int countOf(int part, int state) {
-        int count = 0;
-        for (int i = 0; i < targetCount; i++) {
-            count += partOf[i] == part && (states[i] == state || state == ANY) ? 1 : 0;
-        }
-        return count;
-    }
-
-    /** Whether as many have accepted it as have to. */
-    boolean isMet() {
-        Requirement by = parts;
-        if (by == null) {
-            return accepted >= needed;
-        }
-        for (int part = 0; part < by.parts(); part++) {
-            if (countOf(part, ACCEPTED) < neededOf[part]) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Whether those that refuse would be enough, with the others, if they accepted. */
-    boolean isWithinReachOfRefusing() {
-        Requirement by = parts;
-        if (by == null) {
-            return accepted + unresolved + refused >= needed;
-        }
-        for (int part = 0; part < by.parts(); part++) {
-            if (countOf(part, ANY) - countOf(part, FAILED) < neededOf[part]) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** What has been accepted and what is needed, for people. */
-    String counts() {
-        Requirement by = parts;
-        if (by == null) {
-            return accepted + " of " + replicas + " replicas have accepted it, " + needed + " are needed";
-        }
-        StringBuilder text = new StringBuilder();
-        for (int part = 0; part < by.parts(); part++) {
-            text.append(part == 0 ? "" : "; ")
-                    .append(countOf(part, ACCEPTED))
-                    .append(" of ")
-                    .append(by.replicas(part))
-                    .append(" replicas")
-                    .append(Quota.where(by, part, datacenters))
-                    .append(" have accepted it, ")
-                    .append(neededOf[part])
-                    .append(" are needed");
-        }
-        return text.toString();
-    }
-
-    /** @param part of the requirement that it counts for; -1 for none */
-    int addTarget(long memberId, long insteadOf, int part) {
-        int target = addTarget(memberId, insteadOf);
-        partOf[target] = (byte) part;
-        return target;
-    }
-
-    int addTarget(long memberId, long insteadOf) {
-        if (targetCount == targets.length) {
-            int capacity = 2 * targetCount;
-            targets = java.util.Arrays.copyOf(targets, capacity);
-            states = java.util.Arrays.copyOf(states, capacity);
-            standsFor = java.util.Arrays.copyOf(standsFor, capacity);
-            partOf = java.util.Arrays.copyOf(partOf, capacity);
-        }
-        targets[targetCount] = memberId;
-        states[targetCount] = UNRESOLVED;
-        standsFor[targetCount] = insteadOf;
-        unresolved++;
-        return targetCount++;
-    }
-
-    boolean hasTarget(long memberId) {
-        for (int i = 0; i < targetCount; i++) {
-            if (targets[i] == memberId) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Notes what became of a target that was unresolved. */
-    void resolve(int target, byte state) {
-        assert states[target] == UNRESOLVED;
-        states[target] = state;
-        unresolved--;
-        if (state == ACCEPTED) {
-            accepted++;
-            if (acceptances != null) {
-                acceptances.changed(accepted - 1, accepted);
-                acceptances.acceptedBy(targets[target]);
-                if (accepted == replicas) {
-                    acceptances.completed();
-                }
-            }
-        } else if (state == REFUSED) {
-            refused++;
-        }
-        if (trace != null) {
-            String what = state == ACCEPTED ? "accepted" : state == REFUSED ? "refused" : "failed";
-            trace.note(targets[target], what, state == ACCEPTED ? null : state == REFUSED ? "it holds a later version" : reason);
-        }
-    }
-
-    /** Begins a new attempt: everything is open again. */
+    /** Begins a new attempt, without targets. */
     void restart() {
         attempt++;
-        if (acceptances != null && accepted > 0) {
-            acceptances.changed(accepted, 0);
+        if (acceptances != null && tally.accepted() > 0) {
+            acceptances.changed(tally.accepted(), 0);
         }
-        targetCount = 0;
-        accepted = 0;
-        refused = 0;
-        unresolved = 0;
-        unsafeHints = 0;
-        unsafeStandIns = 0;
+        tally.restart();
         hintsKept = 0;
     }
 
-    private boolean isAcceptedByEnough() {
-        Requirement by = parts;
-        if (by == null) {
-            return accepted - unsafeStandIns >= wanted;
+    /** Tells the client. */
+    void end(boolean isAccepted) {
+        hasEnded = true;
+        WriteGroup told = group;
+        group = null;
+        if (told == null) {
+            return;
         }
-        for (int part = 0; part < by.parts(); part++) {
-            // Whichever part this node itself counts for.
-            if (countOf(part, ACCEPTED) - unsafeStandIns < by.needed(part)) {
-                return false;
+        if (trace != null) {
+            trace.note(0, "write ended", tally.accepted() + " accepted, " + tally.needed() + " needed");
+        }
+        if (isAccepted) {
+            told.ended();
+            return;
+        }
+        if (acceptances != null) {
+            acceptances.failed(tally.accepted(), tally.accepted() == tally.replicas());
+            acceptances = null;
+        }
+        told.failed(replyIndex, error());
+    }
+
+    private String error() {
+        String why = reason == null ? "" : ": " + reason;
+        if (tally.needed() > 0 && tally.replicas() == 0) {
+            return "NOREPLICAS this key has no replicas yet" + why;
+        }
+        String counts = tally.needed() == 0 ? "it was not sent to its replicas in time" : tally.counts();
+        // Even a write that no replica has accepted may appear later: a hint or this node's own store may have it.
+        return "TIMEOUT the outcome of this write is unknown: " + counts + why;
+    }
+
+    /** Reports the last counts when no target is left to answer, and hands the operation to {@code recycler}. */
+    void finish(Consumer<WriteOperation> recycler) {
+        int replicas = tally.replicas();
+        if (acceptances != null && tally.accepted() != replicas) {
+            // A replica that has refused holds a later version, which is as good as the write.
+            int copies = tally.accepted() + tally.refused();
+            acceptances.changed(tally.accepted(), copies);
+            if (copies >= replicas) {
+                acceptances.completed();
+            } else {
+                acceptances.leftToHints(copies, replicas, copies + hintsKept < replicas);
             }
         }
-        return true;
-    }
-
-    /** Whether those who have accepted it are as many as the level asks for, or hints see to it that they will be. */
-    boolean isSafe() {
-        return isAcceptedByEnough() || !hintLost;
-    }
-
-    /** Whether it depends on hints that are not durable yet whether it is safe. */
-    boolean awaitsHints() {
-        return unsafeHints > 0 && !isAcceptedByEnough() && !hintLost;
-    }
-
-    /**
-     * Whether a replica that refuses holds what came after the write. Who stands in for a replica may hold what that
-     * one has not been brought.
-     */
-    boolean isOvertaken(int target) {
-        return computed && (causal || committed || standsFor[target] == 0);
-    }
-
-    /**
-     * Whether it may be given a later version. A sloppy keyspace promises no order of writes that another's read has
-     * not seen.
-     */
-    boolean mayBeRevised() {
-        return !causal && !committed && (!computed || sloppy);
-    }
-
-    /** Whether the targets that have not said no are too few. */
-    boolean isOutOfReach() {
-        Requirement by = parts;
-        if (by == null) {
-            return accepted + unresolved < needed;
+        ReadOperation read = repairOf;
+        int readAttempt = repairAttempt;
+        long memberId = tally.member(0);
+        boolean isAccepted = tally.accepted() > 0;
+        recycler.accept(this);
+        if (read != null) {
+            read.repaired(readAttempt, memberId, isAccepted);
         }
-        for (int part = 0; part < by.parts(); part++) {
-            if (countOf(part, ACCEPTED) + countOf(part, UNRESOLVED) < neededOf[part]) {
-                return true;
-            }
-        }
-        return false;
     }
 
-    /** Reads the key and the record; both are valid until the operation ends. */
-    void decode(Key key, Record record) {
-        assert !isPatch;
-        decode(key);
-        body.readRecord(record);
-    }
-
-    void decode(Key key) {
-        Chunk held = chunk;
-        if (held == null) {
-            throw new IllegalStateException("the operation has given its record up");
-        }
-        body.wrap(held.writer.bytes(), offset, size);
-        body.readKey(key);
-    }
-
-    /** Forgets everything, for the next use; attempts go on counting, so that late answers are known. */
+    /** Forgets the write, for the next use. */
     void clear() {
-        MessageReader ignored = body.wrap(NOTHING, 0, 0);
         acceptances = null;
         restart();
-        chunk = null;
+        tally.clear();
         group = null;
         trace = null;
         repairOf = null;
         level = null;
+        keyspace = null;
         reason = null;
-        ended = false;
-        late = false;
-        sloppy = false;
-        computed = false;
-        committed = false;
-        kind = WriteKind.ADDS;
-        causal = false;
-        decidedByVersion = false;
-        isPatch = false;
+        hasEnded = false;
+        awaitsLog = false;
         wholesSent = 0;
-        hintLost = false;
-        wanted = 0;
-        parts = null;
-        datacenters = null;
         revisions = 0;
         hiddenByHlc = 0;
-    }
-
-    /** The members of a preference list that are the replicas of this operation's key, and those behind them. */
-    static long memberAt(Ring ring, int[] preference, int index) {
-        return ring.topology().members().get(preference[index]).id();
     }
 }

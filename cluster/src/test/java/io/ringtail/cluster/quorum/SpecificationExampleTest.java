@@ -71,7 +71,7 @@ class SpecificationExampleTest {
                     .base(QuorumWorld.hlc(5), 0x11)
                     .version(QuorumWorld.hlc(7), 0x11, 0)
                     .bytes(value.length, new byte[] {'!'}, 0, 1);
-            outbox.writes().count = 0;
+            outbox.writes().clear();
             outbox.addWrite(new WriteOperation(), 0)
                     .writeByte(Replica.ENTRY_NEW | Replica.ENTRY_PATCH)
                     .writeKey(QuorumWorld.key("foo"))

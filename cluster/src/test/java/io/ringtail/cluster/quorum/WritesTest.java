@@ -338,6 +338,17 @@ class WritesTest {
     }
 
     @Test
+    void aWriteThatWasNeverSentDoesNotReportTheQuorumOfAnEarlierWrite() {
+        Result earlier = world.node(1).write(key("a"), hlc(0), "v");
+        world.pass(100);
+        assertThat(earlier.text()).isEqualTo("OK");
+        world.node(1).frozen = true;
+        Result result = world.node(1).write(key("b"), hlc(0), "v", ConsistencyLevel.ALL);
+        world.pass(3000);
+        assertThat(result.text()).startsWith("TIMEOUT the outcome of this write is unknown: it was not sent");
+    }
+
+    @Test
     void aFrozenCoordinatorTakesNothingItselfEither() {
         world.node(1).frozen = true;
         Result result = world.node(1).write(key("a"), hlc(0), "v", ConsistencyLevel.ALL);

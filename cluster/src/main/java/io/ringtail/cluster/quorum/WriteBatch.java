@@ -1,0 +1,116 @@
+package io.ringtail.cluster.quorum;
+
+import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.ReplyStatus;
+import io.ringtail.cluster.transport.Calls;
+import java.util.Arrays;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes of one {@code WRITE} message, which wait for one member's answer. Decodes the answer and hands each entry
+ * to {@link WriteAnswers}. Confined to the loop.
+ */
+class WriteBatch implements Calls.Callback {
+    /** The version that hides an entry. */
+    private record Hider(long hlc, long actor) {}
+
+    final long memberId;
+    final long sentNanos;
+    private final QuorumContext node;
+    private final WriteAnswers answers;
+    private final WriteOperation[] operations;
+    private final byte[] targets;
+    private final int[] attempts;
+    /** Entries that the answer has dealt with already, should the rest of it fail. */
+    private int handled;
+
+    WriteBatch(QuorumContext node, WriteAnswers answers, WriteEntries entries, long memberId) {
+        this.node = node;
+        this.answers = answers;
+        this.memberId = memberId;
+        sentNanos = node.loop().nanoTime();
+        operations = Arrays.copyOf(entries.operations, entries.count);
+        targets = Arrays.copyOf(entries.targets, entries.count);
+        attempts = Arrays.copyOf(entries.attempts, entries.count);
+    }
+
+    /** Visits each write that still waits for this answer, with its target. */
+    final void forEachAwaiting(ObjIntConsumer<WriteOperation> visitor) {
+        for (int i = handled; i < operations.length; i++) {
+            if (operations[i].attempt() == attempts[i]) {
+                visitor.accept(operations[i], targets[i]);
+            }
+        }
+    }
+
+    @Override
+    public final void replied(long from, MessageType type, MessageReader body) {
+        node.outboxes().beginTurn();
+        if (from == memberId) {
+            node.writeLatency().note(memberId, node.loop().nanoTime() - sentNanos);
+        }
+        Refusal refusal = Refusal.read(memberId, body, node.ringView());
+        if (refusal != null) {
+            refused(refusal);
+            return;
+        }
+        Hider[] hiders = readHiders(body);
+        for (int i = 0; i < operations.length; i++) {
+            handled = i + 1;
+            if (operations[i].attempt() == attempts[i]) {
+                Hider hider = hiders == null ? null : hiders[i];
+                answers.replied(
+                        operations[i], targets[i], hider == null ? 0 : hider.hlc, hider == null ? 0 : hider.actor);
+            }
+        }
+    }
+
+    /**
+     * Returns null when all entries were accepted. The answer is read to its end before anything is counted: entries
+     * that had to wait for the replica's disk come last, whatever their index.
+     */
+    private Hider @Nullable [] readHiders(MessageReader body) {
+        int count = body.readInt();
+        if (count < 0 || count > operations.length) {
+            throw new MalformedMessageException(count + " refusals of " + operations.length + " writes");
+        }
+        Hider[] hiders = count == 0 ? null : new Hider[operations.length];
+        for (int i = 0; hiders != null && i < count; i++) {
+            int index = body.readVarint(operations.length - 1);
+            Hider hider = new Hider(body.readLong(), body.readLong());
+            if (hiders[index] != null || hider.hlc == 0) {
+                throw new MalformedMessageException("write " + index + " refused for time " + hider.hlc + ", or twice");
+            }
+            hiders[index] = hider;
+        }
+        body.finish();
+        return hiders;
+    }
+
+    /** The member has refused the message as a whole. */
+    void refused(Refusal refusal) {
+        if (refusal.isOfTopology()) {
+            forEachAwaiting(answers::metOtherEpoch);
+        } else {
+            fail(refusal.status() == ReplyStatus.CLOCK ? WriteAnswers.CLOCK_AHEAD : refusal.why());
+        }
+    }
+
+    @Override
+    public final void failed(long from, boolean timedOut) {
+        unanswered();
+    }
+
+    /** The message was not sent, or no answer has come. */
+    void unanswered() {
+        node.outboxes().beginTurn();
+        fail(null);
+    }
+
+    final void fail(@Nullable String why) {
+        forEachAwaiting((operation, target) -> answers.failed(operation, target, why));
+    }
+}
