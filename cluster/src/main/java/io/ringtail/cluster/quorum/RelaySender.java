@@ -1,7 +1,6 @@
 package io.ringtail.cluster.quorum;
 
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.ring.Ring;
 import java.util.Arrays;
 import java.util.List;
@@ -92,12 +91,13 @@ final class RelaySender {
         List<RelayOutbox.Other> others = outbox.others();
         @Nullable WriteBatch[] batches = new WriteBatch[others.size()];
         long[] answerIds = new long[batches.length];
-        WriteBatch own = new WriteBatch(node, answers, outbox.own, outbox.relayId);
+        WriteBatch own = new WriteBatch(node, answers, outbox.own, outbox.relayId, null);
         int timeoutMillis = node.options().writeTimeoutMillis();
         boolean areExpected = true;
         for (int i = 0; i < batches.length; i++) {
-            if (others.get(i).entries.count > 0) {
-                WriteBatch batch = new RelayedBatch(others.get(i));
+            RelayOutbox.Other other = others.get(i);
+            if (other.entries.count > 0) {
+                WriteBatch batch = new WriteBatch(node, answers, other.entries, other.memberId, this::sendDirectly);
                 batches[i] = batch;
                 // Half of the time is left for the replicas themselves, should the relay fail.
                 answerIds[i] = node.calls().expect(outbox.relayId, Math.max(1, timeoutMillis / 2), batch);
@@ -119,38 +119,20 @@ final class RelaySender {
         });
     }
 
-    /** Waits for the answer of a replica behind a relay. */
-    private final class RelayedBatch extends WriteBatch {
-        RelayedBatch(RelayOutbox.Other other) {
-            super(node, answers, other.entries, other.memberId);
+    /** Sends the writes past a relay that has failed, within the time that they would have had without it. */
+    private void sendDirectly(WriteBatch batch) {
+        long passedMillis = TimeUnit.NANOSECONDS.toMillis(node.loop().nanoTime() - batch.sentNanos);
+        long leftMillis = node.options().writeTimeoutMillis() - passedMillis;
+        if (leftMillis <= 0 || !node.isReachable(batch.memberId)) {
+            batch.fail(null);
+            return;
         }
-
-        @Override
-        void refused(Refusal refusal) {
-            if (refusal.status() == ReplyStatus.UNREACHED) {
-                unanswered();
-            } else {
-                super.refused(refusal);
-            }
-        }
-
-        /** Sends the writes directly, within the time that they would have had without the relay. */
-        @Override
-        void unanswered() {
-            node.outboxes().beginTurn();
-            long passedMillis = TimeUnit.NANOSECONDS.toMillis(node.loop().nanoTime() - sentNanos);
-            long leftMillis = node.options().writeTimeoutMillis() - passedMillis;
-            if (leftMillis <= 0 || !node.isReachable(memberId)) {
-                fail(null);
-                return;
-            }
-            Outbox direct = new Outbox(memberId);
-            forEachAwaiting((operation, target) -> {
-                operation.body.writeTo(direct.addWrite(operation, target).writeByte(operation.entryFlags()));
-                operation.note(memberId, "send", "the relay has not passed it on");
-            });
-            failed += direct.writes().count > 0 ? 1 : 0;
-            sender.send(direct, leftMillis);
-        }
+        Outbox direct = new Outbox(batch.memberId);
+        batch.forEachAwaiting((operation, target) -> {
+            operation.body.writeTo(direct.addWrite(operation, target).writeByte(operation.entryFlags()));
+            operation.note(batch.memberId, "send", "the relay has not passed it on");
+        });
+        failed += direct.writes().count > 0 ? 1 : 0;
+        sender.send(direct, leftMillis);
     }
 }

@@ -6,6 +6,7 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.transport.Calls;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The writes of one {@code WRITE} message, which wait for one member's answer. Decodes the answer and hands each entry
  * to {@link WriteAnswers}. Confined to the loop.
  */
-class WriteBatch implements Calls.Callback {
+final class WriteBatch implements Calls.Callback {
     /** The version that hides an entry. */
     private record Hider(long hlc, long actor) {}
 
@@ -21,16 +22,24 @@ class WriteBatch implements Calls.Callback {
     final long sentNanos;
     private final QuorumContext node;
     private final WriteAnswers answers;
+    private final @Nullable Consumer<WriteBatch> bypass;
     private final WriteOperation[] operations;
     private final byte[] targets;
     private final int[] attempts;
     /** Entries that the answer has dealt with already, should the rest of it fail. */
     private int handled;
 
-    WriteBatch(QuorumContext node, WriteAnswers answers, WriteEntries entries, long memberId) {
+    /** @param bypass takes over if a relay does not pass the message on; null for a message without a relay */
+    WriteBatch(
+            QuorumContext node,
+            WriteAnswers answers,
+            WriteEntries entries,
+            long memberId,
+            @Nullable Consumer<WriteBatch> bypass) {
         this.node = node;
         this.answers = answers;
         this.memberId = memberId;
+        this.bypass = bypass;
         sentNanos = node.loop().nanoTime();
         operations = Arrays.copyOf(entries.operations, entries.count);
         targets = Arrays.copyOf(entries.targets, entries.count);
@@ -38,7 +47,7 @@ class WriteBatch implements Calls.Callback {
     }
 
     /** Visits each write that still waits for this answer, with its target. */
-    final void forEachAwaiting(ObjIntConsumer<WriteOperation> visitor) {
+    void forEachAwaiting(ObjIntConsumer<WriteOperation> visitor) {
         for (int i = handled; i < operations.length; i++) {
             if (operations[i].attempt() == attempts[i]) {
                 visitor.accept(operations[i], targets[i]);
@@ -47,7 +56,7 @@ class WriteBatch implements Calls.Callback {
     }
 
     @Override
-    public final void replied(long from, MessageType type, MessageReader body) {
+    public void replied(long from, MessageType type, MessageReader body) {
         node.outboxes().beginTurn();
         if (from == memberId) {
             node.writeLatency().note(memberId, node.loop().nanoTime() - sentNanos);
@@ -91,26 +100,32 @@ class WriteBatch implements Calls.Callback {
     }
 
     /** The member has refused the message as a whole. */
-    void refused(Refusal refusal) {
+    private void refused(Refusal refusal) {
         if (refusal.isOfTopology()) {
             forEachAwaiting(answers::metOtherEpoch);
+        } else if (bypass != null && refusal.status() == ReplyStatus.UNREACHED) {
+            bypass.accept(this);
         } else {
             fail(refusal.status() == ReplyStatus.CLOCK ? WriteAnswers.CLOCK_AHEAD : refusal.why());
         }
     }
 
     @Override
-    public final void failed(long from, boolean timedOut) {
+    public void failed(long from, boolean timedOut) {
         unanswered();
     }
 
     /** The message was not sent, or no answer has come. */
     void unanswered() {
         node.outboxes().beginTurn();
-        fail(null);
+        if (bypass == null) {
+            fail(null);
+        } else {
+            bypass.accept(this);
+        }
     }
 
-    final void fail(@Nullable String why) {
+    void fail(@Nullable String why) {
         forEachAwaiting((operation, target) -> answers.failed(operation, target, why));
     }
 }

@@ -53,7 +53,7 @@ final class WriteSender {
         long memberId = operation.tally.member(target);
         WriteEntries entry = new WriteEntries();
         entry.add(operation, target);
-        WriteBatch batch = new WriteBatch(node, answers, entry, memberId);
+        WriteBatch batch = new WriteBatch(node, answers, entry, memberId, null);
         MessageWriter message = operation.body.messageWith(operation.entryFlags());
         Outbox.finish(message, operation.epoch(), node.clock().nowHlc(), 1);
         if (trySend(message, node.options().writeTimeoutMillis(), batch)) {
@@ -82,7 +82,7 @@ final class WriteSender {
         if (entries.count == 0) {
             return;
         }
-        WriteBatch batch = new WriteBatch(node, answers, entries, outbox.memberId);
+        WriteBatch batch = new WriteBatch(node, answers, entries, outbox.memberId, null);
         MessageWriter message = outbox.finishWrites(entries.epoch, node.clock().nowHlc());
         entries.clear();
         if (!trySend(message, timeoutMillis, batch)) {
