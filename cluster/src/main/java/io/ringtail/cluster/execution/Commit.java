@@ -56,6 +56,14 @@ public interface Commit extends ChangeSink {
      */
     boolean preparePatch(Key key, Record read, int start, int end);
 
+    /**
+     * Whether the changes of the running command will take effect all at once, so that their order and the states
+     * between them do not matter.
+     */
+    default boolean isAtomic() {
+        return true;
+    }
+
     /** Whether so many changes of so many bytes may stay staged. If not, they are committed early. */
     boolean hasRoom(int count, long bytes);
 

@@ -93,6 +93,10 @@ public final class DataView {
     }
 
     public boolean exists(Key key) {
+        if (overlay.deferred(key) != null) {
+            countHit();
+            return true;
+        }
         return read(key, probe, ValuePart.NONE);
     }
 
@@ -108,6 +112,10 @@ public final class DataView {
 
     KeptHeader newKeptHeader() {
         return new KeptHeader(overlay, node.store().changes());
+    }
+
+    void countHit() {
+        hits++;
     }
 
     /** Returns whether the record is live. */
@@ -190,7 +198,7 @@ public final class DataView {
         boolean isLarge = read.wholeValueSize() > COPIED_AT_ONCE_MAX && !read.isCausal() && !keepsSiblings(to);
         if (isLarge && overlay.mayCommitEarly() && !overlay.changes.touch(from) && store.prepareCopy(from, read, to)) {
             outgoing.setValue(version(to), actor, read.expireAtMillis(), NOTHING, 0, 0);
-            overlay.commitEarly();
+            overlay.showAll();
             overlay.pin();
             if (store.writeCopy(to, outgoing)) {
                 return;
@@ -382,7 +390,7 @@ public final class DataView {
      * Keys that are there throughout are met exactly once.
      */
     public PausingCursor scan(int database, long fromToken, long throughToken) {
-        overlay.commitEarly();
+        overlay.showAll();
         return !overlay.staysStaged()
                 ? overlay.source.scan(database, fromToken, throughToken)
                 : new StagedScan(this, overlay, database, fromToken, throughToken);
@@ -396,7 +404,7 @@ public final class DataView {
 
     /** Hands over each live key of a database that a filter takes, in ring order. The next key overwrites it. */
     public void eachKey(int database, KeyFilter filter, Consumer<Key> taker) {
-        overlay.commitEarly();
+        overlay.showAll();
         if (overlay.changes.count() == 0) {
             overlay.source.eachKey(database, filter, taker);
         } else {
@@ -405,13 +413,13 @@ public final class DataView {
     }
 
     public long countKeys(int database) {
-        overlay.commitEarly();
+        overlay.showAll();
         return overlay.changes.count() == 0 ? overlay.source.countKeys(database) : scan(database, 0, -1).countRest();
     }
 
     /** Finds a live key of a database where most keys are deleted or expired; null if there is none. */
     public @Nullable Key someKey(int database) {
-        overlay.commitEarly();
+        overlay.showAll();
         Key held = node.someKey(database);
         if (overlay.mayCommitEarly() || (held != null && exists(held))) {
             return held;

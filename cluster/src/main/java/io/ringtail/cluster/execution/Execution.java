@@ -220,31 +220,47 @@ public final class Execution implements AutoCloseable {
 
     /** One command of a transaction has ended well: {@link #rollBack} goes back no further. */
     public void keep() {
-        overlay.changes.keep();
+        overlay.keep(Savepoint.COMMAND);
     }
 
     /** One command of a transaction has failed: its staged changes are dropped. */
     public void rollBack() {
-        overlay.changes.rollBack();
+        overlay.rollBack(Savepoint.COMMAND);
     }
 
     /** One job of a group has ended well: neither {@link #rollBackJob} nor {@link #rollBack} goes back further. */
     public void keepJob() {
-        overlay.changes.keepJob();
+        overlay.keep(Savepoint.JOB);
     }
 
     /** One job of a group has failed: all that it has staged is dropped, also what {@link #keep} has kept. */
     public void rollBackJob() {
-        overlay.changes.rollBackJob();
+        overlay.rollBack(Savepoint.JOB);
     }
 
     /** About how many bytes the staged changes take in a message. */
     public long stagedBytes() {
-        return overlay.changes.encodedBytes();
+        return overlay.encodedBytes();
+    }
+
+    /** Whether a list, a sorted set or a stream has changes that are not yet records. */
+    public boolean hasOpenTree() {
+        return overlay.hasDeferred();
+    }
+
+    /**
+     * Makes records of all open trees. Committed changes go to the store, and the others are staged. It is needed only
+     * before the store is used past the view, or when its listeners have to hear of a change before {@link #exit}.
+     */
+    public void saveTrees() {
+        overlay.saveDeferred();
     }
 
     /** Commits the staged changes as one. They are visible at once, and durable with the {@linkplain #endTurn turn}. */
     public void commit() {
+        if (isDistributed) {
+            overlay.prepareCommit();
+        }
         if (!isDistributed || led == null || !led.commit(overlay)) {
             overlay.commit();
         }
@@ -278,11 +294,16 @@ public final class Execution implements AutoCloseable {
     /** Leaves the exclusive section, and drops what is not committed. Returns whether anything was committed. */
     public boolean exit() {
         boolean hasCommitted = endCommand();
-        boolean appends = storeCommit.hasMuchPending();
-        if (section.exit() && section.mayBlock) {
-            storeSource.members.forgetAhead();
-            storeSource.keys.forget();
-            store.forgetCopied();
+        boolean appends;
+        try {
+            hasCommitted |= overlay.flush();
+        } finally {
+            appends = storeCommit.hasMuchPending();
+            if (section.exit() && section.mayBlock) {
+                storeSource.members.forgetAhead();
+                storeSource.keys.forget();
+                store.forgetCopied();
+            }
         }
         if (appends) {
             storeCommit.appendEarly();

@@ -28,8 +28,9 @@ final class KeptHeader {
 
     /** Returns whether the record is still what it was. */
     boolean read(Key of) {
-        boolean showsStore = overlay.mayCommitEarly() && overlay.changes.count() == 0;
-        if (showsStore && keptAt != NOT_KEPT && Fetched.isSame(of, key) && !changes.isChangedSince(keptAt, of.slot())) {
+        overlay.saveDeferred(of);
+        boolean showsStore = overlay.mayCommitEarly() && !overlay.changes.touch(of);
+        if (showsStore && keptAt != NOT_KEPT && of.isSame(key) && !changes.isChangedSince(keptAt, of.slot())) {
             return true;
         }
         long before = changes.count();
@@ -47,6 +48,7 @@ final class KeptHeader {
 
     /** The changed record has been written, and the thread is still in the exclusive section. */
     void written() {
-        keptAt = overlay.commitsAtOnce() && record.isPacked() ? changes.count() : NOT_KEPT;
+        boolean isStored = overlay.mayCommitEarly() && !overlay.changes.touch(key);
+        keptAt = isStored && record.isPacked() ? changes.count() : NOT_KEPT;
     }
 }

@@ -1,26 +1,18 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.engine.record.CollectionType;
-import io.ringtail.engine.record.Context;
-import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ShownElements;
-import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.engine.tree.MergeRule;
 import io.ringtail.engine.tree.Tree;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A collection that is stored as a {@link Tree}, as one command sees it and changes it. Each such type has a subclass,
  * which says what the keys and values of its tree are.
  *
- * <p>The header holds the root as an element without a name. Roots that were written at the same time lie side by side
- * there: readers merge them in memory, and the next change stores the merge. So one record decides what the collection
- * is, and a command takes effect whole on each replica.
- *
- * <p>Reused for every command of a thread; confined to it.
+ * <p>It shows one {@link CachedTree} at a time. A tree that an earlier command of the exclusive section has changed is
+ * still in memory, and the next command goes on with it. Reused for every command of a thread; confined to it.
  */
 public abstract class OpenTree {
     public enum Purpose {
@@ -30,147 +22,82 @@ public abstract class OpenTree {
         REPLACE
     }
 
-    private enum Batching { NO, BEGUN, OPENED, COMMITTED }
-
-    private static final byte[] NO_NAME = {};
     private static final int SAMPLED_ENTRIES = 16;
 
-    protected final Tree tree;
+    /** The tree of the key that was opened last. */
+    protected Tree tree;
 
     private final Execution execution;
+    private final Overlay overlay;
     private final CollectionType type;
-    private final long actor;
-    private final KeptHeader kept;
-    private final Key key;
-    private final Record header;
-    private final PageRecords pages;
-    private final ShownElements roots = new ShownElements();
-    private final ElementChanges change = new ElementChanges();
-    private final Context seen = new Context();
-    private boolean isLive;
-    private boolean isThere;
+    private final MergeRule rule;
 
-    /** Whether the tree was opened from the header, or saved to it. */
-    private boolean isOfHeader;
+    /** The trees that this has made. {@link DeferredChanges} bounds how many are not free. */
+    private final List<CachedTree> pool = new ArrayList<>();
 
-    private Batching batching = Batching.NO;
-
-    /** The header whose roots the tree is the merge of, for a reader. Merging may take long. */
-    private byte @Nullable [] mergedHeader;
+    private CachedTree current;
 
     protected OpenTree(Execution execution, CollectionType type, MergeRule rule) {
         this.execution = execution;
+        this.overlay = execution.overlay;
         this.type = type;
-        this.actor = execution.node.store().actor();
-        this.kept = execution.view().newKeptHeader();
-        this.key = kept.key;
-        this.header = kept.record;
-        this.pages = new PageRecords(execution, type, key, header);
-        this.tree = new Tree(execution.node.treeShape(), rule, pages);
+        this.rule = rule;
+        current = new CachedTree(execution, type, rule);
+        current.retain();
+        pool.add(current);
+        tree = current.tree();
     }
 
     /** Opens what a key holds. The collection is empty unless one is found. */
     public final OpenCollection.Found open(Key of, Purpose purpose) {
-        batching = batching == Batching.NO ? batching : Batching.OPENED;
         if (purpose != Purpose.READ) {
-            boolean ignored = execution.overlay.commit.mayHoldElements(type);
-            execution.overlay.commit.checkState(of);
+            boolean ignored = overlay.commit.mayHoldElements(type);
+            overlay.commit.checkState(of);
         }
-        boolean isOpen = kept.read(of) && isOfHeader && !tree.isChanged() && !header.hasEnds();
-        isOfHeader = false;
-        pages.begin();
-        long hlc = -1;
-        if (purpose == Purpose.READ) {
-            isLive = execution.view().countRead(header);
-        } else {
-            hlc = beginChange();
-        }
-        isThere = isLive && header.collectionType() == type && purpose != Purpose.REPLACE;
-        if (isThere && purpose == Purpose.READ && isMergedAlready()) {
+        if (purpose != Purpose.REPLACE && overlay.deferred(of) instanceof CachedTree dirty && dirty.type() == type) {
+            if (purpose == Purpose.READ) {
+                execution.view().countHit();
+            }
+            show(dirty).resume();
             return OpenCollection.Found.COLLECTION;
         }
-        mergedHeader = null;
-        tree.begin(hlc, actor);
-        if (!isThere) {
-            tree.clear();
-            isLive = isLive && !execution.view().isEmptied(key, header);
-            boolean isOther = isLive && purpose != Purpose.REPLACE;
-            return isOther ? OpenCollection.Found.ANOTHER_TYPE : OpenCollection.Found.NOTHING;
-        }
-        if (!isOpen) {
-            openRoots(purpose);
-        }
-        isOfHeader = true;
-        return OpenCollection.Found.COLLECTION;
+        overlay.saveDeferred(of);
+        return show(freeTree(of)).open(of, purpose != Purpose.READ, purpose == Purpose.REPLACE);
     }
 
-    private void openRoots(Purpose purpose) {
-        roots.of(header, execution.section.nowMillis());
-        if (header.causal().elementCount() == 1 && roots.find(NO_NAME, 0, 0)) {
-            tree.open(roots.valueArray(), roots.valueOffset(), roots.valueSize());
-        } else {
-            tree.merge(roots.allValues());
-        }
-        if (tree.isChanged() && purpose == Purpose.READ && !header.hasEnds()) {
-            mergedHeader = Arrays.copyOf(header.encoded(), header.size());
-        }
+    private CachedTree show(CachedTree next) {
+        current.release();
+        next.retain();
+        current = next;
+        tree = next.tree();
+        return next;
     }
 
-    private boolean isMergedAlready() {
-        byte[] merged = mergedHeader;
-        return merged != null && Arrays.equals(merged, 0, merged.length, header.encoded(), 0, header.size());
-    }
-
-    /** Returns the time of the change. A new root claims to know all earlier roots of this node, so it reads them. */
-    private long beginChange() {
-        long nowMillis = execution.section.nowMillis();
-        Record held = execution.overlay.commit.heldBeside(key);
-        if (held != null) {
-            header.merge(held).detach();
-        }
-        isLive = header.isLive(nowMillis);
-        return CollectionWriter.tick(execution.node.clock(), nowMillis, header.maxHlc());
-    }
-
-    /** Stages the changes. A collection that is empty now is deleted. After that only its size may be asked for. */
-    public final void commit() {
-        if (batching != Batching.NO) {
-            batching = Batching.COMMITTED;
-        } else if (tree.count() == 0 && !mayBeEmpty()) {
-            if (isLive) {
-                execution.view().delete(key, seen.of(header));
+    /** Prefers the tree that had the key last, which may not have to be read again. */
+    private CachedTree freeTree(Key of) {
+        CachedTree free = null;
+        for (int i = pool.size() - 1; i >= 0; i--) {
+            CachedTree each = pool.get(i);
+            if (each.isFree(each == current ? 1 : 0)) {
+                if (each.key().isSame(of)) {
+                    return each;
+                }
+                free = each;
             }
-        } else if (tree.isChanged() || !isThere) {
-            kept.forget();
-            EntryBytes root = tree.save();
-            change.begin(type).put(NO_NAME, 0, 0, root.array(), 0, root.size(), 0, isThere);
-            header.changeElements(tree.hlc(), actor, change, seen.of(header), !isThere, execution.section.nowMillis());
-            execution.overlay.write(key, header, true);
-            pages.bury(tree.hlc());
-            kept.written();
         }
-    }
-
-    /** Until {@link #endBatch} all commands open one key to change it, and their commits are put off. */
-    public final void beginBatch() {
-        batching = Batching.BEGUN;
-    }
-
-    /** Whether the collection exists, and an earlier command of the batch has opened it. */
-    public final boolean isOpenInBatch() {
-        return (batching == Batching.OPENED || batching == Batching.COMMITTED) && (isThere || tree.isChanged());
-    }
-
-    public final void commitBatch() {
-        boolean isDue = batching == Batching.COMMITTED;
-        endBatch();
-        if (isDue) {
-            commit();
+        if (free == null) {
+            free = new CachedTree(execution, type, rule);
+            pool.add(free);
         }
+        return free;
     }
 
-    public final void endBatch() {
-        batching = Batching.NO;
+    /**
+     * Makes the changes count. A collection that is empty now is deleted. After that only its size may be asked for.
+     * From {@link #open} to here the command must not use the key in another way.
+     */
+    public final void commit() {
+        current.commit(mayBeEmpty());
     }
 
     protected boolean mayBeEmpty() {
@@ -186,7 +113,7 @@ public abstract class OpenTree {
 
     /** Whether the key held anything when it was opened. */
     public final boolean replacesAnything() {
-        return isLive;
+        return current.replacesAnything();
     }
 
     /** Whether it is more than its header. */
@@ -201,7 +128,7 @@ public abstract class OpenTree {
         for (long i = 0; i < samples; i++) {
             bytes += tree.seek(i * tree.count() / samples).entrySize();
         }
-        return key.size() + Math.max(header.size(), samples == 0 ? 0 : bytes / samples * tree.count());
+        return current.key().size() + Math.max(current.headerSize(), samples == 0 ? 0 : bytes / samples * tree.count());
     }
 
     /** Fills this empty collection with all of another one of its type. */

@@ -5,6 +5,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,11 +13,28 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node alone may commit before the command ends, because the exclusive section hides that from other clients, and
  * the log takes all of it in one frame. The command is {@linkplain Section#pin pinned} from then on.
+ *
+ * <p>Above the staged changes lie the {@link DeferredChanges}. A cluster saves them before it commits. On a node alone
+ * a commit only puts them out of the reach of a rollback, and they are saved when the exclusive section ends.
  */
-final class Overlay {
+final class Overlay implements RecordSink {
     private static final long GUARDED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
     private final Changes own = new Changes();
+    private final DeferredChanges deferred = new DeferredChanges();
+
+    /** Stages records without a check that could fail. */
+    private final RecordSink staging = new RecordSink() {
+        @Override
+        public void write(Key key, Record record, boolean isWhole) {
+            changes.add(key, record, isWhole, commit.isAtomic());
+        }
+
+        @Override
+        public void bury(FreedPages pages) {
+            changes.addFreed(pages, commit.isAtomic());
+        }
+    };
 
     /** This thread's own, or those of a suspension. */
     Changes changes = own;
@@ -42,6 +60,10 @@ final class Overlay {
     }
 
     void use(Source from, Commit to, boolean alone) {
+        if (isAlone) {
+            // What was committed while the node was alone belongs into its store.
+            saveDeferred();
+        }
         source = from;
         commit = to;
         isAlone = alone;
@@ -70,6 +92,8 @@ final class Overlay {
     }
 
     void attach(Suspension of) {
+        saveDeferred();
+        keep(Savepoint.JOB);
         suspension = of;
         changes = of.changes;
         section.freeze(of.nowMillis);
@@ -82,7 +106,7 @@ final class Overlay {
         }
         guard = null;
         if (suspension != null) {
-            changes.rollBack();
+            changes.rollBack(Savepoint.COMMAND);
             changes = own;
             suspension = null;
             section.freeze(0);
@@ -102,11 +126,27 @@ final class Overlay {
     }
 
     boolean isUnchanged() {
-        return !hasCommitted && changes.count() == 0;
+        return !hasCommitted && !hasChanges();
+    }
+
+    /** Whether a commit would change anything. */
+    boolean hasChanges() {
+        return changes.count() > 0 || deferred.hasUncommitted();
+    }
+
+    void eachChangedKey(Consumer<Key> consumer) {
+        changes.eachKey(consumer);
+        deferred.eachUncommittedKey(consumer);
+    }
+
+    /** About what the changes will take in a message. */
+    long encodedBytes() {
+        return changes.encodedBytes() + deferred.bytes();
     }
 
     void read(Key key, Record into, ValuePart part) {
         guardRead(key);
+        saveDeferred(key);
         if (changes.count() == 0) {
             source.read(key, into, part);
         } else {
@@ -117,48 +157,44 @@ final class Overlay {
     /** See {@link Source#expect}. */
     boolean expect(Key key) {
         guardRead(key);
-        return changes.touch(key) || source.expect(key);
+        return changes.touch(key) || deferred.of(key) != null || source.expect(key);
     }
 
-    void write(Key key, Record record, boolean isWhole) {
+    @Override
+    public void write(Key key, Record record, boolean isWhole) {
         guardWrite(key);
+        saveDeferred(key);
         if (commitsAtOnce) {
             pin();
             commit.write(key, record, isWhole);
         } else {
-            changes.add(key, record, isWhole);
+            staging.write(key, record, isWhole);
             checkRoom();
         }
     }
 
     /** {@link #write} as a command's last use of the data. Its only change need not be staged. */
     void writeLast(Key key, Record register) {
-        if (submitter != null && changes.count() == 0 && submitter.trySubmit(key, register)) {
+        if (submitter != null && !hasChanges() && submitter.trySubmit(key, register)) {
             hasCommitted = true;
         } else {
             write(key, register, false);
         }
     }
 
-    /** Writes a page of a tree, which is all there is of its key. */
-    void writePage(Key key, Record record) {
-        changes.hasPages = !isAlone;
-        write(key, record, true);
-    }
-
-    /** The header of their collection has been written. */
-    void bury(FreedPages pages) {
+    @Override
+    public void bury(FreedPages pages) {
         if (commitsAtOnce) {
             commit.bury(pages);
         } else {
-            changes.hasPages = !isAlone;
-            changes.addFreed(pages);
+            staging.bury(pages);
             checkRoom();
         }
     }
 
     void patch(Key key, ValuePatch patch, int sizeAfter) {
         guardWrite(key);
+        saveDeferred(key);
         if (commitsAtOnce) {
             pin();
             commit.patch(key, patch);
@@ -170,8 +206,82 @@ final class Overlay {
 
     void clear(int database, long hlc) {
         guardWrite(null);
+        saveDeferred();
         changes.addClear(database, hlc);
         checkRoom();
+    }
+
+    // ---- deferred changes
+
+    /** The dirty change of a key that the command is about to use. */
+    @Nullable DeferredChange deferred(Key key) {
+        DeferredChange dirty = deferred.of(key);
+        if (dirty != null) {
+            guardRead(key);
+        }
+        return dirty;
+    }
+
+    boolean hasDeferred() {
+        return deferred.first() != null;
+    }
+
+    /**
+     * Makes the present state of a change count. It is saved at once if the order of records matters, or if the
+     * command may go on at another thread.
+     *
+     * @param isSmall whether its records may be staged later without a look at the memory
+     */
+    void defer(DeferredChange change, boolean isSmall) {
+        guardWrite(change.key());
+        DeferredChange evicted = deferred.mark(change);
+        if (evicted != null) {
+            save(evicted);
+        }
+        if (!isSmall || suspension != null || !commit.isAtomic()) {
+            change.save(this, false);
+        } else if (changes.count() > 0) {
+            checkRoom();
+        }
+    }
+
+    void saveDeferred(Key key) {
+        DeferredChange dirty = deferred.isEmpty() ? null : deferred.of(key);
+        if (dirty != null) {
+            save(dirty);
+        }
+    }
+
+    void saveDeferred() {
+        for (DeferredChange dirty = deferred.first(); dirty != null; dirty = deferred.first()) {
+            save(dirty);
+        }
+    }
+
+    private void save(DeferredChange change) {
+        if (commitsAtOnce && !change.isCommitted()) {
+            pin();
+        }
+        boolean isCommitted = change.isCommitted();
+        change.save(isCommitted ? commit : staging, isCommitted);
+    }
+
+    /** Comes before a scan of the source: see {@link #commitEarly}. */
+    void showAll() {
+        saveDeferred();
+        commitEarly();
+    }
+
+    // ---- savepoints and commits
+
+    void keep(Savepoint savepoint) {
+        changes.keep(savepoint);
+        deferred.keep(savepoint);
+    }
+
+    void rollBack(Savepoint savepoint) {
+        changes.rollBack(savepoint);
+        deferred.rollBack(savepoint);
     }
 
     private void checkRoom() {
@@ -199,15 +309,29 @@ final class Overlay {
         }
     }
 
+    /** Some changes of the command go to the store now, so none of its deferred changes can be taken back either. */
     void pin() {
         hasCommitted = true;
+        deferred.keep(Savepoint.COMMIT);
         section.pin();
     }
 
+    /** Stages all that a cluster is to commit, and drops what is superseded. */
+    void prepareCommit() {
+        for (DeferredChange dirty = deferred.first(); dirty != null; dirty = deferred.first()) {
+            dirty.save(staging, true);
+        }
+        keep(Savepoint.JOB);
+    }
+
     void commit() {
+        if (!deferred.isEmpty()) {
+            hasCommitted |= deferred.hasUncommitted();
+            deferred.keep(Savepoint.COMMIT);
+        }
         if (changes.count() > 0) {
             hasCommitted = true;
-            if (changes.hasPages) {
+            if (changes.hasPages() && !isAlone) {
                 commit.withPages(() -> changes.commit(commit));
             } else {
                 changes.commit(commit);
@@ -224,6 +348,20 @@ final class Overlay {
         holdsChanges = false;
         submitter = null;
         changes.clear();
+        deferred.rollBack(Savepoint.COMMIT);
         return committed;
+    }
+
+    /** Follows {@link #end} when the exclusive section ends. Returns whether it has written anything. */
+    boolean flush() {
+        if (deferred.isEmpty()) {
+            return false;
+        }
+        try {
+            saveDeferred();
+        } finally {
+            deferred.clear();
+        }
+        return true;
     }
 }

@@ -55,12 +55,14 @@ final class PageRecords implements PageStore {
     private final Key pageKey = new Key();
     private final ArrayList<PageId> freed = new ArrayList<>();
     private Record record = new Record();
+    private RecordSink sink;
     private long readBytes;
 
     /** @param key and {@code header} are those of the collection that is open */
     PageRecords(Execution execution, CollectionType type, Key key, Record header) {
         this.execution = execution;
         this.overlay = execution.overlay;
+        this.sink = overlay;
         this.cache = execution.node.pages();
         this.type = type.id();
         this.actor = execution.node.store().actor();
@@ -77,8 +79,7 @@ final class PageRecords implements PageStore {
     }
 
     static boolean isPage(Key key) {
-        CollectionType of = key.hasSubkey() ? CollectionType.of(key.bytes()[key.subkeyOffset()]) : null;
-        return of != null && of.isTree();
+        return FreedPages.isPage(key);
     }
 
     /** The level at which the client's command fetches records now. */
@@ -92,7 +93,6 @@ final class PageRecords implements PageStore {
 
     void begin() {
         readBytes = 0;
-        freed.clear();
     }
 
     private Key keyOf(PageId id) {
@@ -196,9 +196,14 @@ final class PageRecords implements PageStore {
 
     // ---- writing
 
+    void beginSave(RecordSink to) {
+        sink = to;
+        freed.clear();
+    }
+
     @Override
     public void write(PageId id, byte[] bytes, int size, @Nullable Page page) {
-        overlay.writePage(keyOf(id), record.clear().addSibling(id.hlc(), actor, null, bytes, 0, size, 0));
+        sink.write(keyOf(id), record.clear().addSibling(id.hlc(), actor, null, bytes, 0, size, 0), true);
         record = size > KEPT_BYTES_MAX ? new Record() : record;
         if (page != null) {
             cache.put(id, page);
@@ -211,12 +216,12 @@ final class PageRecords implements PageStore {
     }
 
     /** Writes the tombstones of what was freed. The new root has been written. */
-    void bury(long hlc) {
+    void endSave(long hlc) {
         if (freed.isEmpty()) {
             return;
         }
         Key collection = new Key().setEncoded(key.bytes(), 0, key.size());
-        overlay.bury(new FreedPages(collection, type, List.copyOf(freed), hlc, actor));
+        sink.bury(new FreedPages(collection, type, List.copyOf(freed), hlc, actor));
         cache.invalidateAll(freed);
         freed.clear();
         freed.trimToSize();

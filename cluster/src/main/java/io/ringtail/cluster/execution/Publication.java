@@ -46,7 +46,7 @@ public final class Publication {
     public void order(boolean mayLock) {
         Attempt attempt = client.attempt;
         boolean lacksLocks =
-                mayLock && !attempt.needsLocks && execution.overlay.changes.count() > 0 && !client.fetched.isLocked();
+                mayLock && !attempt.needsLocks && execution.overlay.hasChanges() && !client.fetched.isLocked();
         if (lacksLocks) {
             attempt.needsLocks = true;
             attempt.readsNothing |= !attempt.isPlaced;
@@ -61,7 +61,7 @@ public final class Publication {
 
     /** Before the commit. A key may come several times, may be an element, and is valid during the call. */
     public void eachChangedKey(Consumer<Key> consumer) {
-        execution.overlay.changes.eachKey(consumer);
+        execution.overlay.eachChangedKey(consumer);
     }
 
     /** Before the commit: whether the command clears a database. */

@@ -113,6 +113,12 @@ final class ReplicaCommit implements Commit {
         return true;
     }
 
+    /** A led command is committed as one entry. */
+    @Override
+    public boolean isAtomic() {
+        return execution.client.attempt.isLed;
+    }
+
     /** What has gone to replicas cannot be taken back, so nothing is committed early: too much is refused. */
     @Override
     public boolean hasRoom(int count, long bytes) {

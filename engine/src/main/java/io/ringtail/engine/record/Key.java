@@ -183,6 +183,11 @@ public final class Key {
         return Arrays.copyOfRange(bytes, userKeyOffset, userKeyOffset + userKeySize);
     }
 
+    /** Whether both have the same bytes now. A key is mutable, so this is not {@code equals}. */
+    public boolean isSame(Key other) {
+        return token() == other.token() && Arrays.equals(bytes, 0, size, other.bytes, 0, other.size);
+    }
+
     /** What a Bloom filter hashes for this key. */
     public long filterHash() {
         return filterHash(bytes, 0, size);

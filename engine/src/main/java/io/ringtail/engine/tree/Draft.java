@@ -15,6 +15,9 @@ final class Draft {
     /** Longer lists are not kept for the next change. */
     private static final int KEPT_COUNT = 256;
 
+    /** About what a page's id and version, or its tombstone, add to a message. */
+    private static final int RECORD_BYTES = 64;
+
     final PageStore store;
     long hlc;
     long actor;
@@ -23,10 +26,15 @@ final class Draft {
     private final EntryBytes encoded = new EntryBytes();
     private Map<PageId, byte[]> values = new LinkedHashMap<>();
     private List<PageId> freed = new ArrayList<>();
+    private final UndoLog undo;
+    private long valueBytes;
+
+    /** A rollback leaves it as it is: a page that was saved meanwhile may be cached under its number. */
     private int nextNumber;
 
-    Draft(PageStore store) {
+    Draft(PageStore store, UndoLog undo) {
         this.store = store;
+        this.undo = undo;
     }
 
     void begin(long ofHlc, long byActor) {
@@ -37,7 +45,35 @@ final class Draft {
         forget();
     }
 
+    /** About what a save would write of values and tombstones. */
+    long bytes() {
+        return valueBytes + (long) RECORD_BYTES * (values.size() + freed.size());
+    }
+
+    /** About what a save would write of the pages beneath a page. */
+    static long unsavedBytes(Page parent) {
+        long bytes = 0;
+        for (Child child : parent.children) {
+            Page page = child.unsaved();
+            bytes += page == null ? 0 : RECORD_BYTES + page.run.size() + unsavedBytes(page);
+        }
+        return bytes;
+    }
+
     private void forget() {
+        if (undo.hasSavepoints()) {
+            Map<PageId, byte[]> oldValues = values;
+            List<PageId> oldFreed = freed;
+            long oldBytes = valueBytes;
+            undo.addAction(() -> {
+                values = oldValues;
+                freed = oldFreed;
+                valueBytes = oldBytes;
+            }, 0);
+            values = new LinkedHashMap<>();
+            freed = new ArrayList<>();
+        }
+        valueBytes = 0;
         if (!values.isEmpty()) {
             values = new LinkedHashMap<>();
         }
@@ -99,13 +135,36 @@ final class Draft {
 
     /** Returns the value's number. */
     int addValue(byte[] value) {
-        values.put(new PageId(hlc, writer, nextNumber), value);
-        return nextNumber++;
+        PageId id = new PageId(hlc, writer, nextNumber++);
+        if (undo.hasSavepoints()) {
+            undo.addAction(() -> removeValue(id), 0);
+        }
+        putValue(id, value);
+        return id.number();
+    }
+
+    private void putValue(PageId id, byte[] value) {
+        values.put(id, value);
+        valueBytes += value.length;
+    }
+
+    private void removeValue(PageId id) {
+        byte[] value = values.remove(id);
+        valueBytes -= value == null ? 0 : value.length;
     }
 
     void free(PageId id) {
-        if (values.remove(id) == null) {
+        byte[] value = values.get(id);
+        if (undo.hasSavepoints()) {
+            int freedCount = freed.size();
+            undo.addAction(
+                    value == null ? () -> freed.subList(freedCount, freed.size()).clear() : () -> putValue(id, value),
+                    value == null ? 0 : value.length);
+        }
+        if (value == null) {
             freed.add(id);
+        } else {
+            removeValue(id);
         }
     }
 

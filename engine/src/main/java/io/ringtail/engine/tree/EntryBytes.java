@@ -39,6 +39,16 @@ public final class EntryBytes {
         return this;
     }
 
+    /** Takes bytes off the end. Returns their offset: they stay in the array until more is added. */
+    int remove(int bytes) {
+        size -= bytes;
+        return size;
+    }
+
+    int removeInt() {
+        return intAt(array, remove(Integer.BYTES));
+    }
+
     public EntryBytes addByte(int value) {
         makeRoom(1);
         array[size++] = (byte) value;
@@ -78,7 +88,7 @@ public final class EntryBytes {
         return this;
     }
 
-    private void makeRoom(int count) {
+    void makeRoom(int count) {
         if (count > array.length - size) {
             array = Arrays.copyOf(array, Math.max(Math.addExact(size, count), 2 * array.length));
         }

@@ -230,19 +230,26 @@ final class Run {
     }
 
     /** Lays one encoded entry over these, in place. */
-    void put(byte[] entry, int size, boolean isLeaf) {
+    void put(byte[] entry, int size, boolean isLeaf, UndoLog undo) {
         int head = EntryBytes.intAt(entry, 0);
         int found = searchEnds(entry, HEAD_SIZE, head >>> VALUE_BITS & KEY_SIZE_MAX);
         int index = found < 0 ? ~found : found;
         int behind = found < 0 ? index : index + 1;
-        if (isLeaf && (head >>> FLAGS_SHIFT & REMOVES) != 0) {
-            move(behind, index - behind, -size(index, behind));
-            return;
-        }
+        boolean leavesNothing = isLeaf && (head >>> FLAGS_SHIFT & REMOVES) != 0;
         boolean replaces = found < 0 ? (head >>> FLAGS_SHIFT & REPLACES) != 0 : has(found, REPLACES);
-        move(behind, index + 1 - behind, size - size(index, behind));
-        System.arraycopy(entry, 0, bytes, starts[index], size);
-        replaces(index, replaces);
+        // Growing may fail for want of memory, and then the log must not have the step.
+        makeRoom(size, 1);
+        undo.addEntries(this, index, behind, leavesNothing ? 0 : 1);
+        replace(index, behind, entry, 0, leavesNothing ? 0 : size);
+        if (!leavesNothing) {
+            replaces(index, replaces);
+        }
+    }
+
+    /** Puts one encoded entry in place of the entries {@code [from, to)}, or none if {@code size} is 0. */
+    void replace(int from, int to, byte[] entry, int offset, int size) {
+        move(to, from + Integer.signum(size) - to, size - size(from, to));
+        System.arraycopy(entry, offset, bytes, starts[from], size);
     }
 
     /** {@link #search} that looks at both ends first, where queues change. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Use: {@link #begin}, then {@link #clear}, {@link #open} or {@link #merge}; reads and changes; {@link #save}. The
  * tree stands at one entry, which is valid until the next call that finds or changes one. Reused; confined to one
- * thread.
+ * thread. Between the opening and the next {@link #begin} it can be taken back to a {@link #savepoint}.
  */
 public final class Tree {
     public static final int KEY_SIZE_MAX = Run.KEY_SIZE_MAX;
@@ -49,11 +49,13 @@ public final class Tree {
     private final long[] summary;
     private final Run rootRun = new Run(0, 0);
     private final Page leafRoot = Page.leaf(rootRun);
+    private final UndoLog undo = new UndoLog();
     private final Window window = new Window();
     private final EntryBytes entry = new EntryBytes();
     private Page root = leafRoot;
     private long count;
     private boolean isChanged;
+    private boolean isChangedSinceSavepoint;
     private int changedKeys;
     /** Of the change that was saved last: a pipeline commits its first command by itself. */
     private int changedKeysBefore;
@@ -65,6 +67,11 @@ public final class Tree {
     private final EntryBytes encodedChildren = new EntryBytes();
 
     private Page encodedPage = Page.EMPTY;
+
+    /** The root whose unsaved pages were measured last, and their bytes. */
+    private Page measuredRoot = leafRoot;
+
+    private long unsavedPageBytes;
     private Run run = Run.EMPTY;
     private int index;
 
@@ -72,7 +79,7 @@ public final class Tree {
         this.shape = shape;
         this.rule = rule;
         this.summary = new long[rule.summarySize()];
-        this.draft = new Draft(store);
+        this.draft = new Draft(store, undo);
         this.balancer = new Balancer(shape, draft);
     }
 
@@ -80,12 +87,14 @@ public final class Tree {
 
     /** Gives the version of the changes that follow. It has to be later than all that the tree knows. */
     public void begin(long hlc, long actor) {
+        undo.clear();
         draft.begin(hlc, actor);
         changedKeys = 0;
     }
 
     /** Makes this a new tree without entries. */
     public void clear() {
+        maybeSnapshot();
         writers.clear();
         Arrays.fill(summary, 0);
         window.close();
@@ -94,6 +103,7 @@ public final class Tree {
         root = leafRoot;
         count = 0;
         isChanged = false;
+        isChangedSinceSavepoint = false;
     }
 
     /** Opens a root. That costs one comparison if the tree still is that root. */
@@ -112,7 +122,7 @@ public final class Tree {
     /** Opens the merge of roots that were written at the same time. The merge is a change that is not saved yet. */
     public void merge(List<ByteBuffer> roots) {
         clear();
-        isChanged = true;
+        changed();
         new TreeMerge(this, rule).merge(roots, summary);
     }
 
@@ -127,6 +137,7 @@ public final class Tree {
 
     private void balanceBeyond(int bytes) {
         if (rootRun.size() > bytes) {
+            maybeSnapshot();
             plant(new Page(root.height, rootRun.slice(0, rootRun.count), root.children));
         }
     }
@@ -135,11 +146,41 @@ public final class Tree {
         return isChanged;
     }
 
-    /** Writes the new pages and frees the replaced ones; reads come before that. Returns the root, to be stored. */
-    public EntryBytes save() {
+    private void changed() {
+        isChanged = true;
+        isChangedSinceSavepoint = true;
+    }
+
+    /** Makes the root small enough to be saved, which may read pages. */
+    public void balance() {
         boolean isBusy = Math.max(changedKeys, changedKeysBefore) >= MANY_KEYS;
-        changedKeysBefore = changedKeys;
         balanceBeyond(isBusy ? BUSY_TIMES * shape.rootBytes() : shape.rootBytes());
+    }
+
+    /** About how many bytes a save would write. */
+    public long unsavedBytes() {
+        if (root != measuredRoot) {
+            measuredRoot = root;
+            unsavedPageBytes = Draft.unsavedBytes(root);
+        }
+        return rootRun.size() + unsavedPageBytes + draft.bytes();
+    }
+
+    /** About what the unsaved changes and the savepoints keep on the heap. */
+    public long heldBytes() {
+        return unsavedBytes() + undo.bytes();
+    }
+
+    /**
+     * Writes the new pages and frees the replaced ones. It reads nothing if {@link #balance} has followed the last
+     * change. Returns the root, to be stored.
+     */
+    public EntryBytes save() {
+        balance();
+        maybeSnapshot();
+        changedKeysBefore = changedKeys;
+        measuredRoot = leafRoot;
+        unsavedPageBytes = 0;
         window.forgetPath();
         root = draft.save(root);
         writers.add(draft.actor, draft.hlc, draft.hlc);
@@ -150,7 +191,54 @@ public final class Tree {
         PageFormat.writeRootHead(writers, summary, encoded.clear());
         encoded.add(encodedChildren.array(), 0, encodedChildren.size()).add(rootRun.bytes, 0, rootRun.size());
         isChanged = false;
+        isChangedSinceSavepoint = false;
         return encoded;
+    }
+
+    // ---- savepoints
+
+    /** Names the present state. */
+    public int savepoint() {
+        isChangedSinceSavepoint = false;
+        return undo.savepoint();
+    }
+
+    /** Whether it was changed since it was last opened, saved, rolled back or given a savepoint. */
+    public boolean isChangedSinceSavepoint() {
+        return isChangedSinceSavepoint;
+    }
+
+    /**
+     * Goes back to a savepoint, and forgets the later ones. It reads nothing. If the tree was saved meanwhile, the
+     * caller takes back what that has written and freed.
+     */
+    public void rollBack(int savepoint) {
+        undo.rollBack(savepoint, rootRun, summary);
+        window.close();
+        count = root.count();
+        isChanged = true;
+        isChangedSinceSavepoint = false;
+    }
+
+    public void forgetSavepoints() {
+        undo.clear();
+    }
+
+    /** Comes before the root is replaced as a whole. */
+    private void maybeSnapshot() {
+        if (undo.needsSnapshot()) {
+            Page oldRoot = root;
+            Run entries = rootRun.slice(0, rootRun.count);
+            long[] oldSummary = summary.clone();
+            Writers oldWriters = new Writers().copyOf(writers);
+            undo.addSnapshot(() -> {
+                root = oldRoot;
+                rootRun.count = 0;
+                rootRun.append(entries, 0, entries.count);
+                System.arraycopy(oldSummary, 0, summary, 0, summary.length);
+                writers.copyOf(oldWriters);
+            });
+        }
     }
 
     // ---- reading
@@ -266,7 +354,8 @@ public final class Tree {
     // ---- changing
 
     public void summary(int which, long value) {
-        isChanged = true;
+        changed();
+        undo.addSummary(which, summary[which]);
         summary[which] = value;
     }
 
@@ -313,7 +402,7 @@ public final class Tree {
     public void removeAll() {
         if (count > 0) {
             clear();
-            isChanged = true;
+            changed();
         }
     }
 
@@ -326,7 +415,8 @@ public final class Tree {
 
     /** Fills this empty tree with the entries and the summary of another. */
     public void copy(Tree other) {
-        isChanged = true;
+        changed();
+        maybeSnapshot();
         System.arraycopy(other.summary, 0, summary, 0, summary.length);
         for (long rank = 0; rank < other.count; rank++) {
             byte[] value = other.seek(rank).valueArray();
@@ -337,6 +427,7 @@ public final class Tree {
 
     void freeValue(Run of, int at) {
         if (of.has(at, Run.EXTERNAL)) {
+            changed();
             draft.free(of.valueId(at));
         }
     }
@@ -346,6 +437,7 @@ public final class Tree {
             throw new IllegalArgumentException("key of " + keySize + " bytes, limit " + KEY_SIZE_MAX);
         }
         if (size > shape.valueBytes()) {
+            changed();
             entry.clear().addInt(Run.head(flags | Run.EXTERNAL, keySize, Long.BYTES)).add(key, keyOffset, keySize);
             entry.addInt(draft.addValue(Arrays.copyOfRange(value, offset, offset + size))).addInt(size);
         } else {
@@ -370,9 +462,9 @@ public final class Tree {
     }
 
     private void apply(byte[] encodedEntry, int size, int keySize, int added) {
-        isChanged = true;
+        changed();
         window.changed(encodedEntry, Integer.BYTES, keySize, added);
-        rootRun.put(encodedEntry, size, root.isLeaf());
+        rootRun.put(encodedEntry, size, root.isLeaf(), undo);
         count += added;
         changedKeys++;
         balanceBeyond(BULK_TIMES * shape.rootBytes());

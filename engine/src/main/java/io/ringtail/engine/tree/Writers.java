@@ -25,6 +25,12 @@ final class Writers {
         count = 0;
     }
 
+    Writers copyOf(Writers other) {
+        numbers = other.numbers.clone();
+        count = other.count;
+        return this;
+    }
+
     int count() {
         return count;
     }

@@ -389,7 +389,7 @@ public final class Call {
 
     /** The same of a list, a sorted set or a stream, at the key that an argument names. */
     public boolean open(OpenTree into, int index, OpenTree.Purpose purpose) {
-        return into.isOpenInBatch() || isFound(into.open(key(index), purpose));
+        return isFound(into.open(key(index), purpose));
     }
 
     /** Opens for a change the first of the keys {@code [first, end)} that has elements. Returns which, or -1. */

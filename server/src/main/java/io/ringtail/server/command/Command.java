@@ -30,7 +30,6 @@ public final class Command {
     private @Nullable KeyFinder keyFinder;
     private @Nullable NamedElements elements;
     private @Nullable Taking taking;
-    private @Nullable CollectionType batched;
     private String group = "generic";
     private String since = "1.0.0";
     private String complexity = "O(1)";
@@ -97,16 +96,6 @@ public final class Command {
     public Command taking(CollectionType type, Taking.Form form) {
         taking = new Taking(this, type, form);
         return this;
-    }
-
-    /** Says that it only changes the tree at its first key, so that several of it can be made as one change. */
-    public Command batched(CollectionType type) {
-        batched = type;
-        return this;
-    }
-
-    public @Nullable CollectionType batched() {
-        return batched;
     }
 
     public @Nullable Taking taking() {

@@ -10,7 +10,6 @@ import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.execution.OpenTree;
-import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.tree.Tree;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.OpenList;
@@ -32,13 +31,11 @@ public final class ListCommands {
         table.add("lpush", -3, call -> push(call, true, true))
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
                 .keys(1, 1, 1)
-                .batched(CollectionType.LIST)
                 .docs("list", "1.0.0", "O(1) for each element", "Adds elements at the head of a list.",
                         "key element [element ...]");
         table.add("rpush", -3, call -> push(call, false, true))
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
                 .keys(1, 1, 1)
-                .batched(CollectionType.LIST)
                 .docs("list", "1.0.0", "O(1) for each element", "Adds elements at the tail of a list.",
                         "key element [element ...]");
         table.add("lpushx", -3, call -> push(call, true, false))

@@ -32,7 +32,6 @@ final class ListPopCommands {
         table.add("lpop", -2, call -> pop(call, true))
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
                 .keys(1, 1, 1)
-                .batched(CollectionType.LIST)
                 .docs("list", "1.0.0", "O(log N + M), M elements taken", "Takes elements from the head of a list.",
                         "key [count]");
         table.add("blpop", -3, call -> popFirst(call, true))
@@ -44,7 +43,6 @@ final class ListPopCommands {
         table.add("rpop", -2, call -> pop(call, false))
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
                 .keys(1, 1, 1)
-                .batched(CollectionType.LIST)
                 .docs("list", "1.0.0", "O(log N + M), M elements taken", "Takes elements from the tail of a list.",
                         "key [count]");
         table.add("brpop", -3, call -> popFirst(call, false))

@@ -51,14 +51,13 @@ public final class Dispatcher {
     private final Call call;
     private final Runner runner;
     private final Placement placement;
-    private final Batch batch;
     private final RequestPreview fetchPreview = new RequestPreview(FETCHED_AHEAD_MAX);
     private final LookAhead ahead;
     private final Series series;
     private final WriteKinds kinds;
     private final RequestPreview nextPreview = new RequestPreview(1);
 
-    /** The command of the last request, if its like may follow in a batch or a series. */
+    /** The command of the last request, if its like may follow in a series. */
     private @Nullable Command batched;
     private final ScriptThreads scriptThreads;
     private long startNanos;
@@ -72,7 +71,6 @@ public final class Dispatcher {
         call = new Call(execution);
         runner = new Runner(services, call);
         placement = new Placement(table, call, runner, new Delegation(table, call));
-        batch = new Batch(services, runner, call);
         ahead = new LookAhead(table, call);
         series = new Series(runner, ahead);
         kinds = new WriteKinds(table);
@@ -217,8 +215,7 @@ public final class Dispatcher {
             Outcome inCluster = session.state().unsettled.isEmpty() ? Outcome.MAY_WAIT : Outcome.BEHIND;
             return isDistributed ? inCluster : runOrWait(command, session, request, reply);
         }
-        boolean hasLike = command.batched() == null ? series.takes(command, request) : !isDistributed;
-        if (hasLike && session.connection().mayWait()) {
+        if (series.takes(command, request) && session.connection().mayWait()) {
             batched = command;
         }
         return isDistributed && !execution.mayBlock()
@@ -226,15 +223,13 @@ public final class Dispatcher {
                 : placement.runHere(command, session, request, reply);
     }
 
-    /** Runs the like of the request that was just answered: see {@link Batch}, {@link Series}. Returns how many. */
+    /** Runs the like of the request that was just answered: see {@link Series}. Returns how many. */
     public int runLike(Session session, Request answered, RequestDecoder decoder, ReplyWriter reply) {
         Command command = batched;
         if (command == null) {
             return 0;
         }
-        return command.batched() == null
-                ? series.run(command, session, answered, decoder, reply)
-                : batch.run(command, session, answered, decoder, reply);
+        return series.run(command, session, answered, decoder, reply);
     }
 
     private static boolean mayWait(Command command, Session session, Request request) {

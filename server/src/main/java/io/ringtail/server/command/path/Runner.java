@@ -177,6 +177,7 @@ final class Runner {
             execution.endReading();
             Outgoing outgoing = Outgoing.of(messaging, execution, session, call.messages(), writes);
             execution.commit();
+            execution.saveTrees();
             publish(outgoing);
             if (tracker != null && transaction != null) {
                 TrackedReads.committed(services, tracker, transaction);

@@ -7,7 +7,6 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.engine.record.CollectionType;
 import io.ringtail.server.collection.OpenSortedSet;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
@@ -23,7 +22,6 @@ final class GeoCommands {
         table.add("geoadd", -5, GeoCommands::geoadd)
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM)
                 .keys(1, 1, 1)
-                .batched(CollectionType.SORTED_SET)
                 .docs("geo", "3.2.0", "O(log N) for each place", "Adds places or moves them.",
                         "key [NX|XX] [CH] longitude latitude member [longitude latitude member ...]");
         table.add("geopos", -2, call -> each(call, point -> point.reply(call.reply()), call.reply()::nullArray))

@@ -38,7 +38,6 @@ final class PickCommands {
         table.add("zpopmin", -2, call -> pop(call, true))
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
                 .keys(1, 1, 1)
-                .batched(CollectionType.SORTED_SET)
                 .docs("sorted-set", "5.0.0", "O(M log N), M members", "Takes the members with the least scores.",
                         "key [count]");
         table.add("bzpopmin", -3, call -> popFirst(call, true))
@@ -50,7 +49,6 @@ final class PickCommands {
         table.add("zpopmax", -2, call -> pop(call, false))
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
                 .keys(1, 1, 1)
-                .batched(CollectionType.SORTED_SET)
                 .docs("sorted-set", "5.0.0", "O(M log N), M members", "Takes the members with the greatest scores.",
                         "key [count]");
         table.add("bzpopmax", -3, call -> popFirst(call, false))

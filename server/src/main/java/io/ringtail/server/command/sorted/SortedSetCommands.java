@@ -10,7 +10,6 @@ import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.execution.OpenTree;
-import io.ringtail.engine.record.CollectionType;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.OpenSortedSet;
@@ -28,18 +27,15 @@ public final class SortedSetCommands {
         table.add("zadd", -4, call -> zadd(call, false))
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
                 .keys(1, 1, 1)
-                .batched(CollectionType.SORTED_SET)
                 .docs("sorted-set", "1.2.0", "O(log N) for each member", "Adds members or changes their scores.",
                         "key [NX|XX] [GT|LT] [CH] [INCR] score member [score member ...]");
         table.add("zincrby", 4, call -> zadd(call, true))
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
                 .keys(1, 1, 1)
-                .batched(CollectionType.SORTED_SET)
                 .docs("sorted-set", "1.2.0", "O(log N)", "Adds to the score of a member.", "key increment member");
         table.add("zrem", -3, SortedSetCommands::zrem)
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
                 .keys(1, 1, 1)
-                .batched(CollectionType.SORTED_SET)
                 .docs("sorted-set", "1.2.0", "O(log N) for each member", "Removes members.", "key member [member ...]");
         table.add("zcard", 2, call -> call.reply().integer(open(call, READ).size()))
                 .flags(READONLY, FAST)

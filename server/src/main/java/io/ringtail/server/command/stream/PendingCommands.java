@@ -9,7 +9,6 @@ import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.execution.OpenTree;
-import io.ringtail.engine.record.CollectionType;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.collection.ConsumerGroup;
 import io.ringtail.server.collection.ConsumerGroup.Pending;
@@ -31,7 +30,6 @@ final class PendingCommands {
         table.add("xack", -4, PendingCommands::xack)
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
                 .keys(1, 1, 1)
-                .batched(CollectionType.STREAM)
                 .docs("stream", "5.0.0", "O(log N) for each entry", "Acknowledges entries.", "key group id [id ...]");
         table.add("xpending", -3, PendingCommands::xpending)
                 .flags(READONLY)

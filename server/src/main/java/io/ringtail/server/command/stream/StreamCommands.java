@@ -9,7 +9,6 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.engine.record.CollectionType;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.collection.OpenStream;
 import io.ringtail.server.collection.StreamId;
@@ -32,7 +31,6 @@ public final class StreamCommands {
         table.add("xadd", -5, StreamCommands::xadd)
                 .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
                 .keys(1, 1, 1)
-                .batched(CollectionType.STREAM)
                 .docs("stream", "5.0.0", "O(1), and O(M) for M entries trimmed", "Adds an entry to a stream.",
                         "key [NOMKSTREAM] [<MAXLEN|MINID> [=|~] threshold [LIMIT count]] id field value"
                                 + " [field value ...]");
