@@ -82,7 +82,7 @@ public final class Server implements AutoCloseable {
                 configuration,
                 sessions,
                 new Messaging(configuration, sessions),
-                new Scripts(configuration, data.functions()),
+                new Scripts(configuration, data.functions(), data::wallMillis),
                 new Security(configuration, table, sessions, data.users()),
                 new WaitingRoom(),
                 new Pause(),

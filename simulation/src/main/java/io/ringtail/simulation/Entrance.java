@@ -63,4 +63,7 @@ public interface Entrance {
 
     /** Sends requests in one piece, at {@code QUORUM}. */
     void ask(List<List<String>> requests, Consumer<List<Reply>> answer);
+
+    /** The same, but {@code each} is given every reply as it comes. */
+    void pipeline(List<List<String>> requests, Consumer<Reply> each);
 }

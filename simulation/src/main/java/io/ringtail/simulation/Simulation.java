@@ -57,12 +57,22 @@ public final class Simulation {
     private static final long FORMING_NANOS = 3 * SECOND;
     private static final int DUPLICATES_ONE_IN = 3;
     private static final double DUPLICATES_MAX = 0.05;
+    private static final int SINGLE_NODE_ONE_IN = 6;
+
+    /** Families are drawn twice as often: they have the most kinds of commands. */
+    private static final List<StrictWorkload.Kind> WORKLOADS = List.of(StrictWorkload.Kind.FAMILIES,
+            StrictWorkload.Kind.FAMILIES, StrictWorkload.Kind.HOT_KEYS, StrictWorkload.Kind.QUEUES);
+
+    /** No clock jumps: a single node shows an expired key again when its clock is set back. */
+    private static final Set<Fault.Kind> OF_SINGLE_NODE = EnumSet.of(Fault.Kind.CRASH, Fault.Kind.POWER_LOSS,
+            Fault.Kind.PAUSE, Fault.Kind.SLOW_NODE, Fault.Kind.DISK_STALL, Fault.Kind.DISK_FULL);
 
     /** These rely on what links promise: each message arrives once, and in its order. */
     private static final Set<MessageType> SENT_ONCE =
             EnumSet.of(MessageType.FORWARD, MessageType.SUBMIT, MessageType.PROPOSE, MessageType.LOCK);
 
     private final SimulationOptions options;
+    private final SyncPolicy syncPolicy;
     private final SimulatedWorld world;
     private final SimulatedCluster cluster;
     private final History history = new History();
@@ -81,7 +91,12 @@ public final class Simulation {
     private int strictCommands;
 
     public Simulation(long seed, SimulationOptions options, NodeFactory factory) {
+        this(seed, options, factory, SyncPolicy.ALWAYS);
+    }
+
+    private Simulation(long seed, SimulationOptions options, NodeFactory factory, SyncPolicy syncPolicy) {
         this.options = options;
+        this.syncPolicy = syncPolicy;
         this.world = new SimulatedWorld(seed);
         this.random = world.newRandom();
         this.nodes = options.nodes() == 0 ? 3 + random.nextInt(4) : options.nodes();
@@ -89,7 +104,7 @@ public final class Simulation {
         this.skewMaxMillis = clocksAgree ? 0 : 1 + random.nextLong(SKEW_MAX_MILLIS);
         this.workload = new Workload(random, nodes, datacenters(seed), (seed & 16) == 0, seed % 5 < 2);
         this.hasDatacenters = datacenters(seed) != Workload.Datacenters.NONE;
-        Deployment deployment = Deployment.draw(new SplittableRandom(seed), nodes, SyncPolicy.ALWAYS);
+        Deployment deployment = Deployment.draw(new SplittableRandom(seed), nodes, syncPolicy);
         this.cluster = new SimulatedCluster(world, factory, options, workload.keyspaces(), workload.leastMembers(),
                 1 + random.nextInt(2), mending(seed), deployment);
     }
@@ -98,6 +113,13 @@ public final class Simulation {
     private EnumSet<Fault.Kind> kinds() {
         EnumSet<Fault.Kind> kinds = EnumSet.noneOf(Fault.Kind.class);
         options.faults().stream().filter(kind -> hasDatacenters || !kind.isOfDatacenter()).forEach(kinds::add);
+        if (syncPolicy != SyncPolicy.ALWAYS) {
+            // Linearizability is promised through a power cut only if every write is synced.
+            kinds.removeAll(Set.of(Fault.Kind.POWER_LOSS, Fault.Kind.DATACENTER_DEATH));
+        }
+        if (nodes == 1) {
+            kinds.retainAll(OF_SINGLE_NODE);
+        }
         return kinds;
     }
 
@@ -122,38 +144,60 @@ public final class Simulation {
         });
     }
 
-    /** In place of {@link #run}: a shorter run, with as many faults, that checks linearizability. */
-    public SimulationResult runStrict() {
-        return run(() -> {
-            long nanos = options.faultSeconds() * SECOND / 3;
-            boolean ambushes = random.nextInt(3) != 0;
-            if (random.nextInt(3) == 0) {
-                // Early, for partitions begin to move only when the members have been the same for a while.
-                StrictClients early = new StrictClients(world, cluster, "early-");
-                early.stop();
-                runUntil(early::isDone);
-                EnumSet<Fault.Kind> changes = kinds();
-                changes.removeIf(kind -> !kind.changesMembers());
-                suffer(FaultPlan.draw(random, 1, world.nowNanos(), world.nowNanos() + STEP_NANOS, changes));
-                runFor(SECOND);
-            }
-            runFor(SECOND / 2);
-            long from = world.nowNanos();
-            suffer(ambushes
-                    ? FaultPlan.drawAmbushes(random, nodes, from, from + nanos, kinds())
-                    : FaultPlan.draw(random, nodes, from, from + nanos, kinds()));
-            StrictClients strict = new StrictClients(world, cluster, "");
-            for (int i = 0; i < options.clients(); i++) {
-                strict.run();
-            }
-            runFor(nanos);
-            cluster.heal();
-            strict.stop();
-            runUntil(() -> strict.isDone() && NothingLeaked.check(leftovers()).isEmpty());
-            violations.addAll(strict.check(hasFaults()));
-            violations.addAll(NothingLeaked.check(leftovers()));
-            strictCommands = strict.askedCount();
+    /** Lives a shorter run than {@link #run}, with as many faults, that checks linearizability. */
+    public static SimulationResult runStrict(long seed, SimulationOptions options, NodeFactory factory) {
+        RandomGenerator choices = new SplittableRandom(seed).split();
+        boolean isSingle = choices.nextInt(SINGLE_NODE_ONE_IN) == 0 && options.nodes() == 0;
+        SyncPolicy syncPolicy = choices.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC;
+        List<StrictWorkload.Kind> workloads = WORKLOADS.stream().filter(options.workloads()::contains).toList();
+        StrictWorkload.Kind workload = workloads.get(choices.nextInt(workloads.size()));
+        Simulation simulation = new Simulation(seed, isSingle ? options.withNodes(1) : options, factory, syncPolicy);
+        return simulation.run(() -> simulation.workStrictly(workload));
+    }
+
+    private void workStrictly(StrictWorkload.Kind kind) {
+        long nanos = options.faultSeconds() * SECOND / 3;
+        boolean ambushes = random.nextInt(3) != 0;
+        Connections connections = new Connections(world, cluster);
+        if (random.nextInt(3) == 0) {
+            // Early, for partitions begin to move only when the members have been the same for a while.
+            StrictWorkload early = new FamilyClients(world, new Pacing(world, cluster, connections), "early-");
+            early.stop();
+            runUntil(early::isDone);
+            EnumSet<Fault.Kind> changes = kinds();
+            changes.removeIf(fault -> !fault.changesMembers());
+            suffer(FaultPlan.draw(random, 1, world.nowNanos(), world.nowNanos() + STEP_NANOS, changes));
+            runFor(SECOND);
+        }
+        runFor(SECOND / 2);
+        long from = world.nowNanos();
+        suffer(ambushes && nodes > 1
+                ? FaultPlan.drawAmbushes(random, nodes, from, from + nanos, kinds())
+                : FaultPlan.draw(random, nodes, from, from + nanos, kinds()));
+        Pacing pacing = new Pacing(world, cluster, connections);
+        StrictWorkload clients = switch (kind) {
+            case FAMILIES -> new FamilyClients(world, pacing, "");
+            case HOT_KEYS -> new HotKeyClients(world, connections, pacing);
+            case QUEUES -> new QueueClients(world, connections, pacing);
+        };
+        for (int i = 0; i < options.clients(); i++) {
+            clients.addClient();
+        }
+        runFor(nanos);
+        cluster.heal();
+        pacing.stop();
+        clients.stop();
+        runUntil(() -> {
+            connections.endOrphans();
+            return clients.isDone() && connections.areIdle() && NothingLeaked.check(leftovers()).isEmpty();
         });
+        violations.addAll(clients.check());
+        violations.addAll(connections.check(hasFaults()));
+        if (!clients.isDone()) {
+            violations.add(new Violation("HealedClusterServes", "strict keys", "the last reads fail", List.of()));
+        }
+        violations.addAll(NothingLeaked.check(leftovers()));
+        strictCommands = connections.sentCount();
     }
 
     private Map<Integer, Map<String, Long>> leftovers() {

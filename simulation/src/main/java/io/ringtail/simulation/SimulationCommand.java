@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
@@ -49,11 +50,17 @@ public final class SimulationCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "COUNT",
             defaultValue = "0",
-            description = "of each cluster (default: 3 to 6, as the seed says)")
+            description = "of each cluster (default: 3 to 6, with --strict also 1, as the seed says)")
     private int nodes;
 
     @Option(names = "--strict", description = "check that counters, locks, queues and transfers are linearizable")
     private boolean strict;
+
+    @Option(
+            names = "--workload",
+            paramLabel = "WORKLOAD",
+            description = "of each run with --strict: ${COMPLETION-CANDIDATES} (default: as the seed says)")
+    private StrictWorkload.@Nullable Kind workload;
 
     @Option(names = "--fault-seconds", paramLabel = "SECONDS", description = "of each run (default: ${DEFAULT-VALUE})")
     private int faultSeconds = SimulationOptions.DEFAULT.faultSeconds();
@@ -82,13 +89,17 @@ public final class SimulationCommand implements Callable<Integer> {
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         boolean timed = seeds == 0 || spec.commandLine().getParseResult().hasMatchedOption("--minutes");
+        if (workload != null && !strict) {
+            throw new ParameterException(spec.commandLine(), "--workload needs --strict");
+        }
         if (reference) {
             out.println("--reference has no effect: there is no model of a node any more");
         }
         long startNanos = System.nanoTime();
         long limitNanos = timed ? (long) (minutes * TimeUnit.MINUTES.toNanos(1)) : Long.MAX_VALUE;
         SimulationOptions options = SimulationOptions.DEFAULT.withNodes(nodes).withFaultSeconds(faultSeconds)
-                .withFlaws(flaw == null ? Set.of() : Set.of(flaw));
+                .withFlaws(flaw == null ? Set.of() : Set.of(flaw))
+                .withWorkloads(workload == null ? SimulationOptions.DEFAULT.workloads() : Set.of(workload));
         boolean hasUsualLength = faultSeconds == SimulationOptions.DEFAULT.faultSeconds();
         // A node that crashes gives no buffer back.
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
@@ -96,8 +107,9 @@ public final class SimulationCommand implements Callable<Integer> {
         long operations = 0;
         long faults = 0;
         while ((seeds == 0 || run < seeds) && (run == 0 || System.nanoTime() - startNanos < limitNanos)) {
-            Simulation simulation = new Simulation(seed + run, options, factories.get());
-            SimulationResult result = strict ? simulation.runStrict() : simulation.run();
+            SimulationResult result = strict
+                    ? Simulation.runStrict(seed + run, options, factories.get())
+                    : new Simulation(seed + run, options, factories.get()).run();
             run++;
             operations += result.operations();
             faults += result.faults().size();
@@ -105,6 +117,7 @@ public final class SimulationCommand implements Callable<Integer> {
                 out.print(result.report());
                 out.println("to repeat it: ./ringtail simulate --seed " + result.seed() + " --seeds 1"
                         + (strict ? " --strict" : "")
+                        + (workload == null ? "" : " --workload " + workload)
                         + (nodes == 0 ? "" : " --nodes " + nodes)
                         + (hasUsualLength ? "" : " --fault-seconds " + faultSeconds)
                         + (flaw == null ? "" : " --flaw " + flaw));

@@ -1,26 +1,28 @@
 package io.ringtail.simulation;
 
+import static io.ringtail.simulation.Result.NIL;
+
 import io.ringtail.simulation.check.Linearizability;
 import io.ringtail.simulation.check.Linearizability.Meaning;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Random commands on a family of keys, each with what it means in one Redis. The keys of a family have different slots.
- * Replies and collections are written as their elements with blanks between them. Confined to the world's thread.
+ * Random commands on a family of keys, each with what it means in one Redis. The keys of a family have different slots,
+ * unless its name has a hash tag. Replies and collections are written as their elements with blanks between them.
+ * Confined to the world's thread.
  */
 final class StrictCommands {
 
-    static final String NIL = "nil";
-
     enum Kind { COUNTER, LOCK, QUEUE, SORTED_SET, HASH, ACCOUNTS }
 
-    /** @param lines requests with a semicolon between them; the last reply counts */
+    /** @param lines as {@link Requests} writes them */
     record Asked(String lines, boolean writes, Meaning meaning) {}
 
     static final Asked FLUSH = new Asked("FLUSHALL", true, values -> {
@@ -51,7 +53,38 @@ final class StrictCommands {
         };
     }
 
+    /** The keys of this family that a command names. */
+    Set<String> keysOf(Asked asked) {
+        return Stream.of(asked.lines.split("[ ;]", -1))
+                .filter(word -> word.startsWith(name))
+                .collect(Collectors.toSet());
+    }
+
+    /** Mostly a plain command. Now and then it is wrapped in a script or a transaction, or it fails. */
     Asked next() {
+        Asked plain = nextPlain();
+        // A script has to name its keys, and only the first one is found here.
+        boolean isOneKey = plain.writes && !plain.lines.contains(";") && keysOf(plain).size() == 1;
+        return switch (isOneKey ? random.nextInt(24) : -1) {
+            case 0 -> new Asked(Requests.scripted(plain.lines), true, plain.meaning);
+            case 1 -> new Asked(Requests.failingHalfway(plain.lines), true, values -> {
+                plain.meaning.apply(values);
+                return Result.HALFWAY;
+            });
+            case 2 -> new Asked(Requests.doomed(plain.lines, random), false, _ -> Result.TOO_LONG);
+            case 3 -> wrongType(keysOf(plain).iterator().next());
+            case 4 -> transaction(plain, wrongType(keysOf(plain).iterator().next()));
+            default -> plain;
+        };
+    }
+
+    /** A write that changes nothing: it fails if the key exists. */
+    private Asked wrongType(String key) {
+        return new Asked("SREM " + key + " member", false, values ->
+                (kind == Kind.HASH ? values.isEmpty() : !values.containsKey(key)) ? "0" : Result.WRONGTYPE);
+    }
+
+    private Asked nextPlain() {
         String fresh = Integer.toString(serial += 1000);
         int choice = random.nextInt(8);
         int first = random.nextInt(6);
@@ -133,12 +166,26 @@ final class StrictCommands {
                 values.putAll(Map.of(from, fresh, to, fresh));
                 return "OK";
             });
+            case 3 -> transferIfCovered(from, to);
             default -> transaction(add(from, -7), add(to, 7));
         };
     }
 
+    /** A script whose changes depend on what it reads. */
+    private static Asked transferIfCovered(String from, String to) {
+        String code = "if tonumber(redis.call('GET',KEYS[1]) or 0) < 7 then return 'poor' end"
+                + " redis.call('INCRBY',KEYS[1],-7) return redis.call('INCRBY',KEYS[2],7)";
+        return new Asked(Requests.script(code, from, to), true, values -> {
+            if (Long.parseLong(values.getOrDefault(from, "0")) < 7) {
+                return "poor";
+            }
+            add(from, -7).meaning.apply(values);
+            return add(to, 7).meaning.apply(values);
+        });
+    }
+
     private static Asked transaction(Asked first, Asked second) {
-        return new Asked("MULTI;" + first.lines + ";" + second.lines + ";EXEC", first.writes,
+        return new Asked(Requests.transaction(first.lines, second.lines), first.writes,
                 values -> first.meaning.apply(values) + " " + second.meaning.apply(values));
     }
 

@@ -23,35 +23,17 @@ class LeaderRulesTest {
     private static final int B = 1;
     private static final int C = 2;
 
-    /** {@code ./ringtail simulate --strict} runs more. */
-    private static final int GOOD_SEEDS = 20;
-
-    private static final int BRIEF_SEEDS = 2000;
-
     private static @Nullable SimulationResult firstBad(int seeds, SimulationOptions options) {
         return SeedRange.firstBad(1, seeds, seed ->
-                new Simulation(seed, options, new RunningNodeFactory()).runStrict(), _ -> {});
-    }
-
-    @Test
-    void randomRunsAreLinearizable() {
-        SimulationResult bad = firstBad(GOOD_SEEDS, SimulationOptions.DEFAULT);
-        assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
-    }
-
-    /** As {@code ./ringtail simulate --strict --nodes 3 --fault-seconds 2}. */
-    @Test
-    void briefRunsAreLinearizable() {
-        SimulationResult bad = firstBad(BRIEF_SEEDS, SimulationOptions.DEFAULT.withNodes(3).withFaultSeconds(2));
-
-        assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
+                Simulation.runStrict(seed, options, new RunningNodeFactory()), _ -> {});
     }
 
     @ParameterizedTest
     @EnumSource(names = {"NO_LEADERS", "BLIND_WRITE_UNLED", "END_NOT_WRITTEN", "MOMENT_UNCHECKED", "LEADER_READS_ALONE",
         "OLD_TERM_ACCEPTED", "STORED_BEFORE_COMMITTED", "UNKNOWN_WRITE_REPEATED"})
     void randomRunsFind(Flaw flaw) {
-        SimulationResult bad = firstBad(600, SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(flaw)));
+        SimulationResult bad = firstBad(600, SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(flaw))
+                .withWorkloads(Set.of(StrictWorkload.Kind.FAMILIES)));
         assertThat(bad).isNotNull();
         assertThat(bad.violations()).extracting(Violation::checker).contains("Linearizability");
     }

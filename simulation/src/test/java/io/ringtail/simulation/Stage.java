@@ -18,7 +18,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Simulated nodes, to which a test does one thing after the other. They keep hints, and never compare their data.
@@ -76,10 +75,9 @@ final class Stage implements AutoCloseable {
     CompletableFuture<String> send(int node, String lines) {
         CompletableFuture<String> reply = new CompletableFuture<>();
         Entrance entrance = node(node).entrance(clients++);
-        List<List<String>> requests =
-                Stream.of(lines.split(";", -1)).map(line -> List.of(line.split(" ", -1))).toList();
+        List<List<String>> requests = Requests.parse(lines);
         entrance.loop().arrive(0, () ->
-                entrance.ask(requests, all -> reply.complete(StrictClients.text(all.getLast()))));
+                entrance.ask(requests, all -> reply.complete(Result.text(all.getLast()))));
         return reply;
     }
 

@@ -1,6 +1,7 @@
 package io.ringtail.server.script;
 
 import io.ringtail.cluster.clock.HybridLogicalClock;
+import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import java.util.Arrays;
@@ -25,8 +26,8 @@ record CodeEntry(Kind kind, String name, long version, byte[] code) {
     }
 
     /** A hybrid time after the latest known one. */
-    static long versionAfter(long latest) {
-        return new HybridLogicalClock(latest).tick(System.currentTimeMillis());
+    static long versionAfter(long latest, WallClock clock) {
+        return new HybridLogicalClock(latest).tick(clock.millis());
     }
 
     static CodeEntry read(MessageReader in) {

@@ -1,5 +1,6 @@
 package io.ringtail.server.script;
 
+import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.lua.Interpreter;
@@ -135,7 +136,7 @@ public final class Libraries {
 
     private static CodeEntry entryAfter(Map<String, Held> all, String name, byte[] code) {
         long latest = all.values().stream().mapToLong(held -> held.entry.version()).max().orElse(0);
-        return new CodeEntry(CodeEntry.Kind.LIBRARY, name, CodeEntry.versionAfter(latest), code);
+        return new CodeEntry(CodeEntry.Kind.LIBRARY, name, CodeEntry.versionAfter(latest, WallClock.SYSTEM), code);
     }
 
     private static void checkNames(List<Library> all, List<Library> added) {

@@ -1,5 +1,6 @@
 package io.ringtail.server.script;
 
+import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.lua.Script;
 import io.ringtail.server.command.CommandFailure;
 import java.util.LinkedHashSet;
@@ -23,6 +24,7 @@ public final class ScriptCache {
     private final Map<String, Cached> byDigest = new ConcurrentHashMap<>();
     private final LinkedHashSet<String> evaluated = new LinkedHashSet<>();
     private final long bytesMax;
+    private final WallClock clock;
     private final Consumer<String> changed;
     private long flushVersion;
     private long latestVersion;
@@ -30,7 +32,8 @@ public final class ScriptCache {
     private long evictedCount;
 
     /** @param changed told the names that other nodes should learn */
-    ScriptCache(long bytesMax, Consumer<String> changed) {
+    ScriptCache(long bytesMax, WallClock clock, Consumer<String> changed) {
+        this.clock = clock;
         this.bytesMax = bytesMax;
         this.changed = changed;
     }
@@ -44,7 +47,7 @@ public final class ScriptCache {
 
     /** Keeps a script that compiles. Without room a script of {@code EVAL} is not kept, and a loaded one refused. */
     public synchronized void add(Script script, boolean isLoaded) {
-        latestVersion = CodeEntry.versionAfter(latestVersion);
+        latestVersion = CodeEntry.versionAfter(latestVersion, clock);
         if (put(script, latestVersion, isLoaded)) {
             changed.accept(script.sha());
         } else if (isLoaded) {
@@ -77,7 +80,7 @@ public final class ScriptCache {
     }
 
     public synchronized void flush() {
-        merge(flushAt(CodeEntry.versionAfter(latestVersion)));
+        merge(flushAt(CodeEntry.versionAfter(latestVersion, clock)));
         changed.accept(CodeEntry.FLUSH);
     }
 

@@ -1,5 +1,6 @@
 package io.ringtail.server.script;
 
+import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.execution.Restart;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.node.DataLoop;
@@ -42,9 +43,9 @@ public final class Scripts {
     /** There from the first loop on, if the data are those of a node. */
     private volatile @Nullable ScriptExchange exchange;
 
-    public Scripts(Configuration configuration, SmallFile storage) {
+    public Scripts(Configuration configuration, SmallFile storage, WallClock clock) {
         memoryBytes = Math.min(configuration.number(Settings.SCRIPT_MEMORY_LIMIT), HEAP_BYTES / 12);
-        cache = new ScriptCache(Math.min(HEAP_BYTES / 32, 32 << 20), name -> announce(false, name));
+        cache = new ScriptCache(Math.min(HEAP_BYTES / 32, 32 << 20), clock, name -> announce(false, name));
         libraries = new Libraries(storage, this::newInterpreter, name -> announce(true, name));
         threads = new ScriptThreads(configuration);
         configuration.whenChanged(

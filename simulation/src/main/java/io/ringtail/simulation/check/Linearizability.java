@@ -17,13 +17,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Proves that one Redis could have given the replies of a history: there is an order of its commands in which each
  * takes effect between its call and its reply. A command of unknown outcome may take effect at any later time, or
- * never. A value that ends with {@value #EXPIRES} may vanish at any time, once.
+ * never. A value that ends with {@value #EXPIRES} may vanish at any time, once. A command may have to
+ * {@linkplain Step#follows follow} earlier commands of its pipeline.
  *
  * <p>The search is that of Wing and Gong, "Testing and Verifying Concurrent Objects", 1993, and visits no state twice.
  */
 public final class Linearizability {
 
     public static final String EXPIRES = "~";
+
+    /** The reply of a script that has raised an error after a command whose changes stay. */
+    public static final String HALFWAY = "HALFWAY";
+
+    /** These replies do not tell whether their command has changed anything. */
+    private static final Set<String> UNTELLING = Set.of("OK", HALFWAY);
 
     private static final int SHOWN = 14;
 
@@ -37,6 +44,8 @@ public final class Linearizability {
         private final String text;
         private final Meaning meaning;
         private final long callNanos;
+        private final List<Step> predecessors = new ArrayList<>(0);
+        private int index;
         private long replyNanos = Long.MAX_VALUE;
         private @Nullable String reply;
 
@@ -46,16 +55,32 @@ public final class Linearizability {
             this.callNanos = callNanos;
         }
 
+        /** Has this command take effect after an earlier one of its history, unless that one gets no reply. */
+        public Step follows(Step earlier) {
+            predecessors.add(earlier);
+            return this;
+        }
+
+        private boolean mayFollow(BitSet done) {
+            for (Step earlier : predecessors) {
+                if (earlier.reply != null && !done.get(earlier.index)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
         public Step replied(String with, long nanos) {
             reply = with;
             replyNanos = nanos;
             return this;
         }
 
-        /** Whether its reply fits these values and says that it changes nothing. {@code OK} does not say so. */
+        /** Whether its reply fits these values and says that it changes nothing. */
         private boolean onlyReads(Map<String, String> values) {
             Map<String, String> after = new HashMap<>(values);
-            return reply != null && !reply.equals("OK") && reply.equals(meaning.apply(after)) && after.equals(values);
+            return reply != null && !UNTELLING.contains(reply) && reply.equals(meaning.apply(after))
+                    && after.equals(values);
         }
 
         @Override
@@ -72,9 +97,13 @@ public final class Linearizability {
 
     /** Takes a history of keys that no other commands touch, in the order of the calls */
     public static List<Violation> check(String subject, List<Step> history) {
+        for (int i = 0; i < history.size(); i++) {
+            history.get(i).index = i;
+        }
         Set<State> seen = new HashSet<>();
         Deque<State> open = new ArrayDeque<>(List.of(new State(new BitSet(), Map.of())));
         int furthest = 0;
+        int mostDone = -1;
         while (!open.isEmpty()) {
             State state = open.pop();
             if (!seen.add(state)) {
@@ -85,14 +114,19 @@ public final class Linearizability {
             for (int i = state.done.nextClearBit(0); i < history.size() && history.get(i).callNanos <= dueNanos;
                     i = state.done.nextClearBit(i + 1)) {
                 dueNanos = Math.min(dueNanos, history.get(i).replyNanos);
-                next.add(i);
+                if (history.get(i).mayFollow(state.done)) {
+                    next.add(i);
+                }
             }
             if (dueNanos == Long.MAX_VALUE) {
                 return List.of();
             }
             // The command that was answered first is tried first.
             next.sort(Comparator.comparingLong(i -> -history.get(i).replyNanos));
-            furthest = Math.max(furthest, next.getLast());
+            if (state.done.cardinality() > mostDone) {
+                mostDone = state.done.cardinality();
+                furthest = next.getLast();
+            }
             Optional<Integer> read = next.stream().filter(i -> history.get(i).onlyReads(state.values)).findFirst();
             if (read.isPresent()) {
                 // Taking it now rules out no order of the others.
@@ -120,9 +154,12 @@ public final class Linearizability {
 
     private static String evidence(List<Step> history, int furthest) {
         StringBuilder text = new StringBuilder("no order of the commands gets past the marked one");
-        for (int i = 0; i < Math.min(history.size(), furthest + SHOWN / 2); i++) {
-            if (i > furthest - SHOWN || history.get(i).reply == null) {
-                text.append(i == furthest ? "\n  * " : "\n    ").append(history.get(i));
+        Step marked = history.get(furthest);
+        for (int i = 0; i < history.size(); i++) {
+            Step step = history.get(i);
+            boolean overlaps = step.replyNanos >= marked.callNanos && step.callNanos <= marked.replyNanos;
+            if (overlaps || (i > furthest - SHOWN && i < furthest + SHOWN / 2)) {
+                text.append(i == furthest ? "\n  * " : "\n    ").append(step);
             }
         }
         return text.toString();

@@ -94,6 +94,21 @@ final class ClientConnection implements Entrance {
 
     /** Sends requests in one piece; {@code answer} is given the replies to all of them. */
     private void ask(ConsistencyLevel at, List<List<String>> requests, Consumer<List<Reply>> answer) {
+        List<Reply> replies = new ArrayList<>();
+        send(at, requests, reply -> {
+            replies.add(reply);
+            if (replies.size() == requests.size()) {
+                answer.accept(replies);
+            }
+        });
+    }
+
+    @Override
+    public void pipeline(List<List<String>> requests, Consumer<Reply> each) {
+        send(ConsistencyLevel.QUORUM, requests, each);
+    }
+
+    private void send(ConsistencyLevel at, List<List<String>> requests, Consumer<Reply> each) {
         EmbeddedChannel to = connect();
         ByteBuf bytes = Unpooled.buffer();
         if (level == null || !at.equals(level)) {
@@ -101,15 +116,9 @@ final class ClientConnection implements Entrance {
             RequestEncoder.encode(bytes, "RT.CONSISTENCY", "READ", at.name(), "WRITE", at.name());
             awaited.add(new Awaited(unused -> {}, loop().nanoTime()));
         }
-        List<Reply> replies = new ArrayList<>();
         for (List<String> words : requests) {
             RequestEncoder.encode(bytes, words.stream().map(word -> word.getBytes(StandardCharsets.UTF_8)).toList());
-            awaited.add(new Awaited(reply -> {
-                replies.add(reply);
-                if (replies.size() == requests.size()) {
-                    answer.accept(replies);
-                }
-            }, loop().nanoTime()));
+            awaited.add(new Awaited(each, loop().nanoTime()));
         }
         to.writeInbound(bytes);
     }

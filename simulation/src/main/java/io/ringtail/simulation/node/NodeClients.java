@@ -101,6 +101,11 @@ final class NodeClients {
             }
 
             @Override
+            public DataLoop links() {
+                return data;
+            }
+
+            @Override
             public boolean hasFewRequests() {
                 return data.hasFewRequests();
             }

@@ -39,6 +39,16 @@ class LinearizabilityTest {
     }
 
     @Test
+    void aCommandFollowsAnEarlierOneOfItsPipelineUnlessThatOutcomeIsUnknown() {
+        Step first = set("a", 0).replied("OK", 1);
+        assertThat(holds(first, set("b", 0).replied("OK", 1), got("a", 2))).isTrue();
+        assertThat(holds(first, set("b", 0).replied("OK", 1).follows(first), got("a", 2))).isFalse();
+        assertThat(holds(first, got("nil", 0).follows(first))).isFalse();
+        Step unknown = set("a", 0);
+        assertThat(holds(unknown, set("b", 0).replied("OK", 1).follows(unknown), got("a", 2))).isTrue();
+    }
+
+    @Test
     void whatHasExpiredStaysAway() {
         assertThat(holds(set("a~", 0).replied("OK", 1), got("a~", 2), got("nil", 4))).isTrue();
         assertThat(holds(set("a~", 0).replied("OK", 1), got("nil", 2), got("a~", 4))).isFalse();

@@ -178,7 +178,9 @@ class RunningNodeTest {
         // It shows while a cluster forms: many short runs of more nodes.
         isFound(
                 Flaw.EPOCH_WITHOUT_MAJORITY,
-                new SimulationOptions(6, 1, 1, 20, Set.of(Kind.FLAPPING, Kind.PAUSE), Set.of(Flaw.EPOCH_WITHOUT_MAJORITY)));
+                new SimulationOptions(
+                        6, 1, 1, 20, Set.of(Kind.FLAPPING, Kind.PAUSE), Set.of(Flaw.EPOCH_WITHOUT_MAJORITY),
+                        Set.of()));
     }
 
     @Test

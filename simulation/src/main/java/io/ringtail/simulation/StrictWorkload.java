@@ -1,0 +1,28 @@
+package io.ringtail.simulation;
+
+import io.ringtail.simulation.check.Violation;
+import java.util.List;
+
+/** The clients of a strict run, and the histories that they keep. Confined to the world's thread. */
+public interface StrictWorkload {
+    /** What the clients of a run do. */
+    enum Kind {
+        /** Short pipelines over keys of many types and slots: {@link FamilyClients}. */
+        FAMILIES,
+        /** Deep pipelines and {@code WATCH} on one or two keys: {@link HotKeyClients}. */
+        HOT_KEYS,
+        /** Producers, consumers and waiting clients: {@link QueueClients}. */
+        QUEUES
+    }
+
+    /** Adds a client, which works until {@link #stop}. */
+    void addClient();
+
+    /** The faults are over. The last commands and reads are tried until they succeed. */
+    void stop();
+
+    /** Whether the last reads have succeeded. */
+    boolean isDone();
+
+    List<Violation> check();
+}

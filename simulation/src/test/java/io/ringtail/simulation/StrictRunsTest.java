@@ -1,0 +1,71 @@
+package io.ringtail.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.simulation.StrictWorkload.Kind;
+import io.ringtail.simulation.check.Violation;
+import io.ringtail.simulation.node.RunningNodeFactory;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A short part of {@code ./ringtail simulate --strict}. */
+class StrictRunsTest {
+    private static final SimulationOptions BRIEF =
+            SimulationOptions.DEFAULT.withNodes(3).withFaultSeconds(2);
+
+    private static SimulationResult run(long seed, SimulationOptions options) {
+        return Simulation.runStrict(seed, options, new RunningNodeFactory());
+    }
+
+    private static @Nullable SimulationResult firstBad(int seeds, SimulationOptions options) {
+        return SeedRange.firstBad(1, seeds, seed -> run(seed, options), _ -> {});
+    }
+
+    private static void assertGood(int seeds, SimulationOptions options) {
+        SimulationResult bad = firstBad(seeds, options);
+        assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
+    }
+
+    @Test
+    void randomRunsAreLinearizable() {
+        assertGood(20, SimulationOptions.DEFAULT);
+    }
+
+    /** As {@code --nodes 3 --fault-seconds 2}. */
+    @Test
+    void briefRunsAreLinearizable() {
+        assertGood(750, BRIEF);
+    }
+
+    /** As {@code --nodes 1 --fault-seconds 2}. */
+    @Test
+    void aSingleNodeIsLinearizable() {
+        assertGood(150, BRIEF.withNodes(1));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSeedIsAHistory(Kind workload) {
+        SimulationOptions options = BRIEF.withWorkloads(Set.of(workload));
+        for (long seed = 1; seed <= 3; seed++) {
+            assertThat(run(seed, options).traceHash())
+                    .as("seed %d", seed)
+                    .isEqualTo(run(seed, options).traceHash());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HOT_KEYS, SequenceOrder", "QUEUES, QueueOrder"})
+    void aLeaderThatMissesCommittedChangesIsFound(Kind workload, String checker) {
+        SimulationResult bad =
+                firstBad(300, BRIEF.withWorkloads(Set.of(workload)).withFlaws(Set.of(Flaw.LEADER_READS_ALONE)));
+
+        assertThat(bad).isNotNull();
+        assertThat(bad.violations()).extracting(Violation::checker).contains(checker);
+    }
+}
