@@ -32,7 +32,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private final Path directory;
     private final PrintStream out;
-    private final boolean outlivesUs;
+    private final ServerJvm jvm;
     private final FileChannel lockFile;
     private final FileLock lock;
 
@@ -43,11 +43,11 @@ public final class LocalCluster implements AutoCloseable {
      * @param out told what is done
      */
     public LocalCluster(Path directory, PrintStream out) throws IOException {
-        this(directory, out, true);
+        this(directory, out, ServerJvm.likeThisOne(true));
     }
 
-    private LocalCluster(Path directory, PrintStream out, boolean outlivesUs) throws IOException {
-        this.outlivesUs = outlivesUs;
+    LocalCluster(Path directory, PrintStream out, ServerJvm jvm) throws IOException {
+        this.jvm = jvm;
         this.directory = directory.toAbsolutePath().normalize();
         this.out = out;
         Files.createDirectories(this.directory);
@@ -61,11 +61,11 @@ public final class LocalCluster implements AutoCloseable {
      * that a thread that gives way does so to all of them, as it would to its own where each node has a machine.
      */
     public static LocalCluster ofThisProcess(Path directory, PrintStream out) throws IOException {
-        return new LocalCluster(directory, out, false);
+        return new LocalCluster(directory, out, ServerJvm.likeThisOne(false));
     }
 
     private LocalNode node(ClusterPlan plan, int number) {
-        return new LocalNode(number, plan, directory, outlivesUs);
+        return new LocalNode(number, plan, directory, jvm);
     }
 
     private Path planFile() {

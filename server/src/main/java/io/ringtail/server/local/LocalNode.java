@@ -27,11 +27,10 @@ final class LocalNode {
     private final int number;
     private final ClusterPlan plan;
     private final Path directory;
-    private final boolean outlivesUs;
+    private final ServerJvm jvm;
 
-    /** @param outlivesUs whether it goes on when this process ends */
-    LocalNode(int number, ClusterPlan plan, Path clusterDirectory, boolean outlivesUs) {
-        this.outlivesUs = outlivesUs;
+    LocalNode(int number, ClusterPlan plan, Path clusterDirectory, ServerJvm jvm) {
+        this.jvm = jvm;
         this.number = number;
         this.plan = plan;
         this.directory = clusterDirectory.resolve("node-" + number);
@@ -70,7 +69,8 @@ final class LocalNode {
      */
     void start(List<String> jvmOptions) throws IOException {
         Files.createDirectories(directory);
-        List<String> command = ServerJvm.command(outlivesUs, jvmOptions, plan.memoryLimit(), plan.serverOptions(number, directory.resolve("data")));
+        List<String> command =
+                jvm.command(jvmOptions, plan.memoryLimit(), plan.serverOptions(number, directory.resolve("data")));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))

@@ -8,33 +8,37 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The command that runs a server as this program runs: same Java, same class path, same options of the JVM but for how
- * much memory it takes.
+ * How the JVM of a local node is started. It has the same Java as this program. Immutable.
+ *
+ * @param outlivesUs whether it is to go on when this process, or its terminal, ends
+ * @param options of the JVM, but for how much memory it takes
  */
-final class ServerJvm {
+record ServerJvm(boolean outlivesUs, List<String> options, String classPath) {
     private static final long MIB = 1 << 20;
 
     /** A terminal's Ctrl-C and its end are not for the nodes. */
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
-    private ServerJvm() {}
+    /** With the class path and the options of this JVM. */
+    static ServerJvm likeThisOne(boolean outlivesUs) {
+        List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> !isOfThisProcess(option))
+                .toList();
+        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+        return new ServerJvm(outlivesUs, options, classPath);
+    }
 
     /**
-     * @param outlivesUs whether it is to go on when this process, or its terminal, ends
-     * @param jvmOptions beside those of this process
+     * @param jvmOptions beside {@link #options}
      * @param memoryLimit as the option {@code --memory-limit} takes it
      */
-    static List<String> command(boolean outlivesUs, List<String> jvmOptions, String memoryLimit, List<String> serverOptions) {
+    List<String> command(List<String> jvmOptions, String memoryLimit, List<String> serverOptions) {
         List<String> command = new ArrayList<>();
         if (outlivesUs && Files.isExecutable(SETSID)) {
             command.add(SETSID.toString());
         }
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String option : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (!isOfThisProcess(option)) {
-                command.add(option);
-            }
-        }
+        command.addAll(options);
         command.addAll(jvmOptions);
         long limitMegabytes = Long.parseLong(Settings.MEMORY_LIMIT.parse(memoryLimit)) / MIB;
         // As ./ringtail has it: half of the limit for block cache and requests, and a constant; off the heap all of it,
@@ -43,7 +47,7 @@ final class ServerJvm {
                 "-Xms96m", "-Xmn48m", "-XX:SurvivorRatio=4",
                 "-Xmx" + (limitMegabytes / 2 + 192) + "m",
                 "-XX:MaxDirectMemorySize=" + (limitMegabytes + 256) + "m",
-                "-cp", System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                "-cp", classPath,
                 "io.ringtail.server.cli.Main", "server"));
         command.addAll(serverOptions);
         return command;

@@ -3,6 +3,7 @@ package io.ringtail.server.local;
 import static org.awaitility.Awaitility.await;
 
 import io.ringtail.server.process.Patience;
+import io.ringtail.server.process.ServerImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -43,7 +44,10 @@ final class SteppedCluster implements AutoCloseable {
     /** What it says. */
     String run(Step step) throws IOException {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
-        try (LocalCluster cluster = new LocalCluster(directory, new PrintStream(said, true, StandardCharsets.UTF_8))) {
+        PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
+        ServerImage image = ServerImage.get();
+        ServerJvm jvm = new ServerJvm(true, image.jvmOptions(), image.classPath());
+        try (LocalCluster cluster = new LocalCluster(directory, out, jvm)) {
             step.run(cluster);
         }
         return said.toString(StandardCharsets.UTF_8);

@@ -1,5 +1,7 @@
 package io.ringtail.server.process;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,13 +18,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What servers of tests are started from: the classes under test in jars, and the JVM's archive of those that a server
- * loads, which it takes from jars only. A start then takes half the time, and tests start hundreds of servers.
+ * What servers of tests are started from: the classes under test in jars, and the JVM's AOT cache of those that a
+ * server loads, which it takes from jars only. A start then takes a third of the time, and
+ * tests start hundreds of servers.
  *
  * <p>Made once in a test's JVM, by {@link #get}, in a directory that goes with it. Immutable. Safe for concurrent use.
  */
-final class ServerImage {
+public final class ServerImage {
     private static final Logger LOG = LoggerFactory.getLogger(ServerImage.class);
+
+    /** A server of a test ends before the JVM's second compiler pays. */
+    private static final List<String> JVM_OPTIONS = List.of(
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow",
+            "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
+            "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
+            "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED");
+
+    private static final List<String> TRAINING = List.of(
+            "SET a 1", "GET a", "INCR a", "INCR b", "INCR c", "MSET d 1 e 2", "SADD f 1", "HSET g 1 2", "DEL a",
+            "DBSIZE", "CLUSTER NODES", "CLUSTER SLOTS", "RT.NODES", "RT.TRANSFERS", "INFO", "HELLO 3");
 
     private final String classPath;
     private final List<String> jvmOptions;
@@ -36,16 +53,16 @@ final class ServerImage {
         private static final ServerImage IMAGE = make();
     }
 
-    static ServerImage get() {
+    public static ServerImage get() {
         return Holder.IMAGE;
     }
 
-    String classPath() {
+    public String classPath() {
         return classPath;
     }
 
-    /** What makes the JVM use the archive; nothing where it could not be made. */
-    List<String> jvmOptions() {
+    /** All options of a server's JVM but the size of its heap. */
+    public List<String> jvmOptions() {
         return jvmOptions;
     }
 
@@ -53,32 +70,43 @@ final class ServerImage {
         try {
             Path directory = Files.createTempDirectory("ringtail-server-image");
             Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory)));
-            ServerImage bare = new ServerImage(jars(directory), List.of());
-            Path archive = directory.resolve("server.jsa");
-            List<String> output = bare.train(directory.resolve("data"), archive);
-            if (!Files.exists(archive)) {
-                LOG.warn("no archive of the server's classes was made, and servers start more slowly: {}", output);
+            ServerImage bare = new ServerImage(jars(directory), JVM_OPTIONS);
+            Path cache = directory.resolve("server.aot");
+            List<String> output = bare.train(directory, cache);
+            if (!Files.exists(cache)) {
+                LOG.warn("no cache of the server's classes was made, and servers start more slowly: {}", output);
                 return bare;
             }
-            // It speaks of options that the JDK's own archive was made without, which costs little.
-            return new ServerImage(bare.classPath, List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-Xlog:aot=off"));
+            return bare.with("-XX:AOTCache=" + cache, "-Xlog:cds=off", "-Xlog:aot=off");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** A server that serves a little, and writes down what it has loaded as it ends. */
-    private List<String> train(Path data, Path archive) throws IOException {
-        try (ServerProcess server = ServerProcess.launch(this, List.of("-XX:ArchiveClassesAtExit=" + archive), data)) {
-            if (!server.awaitReady()) {
-                throw new IOException("the server ended instead of serving: " + server.output());
-            }
-            try (WireClient wire = new WireClient(server.port())) {
-                for (String command : List.of("SET training 1", "GET training", "INCR training", "DEL training", "CLUSTER INFO", "INFO")) {
+    private ServerImage with(String... moreOptions) {
+        return new ServerImage(classPath, Stream.concat(jvmOptions.stream(), Stream.of(moreOptions)).toList());
+    }
+
+    /**
+     * Runs a server that lets a second node join and serves a little, so that it loads the classes of a cluster too.
+     * The server writes the cache as it ends. Returns what it has printed.
+     */
+    private List<String> train(Path directory, Path cache) throws IOException {
+        String nodePort = Integer.toString(ServerProcess.freePort());
+        String small = "--memory-limit 64mb --partitions 16 ";
+        String[] first = (small + "--node-port " + nodePort).split(" ");
+        String[] second = (small + "--join 127.0.0.1:" + nodePort).split(" ");
+        ServerImage recording = with("-XX:AOTCacheOutput=" + cache);
+        try (ServerProcess server = ServerProcess.start(recording, directory.resolve("first"), first)) {
+            try (ServerProcess _ = ServerProcess.start(this, directory.resolve("second"), second);
+                    WireClient wire = new WireClient(server.port())) {
+                await("the second node").atMost(Patience.LIMIT)
+                        .until(() -> wire.text("CLUSTER", "INFO").contains("cluster_known_nodes:2"));
+                for (String command : TRAINING) {
                     wire.call(command.split(" "));
                 }
+                server.terminate();
             }
-            server.terminate();
             return server.output();
         }
     }

@@ -88,8 +88,7 @@ public final class ServerProcess implements AutoCloseable {
     public static ServerProcess launchAt(
             int port, Map<String, String> environment, List<String> prefix, Path dataDirectory, String... options)
             throws IOException {
-        ServerImage image = ServerImage.get();
-        return launchAt(port, image, image.jvmOptions(), environment, prefix, dataDirectory, options);
+        return launchAt(port, ServerImage.get(), environment, prefix, dataDirectory, options);
     }
 
     /** Starts the program of another checkout, which is built already, without waiting for it. */
@@ -103,15 +102,14 @@ public final class ServerProcess implements AutoCloseable {
         return new ServerProcess(new ProcessBuilder(command).redirectErrorStream(true).start(), port);
     }
 
-    /** Starts a server with further options of the JVM, without waiting for it. */
-    static ServerProcess launch(ServerImage image, List<String> jvmOptions, Path dataDirectory) throws IOException {
-        return launchAt(freePort(), image, jvmOptions, Map.of(), List.of(), dataDirectory, "--memory-limit", "64mb");
+    /** Starts a server from an image that is still being made, and returns when it serves. */
+    static ServerProcess start(ServerImage image, Path dataDirectory, String... options) throws IOException {
+        return awaitReady(launchAt(freePort(), image, Map.of(), List.of(), dataDirectory, options));
     }
 
     private static ServerProcess launchAt(
             int port,
             ServerImage image,
-            List<String> jvmOptions,
             Map<String, String> environment,
             List<String> prefix,
             Path dataDirectory,
@@ -119,16 +117,8 @@ public final class ServerProcess implements AutoCloseable {
             throws IOException {
         List<String> command = new ArrayList<>(prefix);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(jvmOptions);
-        command.addAll(List.of(
-                "-Xmx" + heapMegabytes(options) + "m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
-                "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
-                "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED"));
+        command.addAll(image.jvmOptions());
+        command.add("-Xmx" + heapMegabytes(options) + "m");
         command.addAll(List.of(
                 "-cp", image.classPath(),
                 "io.ringtail.server.cli.Main", "server",
