@@ -47,12 +47,19 @@ class ClusterMeetTest {
 
     private void start(int count) throws IOException {
         for (int port : FreePorts.several(count)) {
-            servers.add(ServerProcess.launchAt(
-                    port, Map.of(), List.of(), directory.resolve("node-" + port), "--node-port", Integer.toString(port + NODE_PORT_DISTANCE), "--memory-limit", "64mb"));
+            servers.add(launch(port));
         }
         for (ServerProcess server : servers) {
             assertThat(server.awaitReady()).isTrue();
         }
+    }
+
+    /** With few partitions, because hand-overs take time for each, and without the warm-up of a restart. */
+    private ServerProcess launch(int port) throws IOException {
+        return ServerProcess.launchAt(
+                port, Map.of(), List.of(), directory.resolve("node-" + port),
+                "--node-port", Integer.toString(port + NODE_PORT_DISTANCE),
+                "--memory-limit", "64mb", "--partitions", "64", "--warm-up-max", "0");
     }
 
     private int port(int node) {
@@ -102,8 +109,7 @@ class ClusterMeetTest {
 
         // It is one for good.
         servers.get(2).kill();
-        servers.set(2, ServerProcess.launchAt(
-                port(2), Map.of(), List.of(), directory.resolve("node-" + port(2)), "--node-port", Integer.toString(port(2) + NODE_PORT_DISTANCE), "--memory-limit", "64mb"));
+        servers.set(2, launch(port(2)));
         assertThat(servers.get(2).awaitReady()).isTrue();
         awaitSettled(0, 1, 2);
         assertThat(text(2, "GET", "key:0")).isEqualTo("value");

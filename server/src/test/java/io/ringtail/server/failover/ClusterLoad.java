@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.HostAndPort;
 
 /**
- * Clients that write without pause, half of them with Jedis and half with Lettuce, each to keys of its own, and
+ * Clients that write all the time, half of them with Jedis and half with Lettuce, each to keys of its own, and
  * remember what was acknowledged.
  *
  * <p>A key's values are numbers that grow, and only one client writes it, one value after the other. When a write's
@@ -32,7 +32,14 @@ final class ClusterLoad implements AutoCloseable {
     private static final int KEYS_AT_A_TIME = 20;
 
     /** Clients that use up the machine starve hand-overs, whose threads give way to them. Only a soak has the time. */
-    private static final long PACE_NANOS = Integer.getInteger("ringtail.soak.minutes", 0) > 0 ? 0 : 3_000_000;
+    private static final boolean IS_PACED = Integer.getInteger("ringtail.soak.minutes", 0) == 0;
+    /** Between two commands of a client while the test counts commands, and for {@link #BRISK_FOR_NANOS} after. */
+    private static final long BRISK_PACE_NANOS = 3_000_000;
+    /** Tests strike just after they have counted commands. The fault is to meet many commands in flight. */
+    private static final long BRISK_FOR_NANOS = 1_000_000_000;
+    /** While the test waits for something else. A client still uses each of its keys twice a second. */
+    private static final long CALM_PACE_NANOS = 20_000_000;
+
     private static final Duration PATIENCE = Patience.LIMIT;
     private static final int LAST_SHOWN = 4;
     private static final long PAUSE_AFTER_ERROR_NANOS = 50_000_000;
@@ -76,6 +83,7 @@ final class ClusterLoad implements AutoCloseable {
     private final ConcurrentLinkedQueue<String> violations = new ConcurrentLinkedQueue<>();
     private final AtomicLong acknowledged = new AtomicLong();
     private volatile boolean stopping;
+    private volatile long briskUntilNanos;
 
     /**
      * @param prefix of all keys
@@ -101,6 +109,7 @@ final class ClusterLoad implements AutoCloseable {
     }
 
     private ClusterLoad start(int clients, List<HostAndPort> nodes, boolean routed) {
+        beBrisk();
         for (int i = 0; i < clients; i++) {
             List<HostAndPort> order = new ArrayList<>(nodes);
             Collections.rotate(order, -i);
@@ -108,6 +117,16 @@ final class ClusterLoad implements AutoCloseable {
         }
         writers.stream().filter(writer -> !writer.thread.isAlive()).forEach(writer -> writer.thread.start());
         return this;
+    }
+
+    private void beBrisk() {
+        briskUntilNanos = System.nanoTime() + BRISK_FOR_NANOS;
+    }
+
+    private void pace() {
+        if (IS_PACED) {
+            LockSupport.parkNanos(System.nanoTime() - briskUntilNanos < 0 ? BRISK_PACE_NANOS : CALM_PACE_NANOS);
+        }
     }
 
     private final class Writer implements Runnable {
@@ -143,7 +162,7 @@ final class ClusterLoad implements AutoCloseable {
                 current.add(next());
             }
             for (int turn = 0; !stopping; turn++) {
-                LockSupport.parkNanos(PACE_NANOS);
+                pace();
                 int index = turn % KEYS_AT_A_TIME;
                 Written key = current.get(index);
                 long began = System.nanoTime();
@@ -227,9 +246,12 @@ final class ClusterLoad implements AutoCloseable {
     /** Waits until so many more have. */
     void awaitMore(long count) {
         long wanted = acknowledged() + count;
-        await("commands that go well").atMost(PATIENCE).pollInterval(Duration.ofMillis(5)).untilAsserted(() -> assertThat(acknowledged())
-                .as("commands that went well on " + prefix + "…; what went wrong last: " + last(LAST_SHOWN))
-                .isGreaterThanOrEqualTo(wanted));
+        await("commands that go well").atMost(PATIENCE).pollInterval(Duration.ofMillis(5)).untilAsserted(() -> {
+            beBrisk();
+            assertThat(acknowledged())
+                    .as("commands that went well on " + prefix + "…; what went wrong last: " + last(LAST_SHOWN))
+                    .isGreaterThanOrEqualTo(wanted);
+        });
     }
 
     /** The last failures; fewer when there are fewer. */

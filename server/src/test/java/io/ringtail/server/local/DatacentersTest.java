@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +104,9 @@ final class DatacentersTest {
      * of an error.
      */
     private static final class SteadyClient implements Runnable {
+        /** A client without a pause takes the processors from the nodes that start meanwhile. */
+        private static final long PACE_NANOS = 10_000_000;
+
         private final int node;
         private final Thread thread = new Thread(this, "steady client");
         private volatile boolean stopped;
@@ -127,6 +131,7 @@ final class DatacentersTest {
                     expect("OK", client.text("SET", key(next), "value " + next));
                     written = next + 1;
                     expect("value " + next, client.text("GET", key(next)));
+                    LockSupport.parkNanos(PACE_NANOS);
                 }
             } catch (IOException e) {
                 error = String.valueOf(e.getMessage());

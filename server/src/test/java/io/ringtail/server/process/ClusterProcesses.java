@@ -53,7 +53,7 @@ public final class ClusterProcesses implements AutoCloseable {
         // Few, because elections and hand-overs take time for each partition.
         this.options = Arrays.asList(options).contains("--partitions")
                 ? options
-                : Stream.concat(Stream.of("--partitions", "128"), Stream.of(options)).toArray(String[]::new);
+                : Stream.concat(Stream.of("--partitions", "64"), Stream.of(options)).toArray(String[]::new);
         int[] all = FreePorts.several(2 * nodes);
         ports = Arrays.copyOf(all, nodes);
         nodePorts = Arrays.copyOfRange(all, nodes, 2 * nodes);
