@@ -31,6 +31,13 @@ final class LockHolders implements AutoCloseable {
     private static final int LOCKS = 3;
     private static final int TIMEOUT_MILLIS = 5_000;
 
+    /**
+     * All clients ask for a lock at each multiple of this time. So they meet at the locks, though they ask too seldom
+     * to take the processors from nodes that start. A long soak has the time for more.
+     */
+    private static final long PERIOD_NANOS =
+            Integer.getInteger("ringtail.soak.minutes", 0) > 0 ? 5_000_000 : 40_000_000;
+
     /** Longer than any fault, and than clocks differ. */
     private static final long LEASE_MILLIS = 3_600_000;
 
@@ -72,7 +79,7 @@ final class LockHolders implements AutoCloseable {
                 if (!inUse.contains(holder)) {
                     jedis.eval(RELEASE, 1, name, holder);
                 }
-                LockSupport.parkNanos(5_000_000);
+                LockSupport.parkNanos(PERIOD_NANOS - Math.floorMod(System.nanoTime(), PERIOD_NANOS));
             }
         } catch (JedisException e) {
             // The node is down, or has no majority.
