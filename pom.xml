@@ -64,7 +64,9 @@
     <!-- What a JVM that runs Ringtail needs; the launcher passes the same. -->
     <ringtail.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</ringtail.jvm.flags>
     <!-- The checks of main code and of tests. Main code also gets NullAway. -->
-    <ringtail.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepOpt:NullAway:OnlyNullMarked=true -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR</ringtail.errorprone>
+    <ringtail.errorprone>-Xplugin:ErrorProne ${ringtail.errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepOpt:NullAway:OnlyNullMarked=true -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR</ringtail.errorprone>
+    <!-- Error Prone's warnings fail no build, and looking for them takes a third of the compiler's time. Set this to nothing to see them. -->
+    <ringtail.errorprone.warnings>-XepDisableAllWarnings</ringtail.errorprone.warnings>
     <!-- The formatter names the files that it would change, and fails. ./ringtail format has it change them. -->
     <ringtail.formatter.options>--dry-run --set-exit-if-changed</ringtail.formatter.options>
     <!-- JVMs that share a module's tests. One where tests keep both cores busy by themselves. -->
@@ -276,8 +278,11 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${ringtail.jvm.flags} ${ringtail.test.jvm.flags} -Duser.language=${ringtail.test.language} -XX:+UseSerialGC -Xmx2g -XX:+EnableDynamicAgentLoading</argLine>
+            <!-- The limits of inlining are the launcher's: the JVM's second compiler needs less time with them. -->
+            <argLine>${ringtail.jvm.flags} ${ringtail.test.jvm.flags} -Duser.language=${ringtail.test.language} -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9 -XX:+UseSerialGC -Xmx2g -XX:+EnableDynamicAgentLoading</argLine>
             <forkCount>${ringtail.test.forks}</forkCount>
+            <!-- The same order on every machine. The long classes of the server come early enough that its JVMs end together. -->
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

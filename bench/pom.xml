@@ -11,7 +11,9 @@
   <artifactId>ringtail-bench</artifactId>
   <name>Ringtail bench</name>
   <properties>
-    <ringtail.test.jvm.flags>-Dslf4j.provider=io.ringtail.server.cli.ServerLogging</ringtail.test.jvm.flags>
+    <ringtail.test.forks>2</ringtail.test.forks>
+    <!-- Tests run each benchmark for a moment, and end before the JVM's second compiler pays. -->
+    <ringtail.test.jvm.flags>-XX:TieredStopAtLevel=1 -Dslf4j.provider=io.ringtail.server.cli.ServerLogging</ringtail.test.jvm.flags>
     <!-- Nobody else's program uses it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -11,7 +11,8 @@
   <artifactId>ringtail-server</artifactId>
   <name>Ringtail server</name>
   <properties>
-    <ringtail.test.forks>2</ringtail.test.forks>
+    <!-- More than two cores have, because tests of clusters wait for timeouts and hand-overs much of their time. -->
+    <ringtail.test.forks>3</ringtail.test.forks>
     <!-- What tests run in their own JVM, and in the nodes that LocalCluster starts with the same options, ends before the second compiler pays. -->
     <ringtail.test.jvm.flags>-XX:TieredStopAtLevel=1 -Dslf4j.provider=io.ringtail.server.cli.ServerLogging</ringtail.test.jvm.flags>
   </properties>
