@@ -124,7 +124,7 @@ public final class Attempt {
 
     /** Whether writers keep changing what it reads, so that it has to keep them out. */
     public boolean isOvertaken() {
-        return locksReads || missedPages >= PageRecords.MISSED_UNTIL_LOCKED;
+        return locksReads || missedPages >= PageFetches.MISSED_UNTIL_LOCKED;
     }
 
     /** Counts a restart for {@link Restart.Reason#LATER}; false when there have been too many. */

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.ElementChanges;
@@ -36,7 +37,8 @@ final class CachedTree extends DeferredChange {
         OVERTAKEN
     }
 
-    private final Execution execution;
+    private final DataView data;
+    private final NodeClock clock;
     private final Overlay overlay;
     private final CollectionType type;
     private final long actor;
@@ -67,16 +69,17 @@ final class CachedTree extends DeferredChange {
 
     private boolean isHeaderSaved;
 
-    CachedTree(Execution execution, CollectionType type, MergeRule rule) {
-        this.execution = execution;
-        this.overlay = execution.overlay;
+    CachedTree(DataView data, ElementView elements, CollectionType type, MergeRule rule) {
+        this.data = data;
+        this.clock = elements.node.clock;
+        this.overlay = elements.overlay;
         this.type = type;
-        this.actor = execution.node.store().actor();
-        this.kept = execution.view().newKeptHeader();
+        this.actor = elements.node.store.actor();
+        this.kept = elements.newKeptHeader();
         this.key = kept.key;
         this.header = kept.record;
-        this.pages = new PageRecords(execution, type, key, header);
-        this.tree = new Tree(execution.node.treeShape(), rule, pages);
+        this.pages = new PageRecords(elements, type, key, header);
+        this.tree = new Tree(elements.node.treeShape(), rule, pages);
     }
 
     Tree tree() {
@@ -135,7 +138,7 @@ final class CachedTree extends DeferredChange {
         if (changes) {
             hlc = beginChange();
         } else {
-            isLive = execution.view().countRead(header);
+            isLive = data.countRead(header);
         }
         isThere = isLive && header.collectionType() == type && !replaces;
         if (isThere && !changes && isMergedAlready()) {
@@ -145,7 +148,7 @@ final class CachedTree extends DeferredChange {
         tree.begin(hlc, actor);
         if (!isThere) {
             tree.clear();
-            isLive = isLive && !execution.view().isEmptied(key, header);
+            isLive = isLive && !data.isEmptied(key, header);
             return isLive && !replaces ? OpenCollection.Found.ANOTHER_TYPE : OpenCollection.Found.NOTHING;
         }
         if (!isOpen) {
@@ -156,7 +159,7 @@ final class CachedTree extends DeferredChange {
     }
 
     private void openRoots(boolean changes) {
-        roots.of(header, execution.section.nowMillis());
+        roots.of(header, data.nowMillis());
         if (header.causal().elementCount() == 1 && roots.find(NO_NAME, 0, 0)) {
             tree.open(roots.valueArray(), roots.valueOffset(), roots.valueSize());
         } else {
@@ -174,16 +177,16 @@ final class CachedTree extends DeferredChange {
 
     /** Returns the time of the change. A new root claims to know all earlier roots of this node, so it reads them. */
     private long beginChange() {
-        long nowMillis = execution.section.nowMillis();
-        Record held = overlay.commit.heldBeside(key);
+        long nowMillis = data.nowMillis();
+        Record held = overlay.commit().heldBeside(key);
         if (held != null) {
             header.merge(held).detach();
-        } else if (overlay.changes.touch(key)) {
+        } else if (overlay.changes().touch(key)) {
             // The staged bytes may be committed and reused before the tree is saved.
             header.detach();
         }
         isLive = header.isLive(nowMillis);
-        return CollectionWriter.tick(execution.node.clock(), nowMillis, header.maxHlc());
+        return CollectionWriter.tick(clock, nowMillis, header.maxHlc());
     }
 
     // ---- changing
@@ -200,7 +203,7 @@ final class CachedTree extends DeferredChange {
             // A collection that was never saved gets a tombstone too, so that WATCH sees that the key was changed.
             if (isFirst && isLive) {
                 discard();
-                execution.view().delete(key, seen.of(header));
+                data.delete(key, seen.of(header));
             }
         } else if (isNew || tree.isChangedSinceSavepoint()) {
             tree.balance();
@@ -222,7 +225,7 @@ final class CachedTree extends DeferredChange {
         pages.beginSave(sink);
         EntryBytes root = tree.save();
         change.begin(type).put(NO_NAME, 0, 0, root.array(), 0, root.size(), 0, isThere);
-        header.changeElements(tree.hlc(), actor, change, seen.of(header), !isThere, execution.section.nowMillis());
+        header.changeElements(tree.hlc(), actor, change, seen.of(header), !isThere, data.nowMillis());
         sink.write(key, header, true);
         pages.endSave(tree.hlc());
         kept.written();

@@ -1,6 +1,6 @@
 package io.ringtail.cluster.execution;
 
-import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -267,7 +267,7 @@ final class Changes {
         KeyIndex.Entry<Change> entry = clears.computeIfAbsent(database, _ -> new KeyIndex.Entry<>());
         entry.key().set(database, NONE);
         Change change = next(entry, Kind.CLEAR);
-        change.register.setTombstone(hlc, ReplicaData.FLOOR_ACTOR);
+        change.register.setTombstone(hlc, StoreSession.FLOOR_ACTOR);
         append(change);
     }
 
@@ -312,29 +312,13 @@ final class Changes {
             read(change.beneath, key, into, part, source);
             into.merge(change.register);
         } else if (change.kind == Kind.PATCH) {
-            readPatched(change, into, part, source);
+            Objects.requireNonNull(change.patched)
+                    .read(change.register, change.size, part, into, of -> read(change.beneath, key, into, of, source));
         } else if (change.register.isEmpty()) {
             into.wrapOwn(change.encoded, 0, change.size);
         } else {
             into.clear().merge(change.register);
         }
-    }
-
-    private void readPatched(Change change, Record into, ValuePart part, Source source) {
-        int start = part.start(change.size);
-        int end = part.end(change.size);
-        int header = change.register.headerSize();
-        byte[] record = new byte[header + end - start];
-        change.register.encodeHeader(record, 0);
-        if (start < end) {
-            read(change.beneath, change.key(), into, new ValuePart().bytes(start, end - 1), source);
-            int old = Math.min(end, into.wholeValueSize()) - start;
-            if (old > 0) {
-                System.arraycopy(into.valueArray(), into.valueOffset() + start - into.partStart(), record, header, old);
-            }
-            Objects.requireNonNull(change.patched).copyTo(start, end, record, header);
-        }
-        into.wrapPart(record, 0, record.length, start, header + change.size);
     }
 
     /** The names of the changed elements of a collection, the latest first; a name may come several times. */

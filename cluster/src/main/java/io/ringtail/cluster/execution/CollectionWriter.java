@@ -13,7 +13,7 @@ import io.ringtail.engine.record.ShownElements;
  * thread.
  *
  * <p>A small collection is one record: its header holds the elements. It becomes a header and a record for each element
- * when it has more than {@value #HELD_MAX} of them or {@value #HELD_BYTES_MAX} bytes, and stays so until it is deleted.
+ * when it has more than {@value NodeCollections#HELD_MAX} of them or {@value #HELD_BYTES_MAX} bytes, and stays so until it is deleted.
  * In a cluster that takes several changes: see {@link Growth}. All records of one change have the same version.
  *
  * <p>Elements are written before their header: whoever has the header of a change has its elements. But the header goes
@@ -23,10 +23,7 @@ import io.ringtail.engine.record.ShownElements;
  * what others have said the new record claims nothing.
  */
 final class CollectionWriter {
-    /** Elements that a header holds itself, unless it is to be otherwise. */
-    static final int HELD_MAX = 128;
-
-    /** Bytes of such a header: it is written whole with each change. */
+    /** Bytes of a header that holds elements: it is written whole with each change. */
     static final int HELD_BYTES_MAX = 2048;
 
     private final NodeClock clock;

@@ -56,6 +56,16 @@ public interface Commit extends ChangeSink {
      */
     boolean preparePatch(Key key, Record read, int start, int end);
 
+    /** Has a large value copied for another key outside of the section; whether {@link #writeCopy} finds the copy. */
+    default boolean prepareCopy(Key from, Record read, Key to) {
+        return false;
+    }
+
+    /** Gives the copy its version. False, and nothing done, when it has to be written as any other value. */
+    default boolean writeCopy(Key to, Record header) {
+        return false;
+    }
+
     /**
      * Whether the changes of the running command will take effect all at once, so that their order and the states
      * between them do not matter.
@@ -72,6 +82,6 @@ public interface Commit extends ChangeSink {
         writes.run();
     }
 
-    /** See {@link Execution#endTurn}. */
+    /** Hands the turn to the log. Returns the position that must be durable before its replies are sent, or 0. */
     long endTurn();
 }

@@ -8,9 +8,13 @@ import io.ringtail.engine.record.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a {@link DataView} that asks the node's {@link FieldCounts} and updates them. Confined to its thread. */
+/**
+ * The part of an {@link ElementView} that asks the node's {@link FieldCounts} and updates them.
+ * Confined to its thread.
+ */
 final class CountedFields {
     private final FieldCounts counts;
     private final Section section;
@@ -27,17 +31,10 @@ final class CountedFields {
         return counts.tally(key, header, section.nowMillis());
     }
 
-    /** Walks the hash unless its count is known. */
-    FieldCount.Tally tally(Key key, OpenCollection hash) {
-        FieldCount.Tally known = known(key, hash.header());
-        if (known != null) {
-            return known;
-        }
-        return count(
-                key,
-                hash.header(),
-                count -> hash.forEach((name, offset, size, _, _, _) ->
-                        count.met(MemberKeys.hash(name, offset, size), hash.endMillis())));
+    /** Has the hash walked unless its count is known. */
+    FieldCount.Tally tally(Key key, Record header, Consumer<FieldCount> walk) {
+        FieldCount.Tally known = known(key, header);
+        return known != null ? known : count(key, header, walk);
     }
 
     /** A walk has found no element. The next command need not pass all expired fields again. */
@@ -49,27 +46,31 @@ final class CountedFields {
 
     private FieldCount.Tally count(Key key, Record header, Consumer<FieldCount> walk) {
         // A walk that may miss fields must not answer for other clients.
-        FieldCounts keeper = overlay.source.gathersAll(key) ? counts : new FieldCounts();
+        FieldCounts keeper = overlay.source().gathersAll(key) ? counts : new FieldCounts();
         return keeper.count(key, header, section.nowMillis(), walk);
     }
 
-    /** Called before the changes of a large collection are written. Returns the count that {@link #end} takes. */
+    /**
+     * Called before the changes of a large collection are written. Returns the count that {@link #end} takes.
+     *
+     * @param expiryOf the expiry of a field before the changes, or {@link FieldCount#ABSENT}
+     */
     @Nullable
-    FieldCount beginChange(Key key, OpenCollection hash, ElementChanges made) {
+    FieldCount beginChange(Key key, Record header, ElementChanges made, ToLongFunction<byte[]> expiryOf) {
         FieldCount count = counts.of(key);
         if (count == null) {
             return null;
         }
         // The new header will also have what this node holds beside the header that was read.
-        Record held = overlay.commit.heldBeside(key);
-        if (!overlay.source.gathersAll(key) || (held != null && !hash.header().covers(held))) {
+        Record held = overlay.commit().heldBeside(key);
+        if (!overlay.source().gathersAll(key) || (held != null && !header.covers(held))) {
             counts.forget(key, count);
             return null;
         }
         List<FieldCount.Change> changes = new ArrayList<>(made.count());
         for (int i = 0; i < made.count(); i++) {
             byte[] name = made.name(i);
-            long before = made.isThere(i) && hash.find(name, 0, name.length) ? hash.endMillis() : FieldCount.ABSENT;
+            long before = made.isThere(i) ? expiryOf.applyAsLong(name) : FieldCount.ABSENT;
             long after = switch (made.kind(i)) {
                 case PUT -> made.endMillis(i);
                 case REMOVE -> FieldCount.ABSENT;
@@ -77,7 +78,7 @@ final class CountedFields {
             };
             changes.add(new FieldCount.Change(MemberKeys.hash(name, 0, name.length), before, after));
         }
-        return counts.change(key, count, hash.header(), changes, section.nowMillis()) ? count : null;
+        return counts.change(key, count, header, changes, section.nowMillis()) ? count : null;
     }
 
     /** The same before the key itself gets another expiry, which changes the header and no field. */

@@ -1,15 +1,13 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.engine.record.Context;
-import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
-import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * order. Its changes get their versions here and are staged, so that a handler which fails or is
  * {@linkplain Restart restarted} leaves nothing behind.
  *
- * <p>Made by an {@link Execution}. Confined to its thread.
+ * <p>Each thread that runs commands has one. Confined to that thread.
  */
 public final class DataView {
     /** The largest value, in bytes, that is copied or filled with zeros to be changed while others wait. */
@@ -28,32 +26,38 @@ public final class DataView {
 
     private static final byte[] NOTHING = {};
 
-    /** Reads that found something, and that did not. Read by any thread, as of about now. */
-    long hits;
-    long misses;
-
-    final CountedFields fields;
-
-    private final LocalCoordinator node;
     private final Section section;
     private final Overlay overlay;
-    private final StoreCommit store;
-    private final SiblingWriter siblings;
-    private final ElementView elements;
+    private final NodeClock clock;
     private final long actor;
+    private final SiblingWriter siblings;
+    private final KeyspaceCensus census;
+    private final Elements elements;
     private final Record outgoing = new Record();
     private final Record probe = new Record();
     private final ValuePatch patch = new ValuePatch();
 
-    DataView(LocalCoordinator node, Section section, Overlay overlay, StoreCommit store) {
-        this.node = node;
-        this.section = section;
+    private long hits;
+    private long misses;
+
+    DataView(Overlay overlay, NodeClock clock, long actor, SiblingWriter siblings, KeyspaceCensus census, Elements elements) {
+        this.section = overlay.section();
         this.overlay = overlay;
-        this.store = store;
-        this.siblings = node.siblingWriter();
-        this.elements = new ElementView(node, section, overlay);
-        this.fields = new CountedFields(node.fieldCounts, section, overlay);
-        this.actor = node.store().actor();
+        this.clock = clock;
+        this.actor = actor;
+        this.siblings = siblings;
+        this.census = census;
+        this.elements = elements;
+    }
+
+    /** Reads that found something. Any thread may ask, and gets the number as of about now. */
+    long hits() {
+        return hits;
+    }
+
+    /** Reads that found nothing; likewise. */
+    long misses() {
+        return misses;
     }
 
     /** The wall clock, in milliseconds since 1970. It stands still during a turn. */
@@ -78,18 +82,7 @@ public final class DataView {
      * not exist then, and a command may give it any type.
      */
     public boolean isEmptied(Key key, Record live) {
-        if (!live.showsCollection() || live.isSurelyFilled()) {
-            return false;
-        }
-        FieldCount.Tally known = fields.known(key, live);
-        if (known != null) {
-            return known.count() == 0;
-        }
-        boolean isEmpty = gather(key, live, ThreadLocalRandom.current().nextLong(), 1, false).isEmpty();
-        if (isEmpty) {
-            fields.foundEmpty(key, live);
-        }
-        return isEmpty;
+        return live.showsCollection() && !live.isSurelyFilled() && elements.areGone(key, live);
     }
 
     public boolean exists(Key key) {
@@ -110,10 +103,6 @@ public final class DataView {
         return countRead(into);
     }
 
-    KeptHeader newKeptHeader() {
-        return new KeptHeader(overlay, node.store().changes());
-    }
-
     void countHit() {
         hits++;
     }
@@ -131,7 +120,7 @@ public final class DataView {
 
     /** {@link #read} for a command that goes on to {@link #copy} the value: {@code into} may be without it. */
     public boolean readToCopy(Key key, Record into) {
-        return read(key, into, overlay.isAlone ? ValuePart.NONE : ValuePart.ALL);
+        return read(key, into, overlay.isAlone() ? ValuePart.NONE : ValuePart.ALL);
     }
 
     // ---- strings
@@ -167,7 +156,7 @@ public final class DataView {
      * @param read what {@link #read} has just found of the value, with some of its bytes; empty when there is none
      */
     public void patch(Key key, Record read, int start, byte[] bytes, int offset, int size) {
-        if (read.isCausal() || keepsSiblings(key) || !overlay.commit.preparePatch(key, read, start, start + size)) {
+        if (read.isCausal() || keepsSiblings(key) || !overlay.commit().preparePatch(key, read, start, start + size)) {
             Record whole = read.isPart() ? readWhole(key, read) : read;
             byte[] value = patched(whole, start, bytes, offset, size);
             write(key, value, 0, value.length, whole.expireAtMillis());
@@ -196,11 +185,11 @@ public final class DataView {
      */
     public void copy(Key from, Record read, Key to) {
         boolean isLarge = read.wholeValueSize() > COPIED_AT_ONCE_MAX && !read.isCausal() && !keepsSiblings(to);
-        if (isLarge && overlay.mayCommitEarly() && !overlay.changes.touch(from) && store.prepareCopy(from, read, to)) {
+        if (isLarge && overlay.mayCommitEarly() && !overlay.changes().touch(from) && overlay.commit().prepareCopy(from, read, to)) {
             outgoing.setValue(version(to), actor, read.expireAtMillis(), NOTHING, 0, 0);
             overlay.showAll();
             overlay.pin();
-            if (store.writeCopy(to, outgoing)) {
+            if (overlay.commit().writeCopy(to, outgoing)) {
                 return;
             }
         }
@@ -242,12 +231,7 @@ public final class DataView {
         overlay.read(key, probe, ValuePart.NONE);
         if (keepsSiblings(key) || (probe.isLive(nowMillis()) && probe.showsCollection())) {
             readState(key);
-            long before = siblings.state().maxHlc();
-            FieldCount counted = fields.beginExpire(key, siblings.state());
-            Record made = siblings.expire(nowMillis(), expireAtMillis);
-            writeState(key, made);
-            CountedFields.end(counted, made);
-            node.knownMembers().keep(key, before, siblings.state().maxHlc());
+            elements.expire(key, siblings.state(), () -> writeState(key, siblings.expire(nowMillis(), expireAtMillis)));
         } else {
             overlay.write(key, outgoing.setExpiry(version(key), actor, expireAtMillis), false);
         }
@@ -259,15 +243,15 @@ public final class DataView {
     }
 
     private long version(@Nullable Key key) {
-        overlay.commit.check(key);
-        return node.clock().tick(nowMillis());
+        overlay.commit().check(key);
+        return clock.tick(nowMillis());
     }
 
     // ---- siblings
 
     /** Whether writes to the key that have not seen each other are kept side by side. */
     public boolean keepsSiblings(Key key) {
-        return node.keepsSiblings(key);
+        return siblings.keepsSiblings(key);
     }
 
     /**
@@ -293,34 +277,32 @@ public final class DataView {
      * @param read what {@link #read} has just found of the key; used up
      */
     public void increment(Key key, long delta, Record read) {
-        if (overlay.isAlone) {
-            overlay.commit.checkState(key);
+        if (overlay.isAlone()) {
+            overlay.commit().checkState(key);
         } else {
             readState(key);
         }
-        writeState(key, siblings.increment(overlay.isAlone ? read : siblings.state(), nowMillis(), delta));
+        writeState(key, siblings.increment(overlay.isAlone() ? read : siblings.state(), nowMillis(), delta));
     }
 
     private void readState(Key key) {
-        overlay.commit.checkState(key);
+        overlay.commit().checkState(key);
         overlay.read(key, siblings.state(), ValuePart.ALL);
-        siblings.begin(overlay.commit.heldBeside(key));
+        siblings.begin(overlay.commit().heldBeside(key));
     }
 
     private void writeState(Key key, Record made) {
-        overlay.write(key, made, siblings.isWhole() && (!overlay.staysStaged() || !overlay.isAlone));
-        if (!siblings.isWhole() && overlay.isAlone) {
+        overlay.write(key, made, siblings.isWhole() && (!overlay.staysStaged() || !overlay.isAlone()));
+        if (!siblings.isWhole() && overlay.isAlone()) {
             // The store keeps what was pruned from the context, and the next state has to be made of that.
             overlay.commitEarly();
         }
     }
 
-    // ---- collections; handlers use them through OpenCollection
-
-    /** Says which elements the command will read, so that they are fetched together. */
+    /** Says which records the command will read, so that they are fetched together. */
     public void expect(Key[] keys, int count) {
         boolean areHere = true;
-        for (int i = 0; i < count && !overlay.isAlone; i++) {
+        for (int i = 0; i < count && !overlay.isAlone(); i++) {
             areHere &= overlay.expect(keys[i]);
         }
         if (!areHere) {
@@ -328,56 +310,11 @@ public final class DataView {
         }
     }
 
-    /**
-     * Walks the elements of a collection in the order of their hashes. A record of the walk may be empty: the element
-     * is then read by its name.
-     *
-     * @param header what {@link #readRecord} has found at {@code key}; neither may change before the cursor is closed
-     * @param fromHash unsigned
-     */
-    public PausingCursor members(Key key, Record header, long fromHash) {
-        return elements.walk(key, header, fromHash);
-    }
-
-    public long countMembers(Key key, Record header) {
-        return elements.count(key, header);
-    }
-
-    /**
-     * The names of some elements, or of all: from a hash on, and behind the last element on from the first.
-     *
-     * @param wanted how many, if there are so many
-     * @param toChange whether the command goes on to change them
-     */
-    public List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
-        return elements.gather(key, header, fromHash, wanted, toChange);
-    }
-
-    /** Whether {@link #gather} finds every acknowledged element. Not at levels whose reads may miss writes. */
-    public boolean gathersAll(Key key) {
-        return overlay.source.gathersAll(key);
-    }
-
-    /**
-     * Changes elements of a collection as one event.
-     *
-     * @param read what {@link #readRecord} has found at the key, used up; null when it is to be read again
-     * @param begins whether there was no such collection: whatever else was there is void, and elements are only added
-     */
-    public void changeElements(Key key, @Nullable Record read, ElementChanges changes, boolean begins) {
-        elements.change(key, read, changes, begins);
-    }
-
-    /** The header as {@link #changeElements} has left it. */
-    Record changedHeader() {
-        return elements.changedHeader();
-    }
-
     // ---- all keys; only on a worker
 
     /** Whether no other node has a part in the data. */
     public boolean isAlone() {
-        return overlay.isAlone;
+        return overlay.isAlone();
     }
 
     /** Sends the command to a worker, unless it is on one. */
@@ -392,21 +329,15 @@ public final class DataView {
     public PausingCursor scan(int database, long fromToken, long throughToken) {
         overlay.showAll();
         return !overlay.staysStaged()
-                ? overlay.source.scan(database, fromToken, throughToken)
-                : new StagedScan(this, overlay, database, fromToken, throughToken);
-    }
-
-    /** Which keys are asked for. Filters that are equal take the same keys. */
-    @FunctionalInterface
-    public interface KeyFilter {
-        boolean takes(byte[] array, int offset, int size);
+                ? overlay.source().scan(database, fromToken, throughToken)
+                : new StagedScan((key, into) -> read(key, into, ValuePart.NONE), overlay, database, fromToken, throughToken);
     }
 
     /** Hands over each live key of a database that a filter takes, in ring order. The next key overwrites it. */
     public void eachKey(int database, KeyFilter filter, Consumer<Key> taker) {
         overlay.showAll();
-        if (overlay.changes.count() == 0) {
-            overlay.source.eachKey(database, filter, taker);
+        if (overlay.changes().count() == 0) {
+            overlay.source().eachKey(database, filter, taker);
         } else {
             Source.eachKey(scan(database, 0, -1), filter, taker);
         }
@@ -414,13 +345,13 @@ public final class DataView {
 
     public long countKeys(int database) {
         overlay.showAll();
-        return overlay.changes.count() == 0 ? overlay.source.countKeys(database) : scan(database, 0, -1).countRest();
+        return overlay.changes().count() == 0 ? overlay.source().countKeys(database) : scan(database, 0, -1).countRest();
     }
 
     /** Finds a live key of a database where most keys are deleted or expired; null if there is none. */
     public @Nullable Key someKey(int database) {
         overlay.showAll();
-        Key held = node.someKey(database);
+        Key held = census.someKey(database);
         if (overlay.mayCommitEarly() || (held != null && exists(held))) {
             return held;
         }

@@ -35,11 +35,13 @@ public final class Execution implements AutoCloseable {
     final LocalCoordinator node;
     final Section section;
     final StoreSession store;
-    final StoreSource storeSource;
+    final StoreReader reader;
     final StoreCommit storeCommit;
     ClientState client = new ClientState();
 
     final Overlay overlay;
+    private final StoreSource storeSource;
+    private final ElementView elements;
     private final DataView view;
     /** Clients that have changed something in this turn. */
     private final List<KnownSynced> changed = new ArrayList<>();
@@ -60,16 +62,18 @@ public final class Execution implements AutoCloseable {
     private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock, LongConsumer pause) {
         this.node = node;
         this.peers = peers;
-        section = new Section(node, mayBlock);
+        section = new Section(node.lock(), node.wallClock(), mayBlock);
         store = node.store().session();
-        storeSource = new StoreSource(node, store, section);
-        storeCommit = new StoreCommit(node.store(), store, storeSource, section, pause);
+        reader = new StoreReader(store, section);
+        storeSource = new StoreSource(node.store(), reader, section, node.knownMembers(), node.census());
+        storeCommit = new StoreCommit(node.store(), store, reader, section, pause);
         aloneSource = storeSource;
         aloneCommit = storeCommit;
         clusterSource = storeSource;
         clusterCommit = storeCommit;
         overlay = new Overlay(section, storeSource, storeCommit);
-        view = new DataView(node, section, overlay, storeCommit);
+        elements = new ElementView(node.collections(), overlay, new PageFetches(this));
+        view = new DataView(overlay, node.clock(), node.store().actor(), node.siblingWriter(), node.census(), elements);
         node.opened(view);
     }
 
@@ -113,6 +117,10 @@ public final class Execution implements AutoCloseable {
         return view;
     }
 
+    public ElementView elements() {
+        return elements;
+    }
+
     /** Only on an event loop of a cluster. */
     public Fetcher fetcher() {
         return Objects.requireNonNull(fetcher);
@@ -134,7 +142,7 @@ public final class Execution implements AutoCloseable {
 
     /** Whether this thread may wait for a disk or for other nodes. */
     public boolean mayBlock() {
-        return section.mayBlock;
+        return section.mayBlock();
     }
 
     // ---- a command
@@ -182,7 +190,7 @@ public final class Execution implements AutoCloseable {
      *     of a cluster, which waits for the event loops
      */
     public boolean enter() {
-        if (section.isHeld() || (isDistributed && section.mayBlock)) {
+        if (section.isHeld() || (isDistributed && section.mayBlock())) {
             return false;
         }
         section.enter();
@@ -203,11 +211,10 @@ public final class Execution implements AutoCloseable {
         if (peers != null && (peers.ringView().isFrozen() || peers.ringView().ring() != ring)) {
             throw Restart.Reason.LATER.restart();
         }
-        if (!node.claims.isEmpty() && overlay.guard == null && !isDistributed) {
-            overlay.guard = node.claims;
+        if (!node.claims().isEmpty() && !overlay.isGuarded() && !isDistributed) {
+            overlay.guard(node.claims());
         }
-        overlay.commitsAtOnce(readsFirst);
-        overlay.submitter = readsFirst && isDistributed ? led : null;
+        overlay.admit(readsFirst, readsFirst && isDistributed ? led : null);
     }
 
     /**
@@ -215,7 +222,7 @@ public final class Execution implements AutoCloseable {
      * changes fit into memory: one of those writes may fail the whole.
      */
     public void holdsChanges(boolean holds) {
-        overlay.holdsChanges(holds && section.mayBlock);
+        overlay.holdsChanges(holds && section.mayBlock());
     }
 
     /** One command of a transaction has ended well: {@link #rollBack} goes back no further. */
@@ -262,7 +269,7 @@ public final class Execution implements AutoCloseable {
             overlay.prepareCommit();
         }
         if (!isDistributed || led == null || !led.commit(overlay)) {
-            overlay.commit();
+            overlay.commitChanges();
         }
     }
 
@@ -274,7 +281,7 @@ public final class Execution implements AutoCloseable {
 
     /** Whether anything was committed since {@link #enter} or {@link #next}. */
     public boolean hasCommitted() {
-        return overlay.hasCommitted;
+        return overlay.hasCommitted();
     }
 
     /** Ends a command as {@link #exit} does, but stays in the section for the client's next one. */
@@ -299,7 +306,7 @@ public final class Execution implements AutoCloseable {
             hasCommitted |= overlay.flush();
         } finally {
             appends = storeCommit.hasMuchPending();
-            if (section.exit() && section.mayBlock) {
+            if (section.exit() && section.mayBlock()) {
                 storeSource.members.forgetAhead();
                 storeSource.keys.forget();
                 store.forgetCopied();
@@ -314,7 +321,7 @@ public final class Execution implements AutoCloseable {
     /** For a command that reads without the exclusive section: waits until it cannot see half of another command. */
     public void awaitExclusive() {
         if (!isDistributed) {
-            section.await();
+            node.lock().await();
         }
     }
 
@@ -401,11 +408,11 @@ public final class Execution implements AutoCloseable {
 
     /** Says that the command runs scripts, which may touch any key. Between {@link #enter} and {@link #admit}. */
     public void guardKeys() {
-        overlay.guard = isDistributed ? fetcher().borrowed : node.claims;
+        overlay.guard(isDistributed ? fetcher().borrowed : node.claims());
         if (client.attempt.isLong()) {
             if (client.suspension == null) {
                 Set<Long> touched = client.attempt.scripts().touched;
-                client.suspension = new Suspension(node, touched, section.nowMillis(), isDistributed);
+                client.suspension = new Suspension(node.claims(), touched, section.nowMillis(), isDistributed);
             }
             attach(client.suspension);
         }
@@ -417,7 +424,7 @@ public final class Execution implements AutoCloseable {
             throw Restart.Reason.LATER.restart();
         }
         overlay.attach(suspension);
-        overlay.guard = isDistributed && fetcher != null ? fetcher.borrowed : suspension;
+        overlay.guard(isDistributed && fetcher != null ? fetcher.borrowed : suspension);
     }
 
     /** A script's thread has run a command. Threads that wait for the exclusive section go first. */
@@ -452,7 +459,7 @@ public final class Execution implements AutoCloseable {
 
     /** Whether what a command needs is to be prepared before it enters the section: on a worker of a node alone. */
     public boolean worksAhead() {
-        return section.mayBlock && !isDistributed;
+        return section.mayBlock() && !isDistributed;
     }
 
     /** Does the long work for which the last attempt has ended, if any. */
@@ -473,7 +480,7 @@ public final class Execution implements AutoCloseable {
     }
 
     /** Finds keys now, so that {@link DataView#eachKey} reads only the slots that have changed since. */
-    public void keysAhead(int database, DataView.KeyFilter filter) {
+    public void keysAhead(int database, KeyFilter filter) {
         storeSource.keys.find(database, filter);
     }
 

@@ -113,10 +113,10 @@ final class FetchedSource implements Source {
             return outside;
         }
         // The collection has just become large, or two nodes have changed it at the same time.
-        TreeSet<byte[]> all = new TreeSet<>(KnownMembers::compare);
+        TreeSet<byte[]> all = new TreeSet<>(MemberOrder::compare);
         all.addAll(outside);
         all.addAll(List.of(held));
-        return KnownMembers.from(all.toArray(byte[][]::new), fromHash, wanted);
+        return MemberOrder.from(all.toArray(byte[][]::new), fromHash, wanted);
     }
 
     private List<byte[]> gatherOutside(Key key, Record header, long fromHash, int wanted, boolean toChange) {

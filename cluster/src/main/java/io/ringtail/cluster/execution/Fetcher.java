@@ -288,7 +288,7 @@ public final class Fetcher {
         of.isVerified = true;
         of.outstanding++;
         for (Fetched.Entry entry : Arrays.asList(of.entries).subList(0, of.count)) {
-            if (entry.hasRecord() && !PageRecords.isPage(entry.key)) {
+            if (entry.hasRecord() && !FreedPages.isPage(entry.key)) {
                 of.outstanding++;
                 quorums.readVersions(entry.key, client.fetchLevel(), loop.nanoTime(), (record, failure) -> {
                     if (of.number == number) {
@@ -351,7 +351,7 @@ public final class Fetcher {
             if (versionsOnly) {
                 quorums.readVersions(entry.key, client.fetchLevel(), nowNanos, told);
             } else {
-                quorums.read(entry.key, PageRecords.readLevel(client), nowNanos, told);
+                quorums.read(entry.key, PageFetches.readLevel(client), nowNanos, told);
             }
         } catch (QuorumException e) {
             answered(client, entry, probe, e.getMessage());

@@ -39,7 +39,7 @@ final class FieldCounts {
             return null;
         }
         synchronized (this) {
-            return counts.get(Fetched.name(key));
+            return counts.get(ByteBuffer.wrap(key.bytes(), 0, key.size()));
         }
     }
 
@@ -81,7 +81,7 @@ final class FieldCounts {
     }
 
     synchronized void forget(Key key, FieldCount count) {
-        counts.remove(Fetched.name(key), count);
+        counts.remove(ByteBuffer.wrap(key.bytes(), 0, key.size()), count);
     }
 
     private synchronized void trim() {

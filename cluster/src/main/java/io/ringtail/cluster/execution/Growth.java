@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
 final class Growth {
     private static final Context NOTHING = new Context();
 
-    private final LocalCoordinator node;
+    private final NodeCollections node;
     private final Section section;
     private final Overlay overlay;
     private final Record header = new Record();
@@ -37,7 +37,7 @@ final class Growth {
     private final Context seen = new Context();
     private final ShownElements shown = new ShownElements();
 
-    Growth(LocalCoordinator node, Section section, Overlay overlay) {
+    Growth(NodeCollections node, Section section, Overlay overlay) {
         this.node = node;
         this.section = section;
         this.overlay = overlay;
@@ -45,12 +45,12 @@ final class Growth {
 
     /** Takes the second step if it is due, before a change of the collection. Returns whether the third one is due. */
     boolean moveOut(Key key, CollectionWriter.Place place) {
-        if (overlay.changes.touch(key)) {
+        if (overlay.changes().touch(key)) {
             return false;
         }
         overlay.read(key, header, ValuePart.ALL);
         boolean isGrowing = header.hasElementsOutside() && shown.of(header, section.nowMillis()).next();
-        if (!isGrowing || !overlay.commit.allAgree(key)) {
+        if (!isGrowing || !overlay.commit().allAgree(key)) {
             return false;
         }
         place.read(key, seen, header);
@@ -84,9 +84,9 @@ final class Growth {
         place.read(element, seen, own);
         own.merge(held);
         // What a clock far ahead has written stays in the header.
-        if (!node.clock().isTooFarAhead(own.maxHlc())) {
-            long hlc = node.clock().tickAbove(own.maxHlc());
-            place.write(element, own.addTombstone(hlc, node.store().actor(), NOTHING), false);
+        if (!node.clock.isTooFarAhead(own.maxHlc())) {
+            long hlc = node.clock.tickAbove(own.maxHlc());
+            place.write(element, own.addTombstone(hlc, node.store.actor(), NOTHING), false);
         }
         return false;
     }

@@ -29,7 +29,7 @@ final class KeptHeader {
     /** Returns whether the record is still what it was. */
     boolean read(Key of) {
         overlay.saveDeferred(of);
-        boolean showsStore = overlay.mayCommitEarly() && !overlay.changes.touch(of);
+        boolean showsStore = overlay.mayCommitEarly() && !overlay.changes().touch(of);
         if (showsStore && keptAt != NOT_KEPT && of.isSame(key) && !changes.isChangedSince(keptAt, of.slot())) {
             return true;
         }
@@ -48,7 +48,7 @@ final class KeptHeader {
 
     /** The changed record has been written, and the thread is still in the exclusive section. */
     void written() {
-        boolean isStored = overlay.mayCommitEarly() && !overlay.changes.touch(key);
+        boolean isStored = overlay.mayCommitEarly() && !overlay.changes().touch(key);
         keptAt = isStored && record.isPacked() ? changes.count() : NOT_KEPT;
     }
 }

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.HashSlot;
@@ -38,12 +39,14 @@ final class KeyspaceCensus {
     record Census(long[] keys, long[] expiring, long takenNanos, long tookNanos) {}
 
     private final Store store;
+    private final WallClock clock;
     /** Of each slot, and each database that has keys in it: the database, its keys, and those of them that end. */
     private final SlotResults<int[]> slots;
 
     private volatile @Nullable Census last;
 
-    KeyspaceCensus(Store store) {
+    KeyspaceCensus(Store store, WallClock clock) {
+        this.clock = clock;
         this.store = store;
         this.slots = new SlotResults<>(store.changes());
     }
@@ -54,7 +57,8 @@ final class KeyspaceCensus {
      * @param exact whether they must be those of this moment; otherwise they may be older, in proportion to what
      *     counting costs
      */
-    Census take(long nowMillis, boolean exact) {
+    Census take(boolean exact) {
+        long nowMillis = clock.millis();
         long startNanos = System.nanoTime();
         Census known = last;
         if (!exact && known != null && startNanos - known.takenNanos < STALE_FACTOR * known.tookNanos) {
@@ -92,7 +96,8 @@ final class KeyspaceCensus {
      * Finds a live key of a database; null if there is none. Looks first in slots that had keys at the last count, so
      * it does not pass millions of deleted keys.
      */
-    @Nullable Key someKey(int database, long nowMillis) {
+    @Nullable Key someKey(int database) {
+        long nowMillis = clock.millis();
         try (StoreSession session = store.session()) {
             SlotResults.Scan scan = scan(session, nowMillis);
             Key found = tryFilledSlots(database, nowMillis, scan, SLOTS_TRIED);

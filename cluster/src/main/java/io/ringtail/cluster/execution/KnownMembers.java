@@ -2,7 +2,6 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,11 +60,19 @@ final class KnownMembers {
     /**
      * Called now and then by whoever walks a set past what was in it, so that tests can look who has to wait meanwhile.
      */
-    Runnable whileWalking = () -> {};
+    private volatile Runnable whileWalking = () -> {};
 
     private int allBytes;
     /** Whether nothing is known, and nobody is learning anything. */
     private volatile boolean isIdle = true;
+
+    Runnable whileWalking() {
+        return whileWalking;
+    }
+
+    void whileWalking(Runnable probe) {
+        whileWalking = probe;
+    }
 
     static boolean isWorthwhile(int passed, int members) {
         return passed >= PASSED_MIN && passed > members && members <= MEMBERS_MAX;
@@ -99,7 +106,7 @@ final class KnownMembers {
      * one by which they were found.
      */
     synchronized void learn(Key key, Record header, MemberCursor.Members members) {
-        put(copyOfName(key), header.maxHlc(), sorted(members.list), true, members.firstEndMillis);
+        put(copyOfName(key), header.maxHlc(), MemberOrder.sorted(members.list), true, members.firstEndMillis());
     }
 
     /**
@@ -120,11 +127,11 @@ final class KnownMembers {
      * What changes is noted until {@link #forget} is called.
      */
     void found(Learning learning, MemberCursor.Members found) {
-        byte[][] members = sorted(found.list);
+        byte[][] members = MemberOrder.sorted(found.list);
         synchronized (this) {
             learning.found = members;
             learning.areAll = !found.isEnough();
-            learning.untilMillis = Math.min(learning.untilMillis, found.firstEndMillis);
+            learning.untilMillis = Math.min(learning.untilMillis, found.firstEndMillis());
         }
         settle(learning);
         synchronized (this) {
@@ -337,12 +344,12 @@ final class KnownMembers {
      * references.
      */
     private static byte[][] with(byte[][] members, Map<ByteBuffer, Boolean> changes) {
-        byte[][] changed = sorted(changes.keySet().stream().map(ByteBuffer::array).toList());
+        byte[][] changed = MemberOrder.sorted(changes.keySet().stream().map(ByteBuffer::array).toList());
         byte[][] now = new byte[members.length + changed.length][];
         int count = 0;
         int at = 0;
         for (byte[] member : changed) {
-            int index = Arrays.binarySearch(members, at, members.length, member, KnownMembers::compare);
+            int index = Arrays.binarySearch(members, at, members.length, member, MemberOrder::compare);
             int to = index >= 0 ? index : -index - 1;
             System.arraycopy(members, at, now, count, to - at);
             count += to - at;
@@ -383,53 +390,11 @@ final class KnownMembers {
         }
     }
 
-    static byte[][] sorted(List<byte[]> members) {
-        byte[][] sorted = members.toArray(byte[][]::new);
-        Arrays.sort(sorted, KnownMembers::compare);
-        return sorted;
-    }
-
     private static ByteBuffer name(Key key) {
         return ByteBuffer.wrap(key.bytes(), 0, key.size());
     }
 
     private static ByteBuffer copyOfName(Key key) {
         return ByteBuffer.wrap(Arrays.copyOf(key.bytes(), key.size()));
-    }
-
-    /** Some of known members: from a hash on, and behind the last from the first. */
-    static List<byte[]> from(byte[][] members, long fromHash, int wanted) {
-        int begin = firstFrom(members, fromHash);
-        int count = Math.min(wanted, members.length);
-        List<byte[]> some = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            some.add(members[(begin + i) % members.length]);
-        }
-        return some;
-    }
-
-    /** The index of the first member of a hash or a greater one, unsigned. */
-    static int firstFrom(byte[][] members, long fromHash) {
-        int low = 0;
-        int high = members.length;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (Long.compareUnsigned(hash(members[middle]), fromHash) < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
-    }
-
-    private static long hash(byte[] member) {
-        return MemberKeys.hash(member, 0, member.length);
-    }
-
-    /** The order in which members lie in a set. */
-    static int compare(byte[] a, byte[] b) {
-        int order = Long.compareUnsigned(hash(a), hash(b));
-        return order != 0 ? order : Arrays.compareUnsigned(a, b);
     }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Changes that are too large for every replica to keep a second time go to the stores directly, under the same
  * locks, and an empty entry follows them. One for each event loop; confined to it.
  */
-final class LedCommit implements ChangeSink {
+final class LedCommit implements ChangeSink, Overlay.Submitter {
 
     /** The largest entry is this part of the clients' memory, and no larger than a link takes beside other messages. */
     private static final int BUDGET_SHARE = 16;
@@ -88,7 +88,7 @@ final class LedCommit implements ChangeSink {
     /** Returns false, and does nothing, if the changes need no leader. May restart the command. */
     boolean commit(Overlay overlay) {
         ClientState client = execution.client;
-        Changes changes = overlay.changes;
+        Changes changes = overlay.changes();
         if (client.attempt.isLed) {
             propose(client, overlay);
             return true;
@@ -113,13 +113,14 @@ final class LedCommit implements ChangeSink {
             throw Restart.Reason.FETCH.restart();
         }
         draft = null;
-        overlay.hasCommitted = true;
+        overlay.noteCommitted();
         changes.commit(this);
         return true;
     }
 
     /** {@link #commit} of a command's only change. False, and nothing done, unless it can simply be submitted. */
-    boolean trySubmit(Key key, Record register) {
+    @Override
+    public boolean trySubmit(Key key, Record register) {
         ClientState client = execution.client;
         boolean isSimple = !client.attempt.isPlaced && !client.attempt.writesHere && execution.isLed(key)
                 && register.valueSize() <= Changes.COPIED_BYTES_MAX && !followsEarlier(client, key)
@@ -146,7 +147,7 @@ final class LedCommit implements ChangeSink {
 
     private void propose(ClientState client, Overlay overlay) {
         Fetched of = client.fetched;
-        Changes changes = overlay.changes;
+        Changes changes = overlay.changes();
         if (!of.isLocked()) {
             // A command of a transaction that runs behind its commit.
             return;
@@ -157,7 +158,7 @@ final class LedCommit implements ChangeSink {
         }
         for (Key key : of.ended) {
             if (!changes.touch(key)) {
-                overlay.commit.check(null);
+                overlay.commit().check(null);
                 Record tombstone =
                         new Record().setTombstone(execution.node.clock().tick(), execution.node.store().actor());
                 changes.add(key, tombstone, false);
@@ -181,7 +182,7 @@ final class LedCommit implements ChangeSink {
         try {
             changes.commit(this);
             leaders.proposer.propose(entry, ending);
-            overlay.hasCommitted = true;
+            overlay.noteCommitted();
             ending.takeLocks(of);
         } finally {
             ending.group.ended();
@@ -199,7 +200,7 @@ final class LedCommit implements ChangeSink {
         });
         client.unsettled.group = writes;
         try {
-            overlay.commit();
+            overlay.commitChanges();
         } finally {
             client.unsettled.group = ending.group;
             ending.takeLocks(client.fetched);
@@ -225,7 +226,7 @@ final class LedCommit implements ChangeSink {
             return;
         }
         draft.write(key, record);
-        if (of.lockedSlot == key.slot() && record.hasValue() && !PageRecords.isPage(key)) {
+        if (of.lockedSlot == key.slot() && record.hasValue() && !FreedPages.isPage(key)) {
             leadership.currentKeys().add(key, of.term, record);
         }
         client.unsettled.wrote(key, false, false);

@@ -30,15 +30,15 @@ final class LocalKeys {
 
     private static final int FEW_SLOTS = 16;
 
-    private record Question(int database, DataView.KeyFilter filter) {}
+    private record Question(int database, KeyFilter filter) {}
 
-    private final StoreSource source;
+    private final Source source;
     private final Section section;
     private final SlotChanges changes;
     private final Map<Question, SlotResults<byte[][]>> found = new HashMap<>();
     private int keptBytes;
 
-    LocalKeys(StoreSource source, Section section, SlotChanges changes) {
+    LocalKeys(Source source, Section section, SlotChanges changes) {
         this.source = source;
         this.section = section;
         this.changes = changes;
@@ -52,8 +52,8 @@ final class LocalKeys {
         }
     }
 
-    /** See {@link Execution#keysAhead}. */
-    void find(int database, DataView.KeyFilter filter) {
+    /** Finds keys now, so that {@link #give} reads only the slots that have changed since. */
+    void find(int database, KeyFilter filter) {
         Question question = new Question(database, filter);
         SlotResults<byte[][]> results = found.computeIfAbsent(question, asked -> new SlotResults<>(changes));
         try {
@@ -75,7 +75,7 @@ final class LocalKeys {
     }
 
     /** See {@link DataView#eachKey}. */
-    boolean give(int database, DataView.KeyFilter filter, Consumer<Key> taker) {
+    boolean give(int database, KeyFilter filter, Consumer<Key> taker) {
         Question question = new Question(database, filter);
         SlotResults<byte[][]> results = found.get(question);
         if (results == null) {
@@ -95,10 +95,10 @@ final class LocalKeys {
     private final class Gathering implements SlotResults.Gatherer<byte[][]> {
         private static final byte[][] NONE = {};
 
-        private final DataView.KeyFilter filter;
+        private final KeyFilter filter;
         private final List<byte[]> keys = new ArrayList<>();
 
-        Gathering(DataView.KeyFilter filter) {
+        Gathering(KeyFilter filter) {
             this.filter = filter;
         }
 

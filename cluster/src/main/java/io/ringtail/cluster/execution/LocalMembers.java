@@ -33,7 +33,7 @@ final class LocalMembers {
 
     private static final int AHEAD_MAX = 128;
 
-    private final StoreSource source;
+    private final StoreReader source;
     private final KnownMembers known;
     private final ReentrantLock exclusive;
     private final Section section;
@@ -42,7 +42,7 @@ final class LocalMembers {
     /** What all that takes. */
     private int aheadBytes;
 
-    LocalMembers(StoreSource source, KnownMembers known, ReentrantLock exclusive, Section section) {
+    LocalMembers(StoreReader source, KnownMembers known, ReentrantLock exclusive, Section section) {
         this.source = source;
         this.known = known;
         this.exclusive = exclusive;
@@ -58,14 +58,14 @@ final class LocalMembers {
         }
     }
 
-    /** See {@link DataView#gather}. */
+    /** See {@link Source#gather}. */
     List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
         boolean within = exclusive.isHeldByCurrentThread();
         // Random members are not to be the same few again and again. One that is taken out is not known any more.
         boolean someWillDo = toChange || wanted == 1 || within;
         byte[][] held = known(key, header, someWillDo ? wanted : Integer.MAX_VALUE);
         if (held != null) {
-            return KnownMembers.from(held, fromHash, wanted);
+            return MemberOrder.from(held, fromHash, wanted);
         }
         section.checkMayWait();
         MemberCursor.Members gathered = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
@@ -96,13 +96,13 @@ final class LocalMembers {
         return ahead.isEmpty() ? null : ahead.get(ByteBuffer.wrap(key.bytes(), 0, key.size()));
     }
 
-    /** See {@link DataView#countMembers}. */
+    /** See {@link Source#countMembers}. */
     long count(Key key, Record header) {
         byte[][] all = known(key, header, Integer.MAX_VALUE);
         return all != null ? all.length : walk(key, header, 0).countRest();
     }
 
-    /** See {@link Execution#gatherAhead}. */
+    /** Finds elements now, outside of the exclusive section, if that takes long. */
     void gatherAhead(Key key, Record header, int wanted) {
         KnownMembers.Learning before = foundAhead(key);
         if (before != null && known.isOfUse(before, wanted, section.nowMillis())) {
@@ -198,7 +198,7 @@ final class LocalMembers {
             Key key, Record header, long fromHash, MemberCursor.Members into, int lookedAtMax, int passedMax) {
         int passed = 0;
         for (long from = fromHash, before = 0; ; from = 0, before = fromHash) {
-            try (MemberCursor cursor = source.walk(key, header, from)) {
+            try (MemberCursor cursor = source.members(key, header, from)) {
                 cursor.pauseAfter(KnownMembers.PASSED_MIN);
                 while (!into.isEnough() && (cursor.next() || cursor.isPaused())) {
                     long hash = cursor.isPaused() ? cursor.pausedAt() : MemberKeys.hash(cursor.key());
@@ -206,11 +206,10 @@ final class LocalMembers {
                         break;
                     }
                     if (cursor.isPaused()) {
-                        known.whileWalking.run();
+                        known.whileWalking().run();
                         cursor.pauseAfter(KnownMembers.PASSED_MIN);
                     } else {
-                        into.add(cursor.key());
-                        into.firstEndMillis = Math.min(into.firstEndMillis, cursor.endMillis());
+                        into.addCurrent(cursor);
                     }
                     int passedNow = passed + cursor.passed();
                     int met = into.list.size();
@@ -227,13 +226,13 @@ final class LocalMembers {
         }
     }
 
-    /** See {@link DataView#members}. */
+    /** See {@link Source#members}. */
     PausingCursor walk(Key key, Record header, long fromHash) {
         byte[][] all = known(key, header, Integer.MAX_VALUE);
         if (all != null) {
             return new NameWalk(key, Objects.requireNonNull(header.collectionType()), all, null, fromHash);
         }
-        MemberCursor walk = source.walk(key, header, fromHash);
+        MemberCursor walk = source.members(key, header, fromHash);
         if (fromHash == 0) {
             walk.atEnd((passed, met) -> {
                 if (KnownMembers.isWorthwhile(passed, met)) {

@@ -171,7 +171,7 @@ final class MemberCursor extends PausingWalk {
         final int wanted;
         final List<byte[]> list = new ArrayList<>();
         /** When the first of them ends, if a walk has said so. */
-        long firstEndMillis = Long.MAX_VALUE;
+        private long firstEndMillis = Long.MAX_VALUE;
 
         private final int maxBytes;
         private long bytes;
@@ -195,6 +195,16 @@ final class MemberCursor extends PausingWalk {
             list.add(Arrays.copyOfRange(member.bytes(), offset, member.size()));
             // What a list and an array take beside the member.
             count(member.size() - offset + 32);
+        }
+
+        /** Adds the member that a cursor stands at. */
+        void addCurrent(MemberCursor cursor) {
+            add(cursor.key());
+            firstEndMillis = Math.min(firstEndMillis, cursor.endMillis());
+        }
+
+        long firstEndMillis() {
+            return firstEndMillis;
         }
 
         /** Counts memory that the members take, and throws when it is too much. */

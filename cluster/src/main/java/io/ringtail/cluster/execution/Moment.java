@@ -61,7 +61,7 @@ final class Moment {
         }
         if (entry == null) {
             shownCount++;
-        } else if (isWatched(key) && !PageRecords.isPage(key)) {
+        } else if (isWatched(key) && !FreedPages.isPage(key)) {
             firstFetched = firstFetched == null ? entry : firstFetched;
             hasSeveral |= entry != firstFetched;
             hasChanged |= entry.hasChanged;

@@ -36,13 +36,13 @@ final class NameWalk implements PausingCursor {
         this.type = type;
         this.names = names;
         this.values = values;
-        this.next = KnownMembers.firstFrom(names, fromHash);
+        this.next = MemberOrder.firstFrom(names, fromHash);
     }
 
     /** Over names in any order. */
     static NameWalk of(Key key, Record header, List<byte[]> names, long fromHash) {
         CollectionType type = Objects.requireNonNull(header.collectionType());
-        return new NameWalk(key, type, KnownMembers.sorted(names), null, fromHash);
+        return new NameWalk(key, type, MemberOrder.sorted(names), null, fromHash);
     }
 
     /** Over the elements that the header of a collection holds itself. */
@@ -61,12 +61,12 @@ final class NameWalk implements PausingCursor {
         while (shown.next()) {
             names.add(Arrays.copyOfRange(shown.nameArray(), shown.nameOffset(), shown.nameOffset() + shown.nameSize()));
         }
-        return names.isEmpty() ? NONE : KnownMembers.sorted(names);
+        return names.isEmpty() ? NONE : MemberOrder.sorted(names);
     }
 
     /** Some of the names: in their order from a hash on, and behind the last from the first. */
     List<byte[]> some(long fromHash, int wanted) {
-        return KnownMembers.from(names, fromHash, wanted);
+        return MemberOrder.from(names, fromHash, wanted);
     }
 
     byte[][] names() {

@@ -8,6 +8,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.ToLongFunction;
 
 /**
  * One collection as a command sees it and changes it, wherever its elements are.
@@ -20,6 +21,7 @@ public final class OpenCollection {
     private static final int NEAR_MILLIS = 60_000;
 
     private final DataView data;
+    private final ElementView elements;
     private final KeptHeader kept;
     private final Record header;
     private final Record element = new Record();
@@ -27,6 +29,7 @@ public final class OpenCollection {
     private final Key elementKey = new Key();
     private final ShownElements held = new ShownElements();
     private final ElementChanges changes = new ElementChanges();
+    private final ToLongFunction<byte[]> expiryOf = name -> find(name, 0, name.length) ? endMillis() : FieldCount.ABSENT;
     private Key key = new Key();
     private CollectionType type = CollectionType.SET;
     private boolean isThere;
@@ -37,9 +40,10 @@ public final class OpenCollection {
     private int valueSize;
     private long endMillis;
 
-    public OpenCollection(DataView data) {
+    public OpenCollection(DataView data, ElementView elements) {
+        this.elements = elements;
         this.data = data;
-        this.kept = data.newKeptHeader();
+        this.kept = elements.newKeptHeader();
         this.header = kept.record;
     }
 
@@ -77,9 +81,9 @@ public final class OpenCollection {
     }
 
     /** Says which elements will be looked at, so that those with records of their own are read together. */
-    public void expect(Key[] elements, int count) {
+    public void expect(Key[] keys, int count) {
         if (hasOutside && count > 1) {
-            data.expect(elements, count);
+            data.expect(keys, count);
         }
     }
 
@@ -148,7 +152,11 @@ public final class OpenCollection {
         if (outside >= 0) {
             return outside + held.count();
         }
-        return held.outsideEndMillis() == 0 ? data.countMembers(key, header) : data.fields.tally(key, this).count();
+        return held.outsideEndMillis() == 0 ? elements.count(key, header) : tally().count();
+    }
+
+    private FieldCount.Tally tally() {
+        return elements.fields.tally(key, header, count -> forEach((name, offset, size, _, _, _) -> count.met(MemberKeys.hash(name, offset, size), endMillis)));
     }
 
     /** No element ends before this time; {@link Long#MAX_VALUE} when none ends. May have to count them. */
@@ -159,7 +167,7 @@ public final class OpenCollection {
         long outsideMillis = held.outsideEndMillis();
         // The header's time may be that of a field which has got a later one since. That matters only if it is near.
         if (outsideMillis != 0 && outsideMillis - data.nowMillis() < NEAR_MILLIS) {
-            return data.fields.tally(key, this).nextExpiryMillis();
+            return tally().nextExpiryMillis();
         }
         long heldMillis = held.of(header, data.nowMillis()).nextEndMillis();
         return outsideMillis == 0 ? heldMillis : Math.min(heldMillis, outsideMillis);
@@ -190,7 +198,7 @@ public final class OpenCollection {
             }
             return;
         }
-        try (PausingCursor cursor = data.members(key, header, 0)) {
+        try (PausingCursor cursor = elements.members(key, header, 0)) {
             while (cursor.next()) {
                 Key at = cursor.key();
                 int offset = MemberKeys.memberOffset(at);
@@ -209,7 +217,7 @@ public final class OpenCollection {
 
     /** Walks the elements in the order of their hashes, from one on. */
     public PausingCursor walk(long fromHash) {
-        return data.members(key, header, fromHash);
+        return elements.members(key, header, fromHash);
     }
 
     /**
@@ -219,7 +227,7 @@ public final class OpenCollection {
      * @param toChange whether the command goes on to change them
      */
     public List<byte[]> some(int wanted, boolean toChange) {
-        return isThere ? data.gather(key, header, ThreadLocalRandom.current().nextLong(), wanted, toChange) : List.of();
+        return isThere ? elements.gather(key, header, ThreadLocalRandom.current().nextLong(), wanted, toChange) : List.of();
     }
 
     // ---- changes
@@ -264,15 +272,15 @@ public final class OpenCollection {
         } else {
             kept.forget();
             boolean begins = begins();
-            FieldCount counted = hasOutside && !begins ? data.fields.beginChange(key, this, changes) : null;
-            data.changeElements(key, header, changes, begins);
-            CountedFields.end(counted, data.changedHeader());
+            FieldCount counted = hasOutside && !begins ? elements.fields.beginChange(key, header, changes, expiryOf) : null;
+            elements.change(key, header, changes, begins);
+            CountedFields.end(counted, elements.changedHeader());
         }
     }
 
     private boolean leavesNothing() {
         long outside = held.outside();
-        return outside >= 0 && outside + held.count() <= changes.removed() && data.gathersAll(key);
+        return outside >= 0 && outside + held.count() <= changes.removed() && elements.overlay.source().gathersAll(key);
     }
 
     /**
@@ -284,7 +292,7 @@ public final class OpenCollection {
                 || (header.expireAtMillis() != 0
                         && !header.isSurelyFilled()
                         // Who cannot be sure keeps what may be there.
-                        && data.gathersAll(key)
+                        && elements.overlay.source().gathersAll(key)
                         && data.isEmptied(key, header));
     }
 }

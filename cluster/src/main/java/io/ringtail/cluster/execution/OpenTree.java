@@ -27,7 +27,8 @@ public abstract class OpenTree {
     /** The tree of the key that was opened last. */
     protected Tree tree;
 
-    private final Execution execution;
+    private final DataView data;
+    private final ElementView elements;
     private final Overlay overlay;
     private final CollectionType type;
     private final MergeRule rule;
@@ -37,12 +38,13 @@ public abstract class OpenTree {
 
     private CachedTree current;
 
-    protected OpenTree(Execution execution, CollectionType type, MergeRule rule) {
-        this.execution = execution;
-        this.overlay = execution.overlay;
+    protected OpenTree(DataView data, ElementView elements, CollectionType type, MergeRule rule) {
+        this.data = data;
+        this.elements = elements;
+        this.overlay = elements.overlay;
         this.type = type;
         this.rule = rule;
-        current = new CachedTree(execution, type, rule);
+        current = new CachedTree(data, elements, type, rule);
         current.retain();
         pool.add(current);
         tree = current.tree();
@@ -51,12 +53,12 @@ public abstract class OpenTree {
     /** Opens what a key holds. The collection is empty unless one is found. */
     public final OpenCollection.Found open(Key of, Purpose purpose) {
         if (purpose != Purpose.READ) {
-            boolean ignored = overlay.commit.mayHoldElements(type);
-            overlay.commit.checkState(of);
+            boolean ignored = overlay.commit().mayHoldElements(type);
+            overlay.commit().checkState(of);
         }
         if (purpose != Purpose.REPLACE && overlay.deferred(of) instanceof CachedTree dirty && dirty.type() == type) {
             if (purpose == Purpose.READ) {
-                execution.view().countHit();
+                data.countHit();
             }
             show(dirty).resume();
             return OpenCollection.Found.COLLECTION;
@@ -86,7 +88,7 @@ public abstract class OpenTree {
             }
         }
         if (free == null) {
-            free = new CachedTree(execution, type, rule);
+            free = new CachedTree(data, elements, type, rule);
             pool.add(free);
         }
         return free;

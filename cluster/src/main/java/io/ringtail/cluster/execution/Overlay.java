@@ -36,22 +36,26 @@ final class Overlay implements RecordSink {
         }
     };
 
-    /** This thread's own, or those of a suspension. */
-    Changes changes = own;
-
-    @Nullable KeyGuard guard;
-    @Nullable Suspension suspension;
-    /** Set while a command of a cluster runs that is no part of a transaction or a script. */
-    @Nullable LedCommit submitter;
-
-    Source source;
-    Commit commit;
-    boolean isAlone = true;
-
     private final Section section;
+
+    /** This thread's own, or those of a suspension. */
+    private Changes changes = own;
+
+    private @Nullable KeyGuard guard;
+    private @Nullable Suspension suspension;
+    private @Nullable Submitter submitter;
+    private Source source;
+    private Commit commit;
+    private boolean isAlone = true;
     private boolean commitsAtOnce;
     private boolean holdsChanges;
-    boolean hasCommitted;
+    private boolean hasCommitted;
+
+    /** Commits the only change of a command without staging it. */
+    interface Submitter {
+        /** False, and nothing done, if the change has to be staged. */
+        boolean trySubmit(Key key, Record register);
+    }
 
     Overlay(Section section, Source source, Commit commit) {
         this.section = section;
@@ -69,8 +73,60 @@ final class Overlay implements RecordSink {
         isAlone = alone;
     }
 
-    void commitsAtOnce(boolean may) {
-        commitsAtOnce = may && mayCommitEarly();
+    Section section() {
+        return section;
+    }
+
+    Changes changes() {
+        return changes;
+    }
+
+    Source source() {
+        return source;
+    }
+
+    Commit commit() {
+        return commit;
+    }
+
+    boolean isAlone() {
+        return isAlone;
+    }
+
+    boolean hasCommitted() {
+        return hasCommitted;
+    }
+
+    /** The staged changes have been committed past {@link #commitChanges}. */
+    void noteCommitted() {
+        hasCommitted = true;
+    }
+
+    /**
+     * Lets a command write.
+     *
+     * @param readsFirst whether it neither fails nor needs anything new after its first change
+     * @param direct null unless it is a command of a cluster that is no part of a transaction or a script
+     */
+    void admit(boolean readsFirst, @Nullable Submitter direct) {
+        commitsAtOnce = readsFirst && mayCommitEarly();
+        submitter = direct;
+    }
+
+    boolean isGuarded() {
+        return guard != null;
+    }
+
+    /** Has a guard asked about each key until the attempt ends. */
+    void guard(KeyGuard by) {
+        guard = by;
+    }
+
+    /** Throws if the command is suspended and has been ended. */
+    void checkAlive() {
+        if (suspension != null) {
+            suspension.checkAlive();
+        }
     }
 
     boolean commitsAtOnce() {
@@ -81,7 +137,7 @@ final class Overlay implements RecordSink {
         return isAlone && !staysStaged();
     }
 
-    /** See {@link Execution#holdsChanges}. It has no effect after an early commit. */
+    /** Keeps a worker from committing early while the changes fit into memory, unless it has done so already. */
     void holdsChanges(boolean holds) {
         holdsChanges = holds && !hasCommitted;
     }
@@ -324,7 +380,7 @@ final class Overlay implements RecordSink {
         keep(Savepoint.JOB);
     }
 
-    void commit() {
+    void commitChanges() {
         if (!deferred.isEmpty()) {
             hasCommitted |= deferred.hasUncommitted();
             deferred.keep(Savepoint.COMMIT);

@@ -1,51 +1,32 @@
 package io.ringtail.cluster.execution;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import io.ringtail.cluster.quorum.QuorumException;
-import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.tree.Page;
 import io.ringtail.engine.tree.PageId;
 import io.ringtail.engine.tree.PageStore;
 import io.ringtail.engine.tree.TreeShape;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the pages of an {@link OpenTree} as members of its collection, each named by its id.
  *
- * <p>A page never changes, so it needs no quorum: it is taken from the node's cache, else from the node's store, and
- * only else from other replicas. A page that is nowhere has usually just been freed, and the command starts again with
- * the newer root. If that goes on, the command keeps writers out, then asks more replicas, and then fails.
+ * <p>A page never changes, so it is taken from the node's cache if it is there, and else from a {@link PageSource}.
  *
  * <p>Confined to its thread.
  */
 final class PageRecords implements PageStore {
-    static final int MISSED_UNTIL_LOCKED = 2;
-    private static final int MISSED_UNTIL_QUORUM = 3;
-    private static final int MISSED_UNTIL_ALL = 5;
-    private static final int MISSED_MAX = 6;
-
-    /** Of the heap. */
-    private static final int CACHE_SHARE = 16;
-
     /** What a command reads of one tree before it leaves the event loop. */
     private static final int LOOP_BYTES_MAX = 1 << 20;
 
-    /** A command that has waited for more pages is a walk. It fetches them in batches, and keeps the section. */
-    private static final int FETCHED_SINGLY_MAX = 12;
-
     private static final int KEPT_BYTES_MAX = 64 << 10;
 
-    private final Execution execution;
+    private final PageSource source;
     private final Overlay overlay;
     private final Cache<PageId, Page> cache;
     private final int type;
@@ -59,36 +40,15 @@ final class PageRecords implements PageStore {
     private long readBytes;
 
     /** @param key and {@code header} are those of the collection that is open */
-    PageRecords(Execution execution, CollectionType type, Key key, Record header) {
-        this.execution = execution;
-        this.overlay = execution.overlay;
+    PageRecords(ElementView elements, CollectionType type, Key key, Record header) {
+        this.source = elements.pages;
+        this.overlay = elements.overlay;
         this.sink = overlay;
-        this.cache = execution.node.pages();
+        this.cache = elements.node.pages;
         this.type = type.id();
-        this.actor = execution.node.store().actor();
+        this.actor = elements.node.store.actor();
         this.key = key;
         this.header = header;
-    }
-
-    static Cache<PageId, Page> newCache() {
-        return Caffeine.newBuilder()
-                .executor(Runnable::run)
-                .maximumWeight(Runtime.getRuntime().maxMemory() / CACHE_SHARE)
-                .weigher((PageId id, Page page) -> page.heapBytes())
-                .build();
-    }
-
-    static boolean isPage(Key key) {
-        return FreedPages.isPage(key);
-    }
-
-    /** The level at which the client's command fetches records now. */
-    static @Nullable ConsistencyLevel readLevel(ClientState client) {
-        int missed = client.attempt.missedPages;
-        if (missed < MISSED_UNTIL_QUORUM || Objects.equals(client.fetchLevel(), ConsistencyLevel.ALL)) {
-            return client.fetchLevel();
-        }
-        return missed < MISSED_UNTIL_ALL ? ConsistencyLevel.QUORUM : ConsistencyLevel.ALL;
     }
 
     void begin() {
@@ -122,56 +82,20 @@ final class PageRecords implements PageStore {
     }
 
     private void count(int bytes) {
-        ClientState client = execution.client;
-        if (readBytes > LOOP_BYTES_MAX && !client.attempt.writes && !client.staysOnLoop
-                && !execution.section.isHeld()) {
-            execution.section.checkMayWait();
+        if (readBytes > LOOP_BYTES_MAX) {
+            source.readsMuch();
         }
         readBytes += bytes;
     }
 
     private boolean read(PageId id) {
-        Key of = keyOf(id);
-        Attempt attempt = execution.client.attempt;
-        Section section = execution.section;
-        if (overlay.changes.touch(of)) {
-            overlay.read(of, record, ValuePart.ALL);
-        } else if (overlay.isAlone) {
-            boolean othersWait = section.mayBlock && section.isHeld();
-            if (othersWait && attempt.fetchedPages < FETCHED_SINGLY_MAX && !readHere(of, false)) {
-                attempt.fetchedPages++;
-                section.doOutside(of, cold -> readHere(cold, true));
-            }
-            overlay.read(of, record, ValuePart.ALL);
-        } else if (!readHere(of, section.mayBlock)) {
-            boolean isWalk = section.mayBlock || attempt.fetchedPages > FETCHED_SINGLY_MAX;
-            if (isWalk && !attempt.writes && !attempt.isOvertaken() && !execution.isReplicaOf(key)) {
-                // It goes to the primary, as a read does that writers overtake.
-                attempt.missedPages = MISSED_UNTIL_LOCKED;
-                throw Restart.Reason.LATER.restart();
-            }
-            if (!section.mayBlock && !(attempt.isPlaced && overlay.expect(of))) {
-                attempt.fetchedPages++;
-                attempt.wanted = ValuePart.ALL;
-                throw Restart.Reason.FETCH.restart();
-            }
-            overlay.read(of, record, ValuePart.ALL);
-        }
+        source.read(key, keyOf(id), record);
         return record.isLive(0);
-    }
-
-    private boolean readHere(Key of, boolean mayWait) {
-        try {
-            return execution.storeSource.tryRead(of, record, ValuePart.ALL, mayWait) && record.isLive(0);
-        } catch (UncheckedIOException e) {
-            // The read that follows asks other replicas, or reports the damage.
-            return false;
-        }
     }
 
     @Override
     public void expect(List<PageId> ids) {
-        if (!overlay.isAlone && execution.client.attempt.fetchedPages > FETCHED_SINGLY_MAX) {
+        if (source.fetchesTogether()) {
             for (PageId id : ids) {
                 boolean ignored = cache.getIfPresent(id) != null || overlay.expect(keyOf(id));
             }
@@ -180,18 +104,13 @@ final class PageRecords implements PageStore {
 
     @Override
     public RuntimeException missing() {
-        if (++execution.client.attempt.missedPages < MISSED_MAX && !(overlay.isAlone && execution.section.isHeld())) {
-            return Restart.Reason.LATER.restart();
-        }
-        return new QuorumException(overlay.isAlone
-                ? "ERR a part of this key's value is missing from the store"
-                : "NOREPLICAS none of the replicas that answer has a part of this key's value");
+        return source.missing();
     }
 
     @Override
     public boolean isVoid(long hlc, long byActor) {
-        return header.causal().voidsChange(hlc, byActor, execution.section.nowMillis())
-                || Long.compareUnsigned(hlc, execution.store.floor(key.database())) <= 0;
+        return header.causal().voidsChange(hlc, byActor, overlay.section().nowMillis())
+                || Long.compareUnsigned(hlc, source.floor(key.database())) <= 0;
     }
 
     // ---- writing

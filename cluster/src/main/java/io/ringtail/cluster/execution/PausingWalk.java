@@ -9,14 +9,14 @@ abstract class PausingWalk implements PausingCursor {
     private long at;
 
     /** The walk goes on. */
-    final void goOn() {
+    protected final void goOn() {
         isPaused = false;
     }
 
     /**
      * Whether the walk should pause after it has passed so many records without a result at this position (unsigned).
      */
-    final boolean isPauseDue(int records, long place) {
+    protected final boolean isPauseDue(int records, long place) {
         if (left == NEVER) {
             return false;
         }

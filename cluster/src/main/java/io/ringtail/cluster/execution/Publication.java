@@ -66,7 +66,7 @@ public final class Publication {
 
     /** Before the commit: whether the command clears a database. */
     public boolean clears() {
-        return execution.overlay.changes.clears();
+        return execution.overlay.changes().clears();
     }
 
     /**

@@ -30,7 +30,7 @@ final class QuorumSource implements Source {
     public void read(Key key, Record into, ValuePart part) {
         execution.node.checkMayWait();
         Key copied = new Key().setEncoded(key.bytes(), 0, key.size());
-        ConsistencyLevel level = PageRecords.readLevel(execution.client);
+        ConsistencyLevel level = PageFetches.readLevel(execution.client);
         CompletableFuture<Record> answer = new CompletableFuture<>();
         peers.loop().execute(() -> {
             try {

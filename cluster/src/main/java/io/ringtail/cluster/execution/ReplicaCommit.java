@@ -76,7 +76,7 @@ final class ReplicaCommit implements Commit {
         }
         // The fetch brings the record into memory, if it asks this node. The loop waits only when that keeps failing.
         boolean mayWait = execution.client.attempt.retries >= Section.REPEATED_MAX;
-        if (!execution.storeSource.tryRead(key, held, ValuePart.ALL, mayWait)) {
+        if (!execution.reader.tryRead(key, held, ValuePart.ALL, mayWait)) {
             throw Restart.Reason.LATER.restart();
         }
         return held;
@@ -217,7 +217,7 @@ final class ReplicaCommit implements Commit {
 
     private Record readHeld(Key key, ValuePart part) {
         Record record = new Record();
-        boolean ignored = execution.storeSource.tryRead(key, record, part, true);
+        boolean ignored = execution.reader.tryRead(key, record, part, true);
         return record;
     }
 

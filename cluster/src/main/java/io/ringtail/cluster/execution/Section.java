@@ -1,17 +1,18 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread's hold on the exclusive section, and what the command that it runs may wait for. Confined to that thread.
+ * One thread's hold on the {@link WriteLock}, which is its exclusive section, and what the command that it runs may
+ * wait for. Confined to that thread.
  *
  * <p>A command that would hold the section for long lets go of it. Its worker does the long part outside, and the
  * command starts again. Another client may change the key in between, and the work was in vain. After
@@ -21,11 +22,9 @@ final class Section {
     /** How often one command lets go in vain. */
     static final int REPEATED_MAX = 8;
 
-    /** Whether the thread is a worker. */
-    final boolean mayBlock;
-
-    private final LocalCoordinator node;
-    private final ReentrantLock lock;
+    private final boolean mayBlock;
+    private final WriteLock lock;
+    private final WallClock clock;
     private final Set<ByteBuffer> keysWorkedFor = new HashSet<>();
     private boolean isHeld;
     private boolean isPinned;
@@ -34,15 +33,20 @@ final class Section {
     private int timesRepeated;
     private @Nullable Runnable work;
 
-    Section(LocalCoordinator node, boolean mayBlock) {
-        this.node = node;
-        this.lock = node.exclusive();
+    Section(WriteLock lock, WallClock clock, boolean mayBlock) {
+        this.lock = lock;
+        this.clock = clock;
         this.mayBlock = mayBlock;
+    }
+
+    /** Whether the thread is a worker. */
+    boolean mayBlock() {
+        return mayBlock;
     }
 
     long nowMillis() {
         if (nowMillis == 0) {
-            nowMillis = node.wallClock().millis();
+            nowMillis = clock.millis();
         }
         return nowMillis;
     }
@@ -57,11 +61,9 @@ final class Section {
         nowMillis = 0;
     }
 
-    @SuppressWarnings("LockNotBeforeTry") // exit unlocks
     void enter() {
-        lock.lock();
+        lock.enter();
         isHeld = true;
-        node.exclusiveHeld(true);
         if (mayBlock) {
             // What was read ahead may have taken long.
             nowMillis = frozenMillis;
@@ -72,8 +74,7 @@ final class Section {
     boolean exit() {
         isHeld = false;
         isPinned = false;
-        node.exclusiveHeld(false);
-        lock.unlock();
+        lock.exit();
         if (work == null && !keysWorkedFor.isEmpty()) {
             timesRepeated = 0;
             keysWorkedFor.clear();
@@ -83,14 +84,6 @@ final class Section {
 
     boolean isHeld() {
         return isHeld;
-    }
-
-    /** Waits while another thread is in the section; one volatile read when none is. */
-    void await() {
-        if (node.isExclusiveHeld()) {
-            lock.lock();
-            lock.unlock();
-        }
     }
 
     /** Some changes of the command are in the store: it cannot start again, and waits for whatever it needs. */

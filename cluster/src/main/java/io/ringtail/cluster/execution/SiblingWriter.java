@@ -4,9 +4,11 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.engine.record.Context;
+import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,7 @@ final class SiblingWriter {
 
     private final NodeClock clock;
     private final long actor;
+    private final Predicate<Key> keepsSiblings;
     private final Counters counters;
     private final Set<Flaw> flaws;
     private final Record state = new Record();
@@ -33,11 +36,16 @@ final class SiblingWriter {
     private boolean sawAll;
     private boolean pruned;
 
-    SiblingWriter(NodeClock clock, long actor, Counters counters, Set<Flaw> flaws) {
+    SiblingWriter(NodeClock clock, long actor, Predicate<Key> keepsSiblings, Counters counters, Set<Flaw> flaws) {
         this.clock = clock;
         this.actor = actor;
+        this.keepsSiblings = keepsSiblings;
         this.counters = counters;
         this.flaws = flaws;
+    }
+
+    boolean keepsSiblings(Key key) {
+        return keepsSiblings.test(key);
     }
 
     /** To be filled with what the command reads of the key; {@link #begin} follows. */

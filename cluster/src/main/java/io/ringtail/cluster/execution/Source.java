@@ -26,17 +26,17 @@ public interface Source {
         return true;
     }
 
-    /** See {@link DataView#members}. Only for collections whose elements have records of their own. */
+    /** Walks elements from a hash on, which is unsigned. Only where elements have records of their own. */
     PausingCursor members(Key key, Record header, long fromHash);
 
-    /** See {@link DataView#gather}. Likewise. */
+    /** The names of as many elements as wanted, from a hash on and then from the first. Likewise. */
     List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange);
 
     default long countMembers(Key key, Record header) {
         return members(key, header, 0).countRest();
     }
 
-    /** See {@link DataView#gathersAll}. */
+    /** Whether {@link #gather} finds every acknowledged element. Not at levels whose reads may miss writes. */
     default boolean gathersAll(Key key) {
         return true;
     }
@@ -48,12 +48,12 @@ public interface Source {
         return scan(database, 0, -1).countRest();
     }
 
-    default void eachKey(int database, DataView.KeyFilter filter, Consumer<Key> taker) {
+    default void eachKey(int database, KeyFilter filter, Consumer<Key> taker) {
         eachKey(scan(database, 0, -1), filter, taker);
     }
 
     /** Closes the cursor. */
-    static void eachKey(RecordCursor cursor, DataView.KeyFilter filter, Consumer<Key> taker) {
+    static void eachKey(RecordCursor cursor, KeyFilter filter, Consumer<Key> taker) {
         try (cursor) {
             while (cursor.next()) {
                 Key key = cursor.key();

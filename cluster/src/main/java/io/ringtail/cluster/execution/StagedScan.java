@@ -2,13 +2,13 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ValuePart;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A walk over the keys of a source as the staged changes leave them. Confined to its thread. */
 final class StagedScan implements PausingCursor {
-    private final DataView view;
+    private final BiPredicate<Key, Record> reader;
     private final Overlay overlay;
     private final PausingCursor stored;
     private final TreeSet<Key> staged = new TreeSet<>(StagedScan::compare);
@@ -20,13 +20,14 @@ final class StagedScan implements PausingCursor {
     private boolean isStoredAhead;
     private boolean isStoredOver;
 
-    StagedScan(DataView view, Overlay overlay, int database, long fromToken, long throughToken) {
-        this.view = view;
+    /** @param reader reads a key without its value, and tells whether a command sees it */
+    StagedScan(BiPredicate<Key, Record> reader, Overlay overlay, int database, long fromToken, long throughToken) {
+        this.reader = reader;
         this.overlay = overlay;
-        overlay.changes.writtenKeys(database)
+        overlay.changes().writtenKeys(database)
                 .filter(key -> Long.compareUnsigned(key.token() - fromToken, throughToken - fromToken) <= 0)
                 .forEach(staged::add);
-        stored = overlay.source.scan(database, fromToken, throughToken);
+        stored = overlay.source().scan(database, fromToken, throughToken);
     }
 
     private static int compare(Key a, Key b) {
@@ -35,16 +36,14 @@ final class StagedScan implements PausingCursor {
 
     @Override
     public boolean next() {
-        if (overlay.suspension != null) {
-            overlay.suspension.checkAlive();
-        }
+        overlay.checkAlive();
         while (!isStoredAhead && !isStoredOver) {
             isStoredOver = !stored.next();
-            isStoredAhead = !isStoredOver && !overlay.changes.touch(stored.key());
+            isStoredAhead = !isStoredOver && !overlay.changes().touch(stored.key());
         }
         while (!staged.isEmpty() && (isStoredOver || compare(staged.first(), stored.key()) < 0)) {
             current = staged.removeFirst();
-            if (view.read(current, record, ValuePart.NONE)) {
+            if (reader.test(current, record)) {
                 return true;
             }
         }

@@ -53,7 +53,7 @@ final class SteppedWrites {
     }
 
     void add(Key key, Record record, boolean isComputed) {
-        boolean isPage = PageRecords.isPage(key);
+        boolean isPage = FreedPages.isPage(key);
         Key copied = new Key().setEncoded(key.bytes(), 0, key.size());
         List<Write> step = isPage ? pages : others;
         step.add(new Write(copied, new Record().copyOf(record), isComputed || isPage));

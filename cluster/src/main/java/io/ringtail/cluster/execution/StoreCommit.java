@@ -21,7 +21,7 @@ final class StoreCommit implements Commit {
 
     private final Store store;
     private final StoreSession data;
-    private final StoreSource source;
+    private final StoreReader source;
     private final Section section;
     private final LongConsumer pause;
     private final Record held = new Record();
@@ -29,7 +29,7 @@ final class StoreCommit implements Commit {
     private long loggedPosition;
 
     /** @param pause holds up the thread for so many nanoseconds */
-    StoreCommit(Store store, StoreSession data, StoreSource source, Section section, LongConsumer pause) {
+    StoreCommit(Store store, StoreSession data, StoreReader source, Section section, LongConsumer pause) {
         this.store = store;
         this.data = data;
         this.source = source;
@@ -75,8 +75,8 @@ final class StoreCommit implements Commit {
         }
     }
 
-    /** Has a large value copied for another key outside of the section; whether {@link #writeCopy} finds the copy. */
-    boolean prepareCopy(Key from, Record read, Key to) {
+    @Override
+    public boolean prepareCopy(Key from, Record read, Key to) {
         if (data.hasCopied(from, read, to)) {
             return true;
         }
@@ -85,8 +85,8 @@ final class StoreCommit implements Commit {
         return false;
     }
 
-    /** Gives the copy its version. False, and nothing done, when it has to be written as any other value. */
-    boolean writeCopy(Key to, Record header) {
+    @Override
+    public boolean writeCopy(Key to, Record header) {
         wrote = true;
         return data.mergeCopied(to, header);
     }

@@ -1,14 +1,9 @@
 package io.ringtail.cluster.execution;
 
-import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePart;
-import io.ringtail.engine.sstable.Lookup;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -18,36 +13,21 @@ final class StoreSource implements Source {
     final LocalMembers members;
     final LocalKeys keys;
 
-    private final LocalCoordinator node;
-    private final StoreSession data;
+    private final StoreReader reader;
     private final Section section;
+    private final KeyspaceCensus census;
 
-    StoreSource(LocalCoordinator node, StoreSession data, Section section) {
-        this.node = node;
-        this.data = data;
+    StoreSource(Store store, StoreReader reader, Section section, KnownMembers known, KeyspaceCensus census) {
+        this.reader = reader;
         this.section = section;
-        this.members = new LocalMembers(this, node.knownMembers(), node.exclusive(), section);
-        this.keys = new LocalKeys(this, section, node.store().changes());
+        this.census = census;
+        this.members = new LocalMembers(reader, known, store.writeLock(), section);
+        this.keys = new LocalKeys(this, section, store.changes());
     }
 
     @Override
     public void read(Key key, Record into, ValuePart part) {
-        if (!tryRead(key, into, part, section.mayWait())) {
-            throw Restart.Reason.WORKER.restart();
-        }
-    }
-
-    /** Returns false when it would have to wait for the disk, and may not. */
-    boolean tryRead(Key key, Record into, ValuePart part, boolean mayWait) {
-        try {
-            Lookup lookup = data.get(key, into, part, mayWait);
-            if (lookup == Lookup.MISSING) {
-                into.clear();
-            }
-            return lookup != Lookup.COLD;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        reader.read(key, into, part);
     }
 
     @Override
@@ -67,25 +47,17 @@ final class StoreSource implements Source {
         return members.count(key, header);
     }
 
-    /** A walk over what the store holds of a collection, from a hash on. */
-    MemberCursor walk(Key key, Record header, long fromHash) {
-        byte[] behind = MemberKeys.before(key, header.causal().type(), fromHash);
-        long voidThrough = header.causal().membersVoidThrough();
-        RecordCursor records = data.scanDatabase(key.database(), behind, key.token(), key.token(), voidThrough);
-        return new MemberCursor(records, key, header, fromHash, section.nowMillis());
-    }
-
     @Override
     public PausingCursor scan(int database, long fromToken, long throughToken) {
         return new LiveKeyCursor(
-                behind -> data.scanDatabase(database, behind, fromToken, throughToken, 0),
+                behind -> reader.records(database, behind, fromToken, throughToken),
                 database,
                 section.nowMillis(),
                 (key, header) -> !gather(key, header, ThreadLocalRandom.current().nextLong(), 1, false).isEmpty());
     }
 
     @Override
-    public void eachKey(int database, DataView.KeyFilter filter, Consumer<Key> taker) {
+    public void eachKey(int database, KeyFilter filter, Consumer<Key> taker) {
         if (!section.isHeld() || !keys.give(database, filter, taker)) {
             Source.super.eachKey(database, filter, taker);
         }
@@ -93,6 +65,6 @@ final class StoreSource implements Source {
 
     @Override
     public long countKeys(int database) {
-        return node.countKeys(database);
+        return census.take(true).keys()[database];
     }
 }

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * <p>No command waits while it has claims. One that meets another's claim starts again, and then claims at once all
  * that it has touched. So there is no deadlock, and each start gets further.
  */
-public final class Suspension implements KeyGuard {
+public final class Suspension implements KeyGuard, Claims.Owner {
     /** A command that touches more keys claims all keys instead, so that its claims take bounded memory. */
     private static final long TOKENS_MAX = Runtime.getRuntime().maxMemory() / 2048;
 
     final Changes changes = new Changes();
     final long nowMillis;
 
-    private final LocalCoordinator node;
+    private final Claims claims;
     private final Set<Long> tokens;
     private final Map<Class<?>, Object> parts = new HashMap<>();
     private final boolean isDistributed;
@@ -37,13 +36,13 @@ public final class Suspension implements KeyGuard {
     private volatile boolean isInterrupted;
 
     /** In the exclusive section. */
-    Suspension(LocalCoordinator node, Set<Long> touched, long nowMillis, boolean isDistributed) {
-        this.node = node;
+    Suspension(Claims claims, Set<Long> touched, long nowMillis, boolean isDistributed) {
+        this.claims = claims;
         this.tokens = touched;
         this.nowMillis = nowMillis;
         this.isDistributed = isDistributed;
         if (!isDistributed) {
-            node.claims.add(this, touched);
+            claims.add(this, touched);
         }
     }
 
@@ -100,7 +99,8 @@ public final class Suspension implements KeyGuard {
         isInterrupted = true;
     }
 
-    void checkAlive() {
+    @Override
+    public void checkAlive() {
         if (isInterrupted) {
             throw Restart.Reason.BUSY.restart();
         }
@@ -108,7 +108,7 @@ public final class Suspension implements KeyGuard {
 
     void end() {
         interrupt();
-        node.claims.remove(this);
+        claims.remove(this);
         whenEnded.run();
     }
 
@@ -123,15 +123,8 @@ public final class Suspension implements KeyGuard {
             return;
         }
         long token = key == null || tokens.size() >= TOKENS_MAX ? Claims.ALL_KEYS : key.token();
-        if (!tokens.add(token)) {
-            return;
-        }
-        ReentrantLock exclusive = node.exclusive();
-        exclusive.lock();
-        try {
-            node.claims.add(this, List.of(token));
-        } finally {
-            exclusive.unlock();
+        if (tokens.add(token)) {
+            claims.add(this, List.of(token));
         }
     }
 }

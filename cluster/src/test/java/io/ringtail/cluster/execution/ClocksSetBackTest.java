@@ -61,7 +61,7 @@ class ClocksSetBackTest {
         Key[] members = {member(name)};
         change(node, () -> {
             boolean begins = !node.execution.view().readRecord(set, new Record());
-            node.execution.view().changeElements(set, null, SetChanges.of(true, members), begins);
+            node.execution.elements().change(set, null, SetChanges.of(true, members), begins);
         }, set, members[0]);
     }
 

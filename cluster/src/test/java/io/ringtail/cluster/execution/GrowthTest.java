@@ -50,7 +50,7 @@ class GrowthTest {
             world.node(id).beginTurn();
             execution.enter();
             try {
-                OpenCollection hash = new OpenCollection(execution.view());
+                OpenCollection hash = new OpenCollection(execution.view(), execution.elements());
                 hash.open(key, CollectionType.HASH);
                 command.accept(hash);
                 hash.commit();

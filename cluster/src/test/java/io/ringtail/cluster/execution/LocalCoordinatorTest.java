@@ -155,7 +155,7 @@ class LocalCoordinatorTest {
         for (int i = 0; i < 300; i++) {
             set("key" + i, new byte[1], i == 7 ? SOON : 0);
         }
-        DataView.KeyFilter ofTens = (array, offset, size) -> array[offset + size - 1] == '0';
+        KeyFilter ofTens = (array, offset, size) -> array[offset + size - 1] == '0';
         execution.keysAhead(0, ofTens);
         try (Execution another = Execution.alone(coordinator, true)) {
             another.enter();
@@ -176,7 +176,7 @@ class LocalCoordinatorTest {
         }
     }
 
-    private List<String> keys(DataView.KeyFilter filter) {
+    private List<String> keys(KeyFilter filter) {
         List<String> keys = new ArrayList<>();
         execution.view().eachKey(0, filter, key -> keys.add(new String(key.userKey(), StandardCharsets.UTF_8)));
         return keys;

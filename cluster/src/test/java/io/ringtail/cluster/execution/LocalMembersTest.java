@@ -49,13 +49,13 @@ class LocalMembersTest {
         coordinator = new LocalCoordinator(store, () -> 1_700_000_000_000L);
         worker = Execution.alone(coordinator, true);
         loop = Execution.alone(coordinator, false);
-        coordinator.knownMembers().whileWalking = () -> {
+        coordinator.knownMembers().whileWalking(() -> {
             if (store.writeLock().isLocked()) {
                 stepsWithin++;
             } else {
                 stepsOutside++;
             }
-        };
+        });
     }
 
     @AfterEach
@@ -72,7 +72,7 @@ class LocalMembersTest {
                 .toArray(Key[]::new);
         execution.enter();
         try {
-            execution.view().changeElements(
+            execution.elements().change(
                     queue, null, SetChanges.of(adds, members), !execution.view().readRecord(queue, new Record()));
             execution.commit();
         } finally {
@@ -97,7 +97,7 @@ class LocalMembersTest {
         try {
             Record header = new Record();
             assertThat(execution.view().readRecord(queue, header)).isTrue();
-            return execution.view().gather(queue, header, SOMEWHERE, wanted, true)
+            return execution.elements().gather(queue, header, SOMEWHERE, wanted, true)
                     .stream().map(member -> new String(member, StandardCharsets.UTF_8)).toList();
         } finally {
             execution.exit();
@@ -128,17 +128,17 @@ class LocalMembersTest {
     void whatChangesDuringTheWalkIsInWhatItFinds() {
         pass(10);
         letGo(CANDIDATES);
-        Runnable look = coordinator.knownMembers().whileWalking;
+        Runnable look = coordinator.knownMembers().whileWalking();
         int[] steps = {0};
-        coordinator.knownMembers().whileWalking = () -> {
+        coordinator.knownMembers().whileWalking(() -> {
             look.run();
             int step = steps[0]++;
             // A queue in use: some come, and go again, all over the set.
             change(loop, true, List.of("new" + step));
             change(loop, false, step % 2 == 0 ? List.of("new" + step) : List.of("stays" + step));
-        };
+        });
         worker.workAhead();
-        coordinator.knownMembers().whileWalking = look;
+        coordinator.knownMembers().whileWalking(look);
         assertThat(steps[0]).isGreaterThan(20);
         TreeSet<String> expected = new TreeSet<>(names("stays", 10));
         for (int step = 0; step < steps[0]; step++) {
@@ -155,15 +155,15 @@ class LocalMembersTest {
     void aSetBegunAnewDuringTheWalkHasOnlyWhatCameSince() {
         pass(10);
         letGo(CANDIDATES);
-        Runnable look = coordinator.knownMembers().whileWalking;
-        coordinator.knownMembers().whileWalking = () -> {
-            coordinator.knownMembers().whileWalking = look;
+        Runnable look = coordinator.knownMembers().whileWalking();
+        coordinator.knownMembers().whileWalking(() -> {
+            coordinator.knownMembers().whileWalking(look);
             loop.enter();
             loop.view().delete(queue, null);
             loop.commit();
             loop.exit();
             change(loop, true, List.of("first", "second"));
-        };
+        });
         worker.workAhead();
         assertThat(gatherWithin(loop, CANDIDATES)).containsExactlyInAnyOrder("first", "second");
     }
@@ -218,7 +218,7 @@ class LocalMembersTest {
             assertThat(worker.view().readRecord(queue, header)).isTrue();
             assertThat(count(header)).isEqualTo(stays);
             Key member = MemberKeys.set(new Key(), queue, Record.TYPE_SET, new byte[] {'x'}, 0, 1);
-            worker.view().changeElements(queue, null, SetChanges.of(true, member), false);
+            worker.elements().change(queue, null, SetChanges.of(true, member), false);
             assertThat(worker.view().readRecord(queue, header)).isTrue();
             assertThat(count(header)).as("with what the transaction has added").isEqualTo(stays + 1);
             worker.commit();
@@ -230,7 +230,7 @@ class LocalMembersTest {
 
     private int count(Record header) {
         int count = 0;
-        try (PausingCursor cursor = worker.view().members(queue, header, 0)) {
+        try (PausingCursor cursor = worker.elements().members(queue, header, 0)) {
             while (cursor.next()) {
                 count++;
             }
@@ -263,7 +263,7 @@ class LocalMembersTest {
             worker.view().write(new Key().set(0, new byte[] {1}), new byte[1], 0, 1, 0);
             Record header = new Record();
             assertThat(worker.view().readRecord(queue, header)).isTrue();
-            assertThat(worker.view().gather(queue, header, SOMEWHERE, CANDIDATES, true)).hasSize(10);
+            assertThat(worker.elements().gather(queue, header, SOMEWHERE, CANDIDATES, true)).hasSize(10);
             worker.commit();
         } finally {
             worker.exit();

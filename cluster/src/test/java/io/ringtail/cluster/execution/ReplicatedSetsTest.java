@@ -72,7 +72,7 @@ class ReplicatedSetsTest {
         node.execution.enter();
         try {
             boolean begins = !node.execution.view().readRecord(key, new Record());
-            node.execution.view().changeElements(key, null, SetChanges.of(adds, keys), begins);
+            node.execution.elements().change(key, null, SetChanges.of(adds, keys), begins);
             node.execution.commit();
         } finally {
             node.execution.exit();
@@ -202,7 +202,7 @@ class ReplicatedSetsTest {
         begin(node);
         Record header = new Record();
         assertThat(node.execution.view().readRecord(key, header)).isTrue();
-        assertThatThrownBy(() -> node.execution.view().gather(key, header, 99, Integer.MAX_VALUE, true))
+        assertThatThrownBy(() -> node.execution.elements().gather(key, header, 99, Integer.MAX_VALUE, true))
                 .isSameAs(Restart.Reason.FETCH.restart());
         assertThat(client.awaitsElements()).isTrue();
         boolean[] resumed = new boolean[1];
@@ -210,7 +210,7 @@ class ReplicatedSetsTest {
         assertThat(node.execution.fetcher().fetchMissing(client)).isFalse();
         world.pass(500);
         assertThat(resumed[0]).isTrue();
-        List<String> gathered = node.execution.view().gather(key, header, 12345, Integer.MAX_VALUE, true).stream()
+        List<String> gathered = node.execution.elements().gather(key, header, 12345, Integer.MAX_VALUE, true).stream()
                 .map(each -> new String(each, StandardCharsets.UTF_8))
                 .toList();
         TreeSet<String> expected = new TreeSet<>(List.of(names));
@@ -236,9 +236,9 @@ class ReplicatedSetsTest {
         begin(node, "a");
         DataView view = node.execution.view();
         runToItsEnd(node, () -> {
-            view.changeElements(key, null, SetChanges.of(false, member("a")), false);
+            node.execution.elements().change(key, null, SetChanges.of(false, member("a")), false);
             assertThat(view.exists(key)).as("b is left").isTrue();
-            view.changeElements(key, null, SetChanges.of(false, member("b")), false);
+            node.execution.elements().change(key, null, SetChanges.of(false, member("b")), false);
             assertThat(view.exists(key)).isFalse();
         });
     }

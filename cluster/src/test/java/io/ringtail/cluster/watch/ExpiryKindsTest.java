@@ -70,7 +70,7 @@ class ExpiryKindsTest implements KeyWatch.Listener {
     /** Sets the fields {@code [first, end)}. An expiry of 0 is never. */
     private void set(int first, int end, int expiryMillis) {
         write(() -> {
-            OpenCollection hash = new OpenCollection(execution.view());
+            OpenCollection hash = new OpenCollection(execution.view(), execution.elements());
             hash.open(key, HASH);
             for (int i = first; i < end; i++) {
                 byte[] name = ("f" + i).getBytes(US_ASCII);

@@ -1,6 +1,7 @@
 package io.ringtail.server.collection;
 
-import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.DataView;
+import io.ringtail.cluster.execution.ElementView;
 import io.ringtail.cluster.execution.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.tree.EntryBytes;
@@ -44,8 +45,8 @@ public final class OpenList extends OpenTree {
 
     private final EntryBytes position = new EntryBytes();
 
-    public OpenList(Execution execution) {
-        super(execution, CollectionType.LIST, RULE);
+    public OpenList(DataView data, ElementView elements) {
+        super(data, elements, CollectionType.LIST, RULE);
     }
 
     @Override

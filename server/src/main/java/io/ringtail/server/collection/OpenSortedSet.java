@@ -1,6 +1,7 @@
 package io.ringtail.server.collection;
 
-import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.DataView;
+import io.ringtail.cluster.execution.ElementView;
 import io.ringtail.cluster.execution.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.MemberKeys;
@@ -57,8 +58,8 @@ public final class OpenSortedSet extends OpenTree {
     private final EntryBytes value = new EntryBytes();
     private double foundScore;
 
-    public OpenSortedSet(Execution execution) {
-        super(execution, CollectionType.SORTED_SET, RULE);
+    public OpenSortedSet(DataView data, ElementView elements) {
+        super(data, elements, CollectionType.SORTED_SET, RULE);
     }
 
     private static EntryBytes byScore(EntryBytes into, double score) {

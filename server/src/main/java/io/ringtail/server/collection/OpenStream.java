@@ -1,6 +1,7 @@
 package io.ringtail.server.collection;
 
-import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.DataView;
+import io.ringtail.cluster.execution.ElementView;
 import io.ringtail.cluster.execution.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.tree.EntryBytes;
@@ -68,8 +69,8 @@ public final class OpenStream extends OpenTree {
     private final EntryBytes key = new EntryBytes();
     private final EntryBytes fields = new EntryBytes();
 
-    public OpenStream(Execution execution) {
-        super(execution, CollectionType.STREAM, RULE);
+    public OpenStream(DataView data, ElementView elements) {
+        super(data, elements, CollectionType.STREAM, RULE);
     }
 
     @Override

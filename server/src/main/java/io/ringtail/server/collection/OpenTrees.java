@@ -1,13 +1,14 @@
 package io.ringtail.server.collection;
 
-import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.DataView;
+import io.ringtail.cluster.execution.ElementView;
 import io.ringtail.cluster.execution.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 
 /** A list, a sorted set and a stream that one thread reuses for its commands. */
 public record OpenTrees(OpenList list, OpenSortedSet sortedSet, OpenStream stream) {
-    public OpenTrees(Execution execution) {
-        this(new OpenList(execution), new OpenSortedSet(execution), new OpenStream(execution));
+    public OpenTrees(DataView data, ElementView elements) {
+        this(new OpenList(data, elements), new OpenSortedSet(data, elements), new OpenStream(data, elements));
     }
 
     public OpenTree of(CollectionType type) {

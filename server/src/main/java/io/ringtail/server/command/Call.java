@@ -1,6 +1,7 @@
 package io.ringtail.server.command;
 
 import io.ringtail.cluster.execution.DataView;
+import io.ringtail.cluster.execution.ElementView;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.OpenCollection;
 import io.ringtail.cluster.execution.OpenTree;
@@ -70,10 +71,10 @@ public final class Call {
     public Call(Execution execution) {
         this.execution = execution;
         this.data = execution.view();
-        this.collection = new OpenCollection(data);
-        this.otherCollection = new OpenCollection(data);
-        this.trees = new OpenTrees(execution);
-        this.otherTrees = new OpenTrees(execution);
+        this.collection = new OpenCollection(data, elements());
+        this.otherCollection = new OpenCollection(data, elements());
+        this.trees = new OpenTrees(data, elements());
+        this.otherTrees = new OpenTrees(data, elements());
         Arrays.setAll(expectedKeys, i -> new Key());
         Arrays.setAll(expectedMembers, i -> new Key());
     }
@@ -121,6 +122,11 @@ public final class Call {
 
     public DataView data() {
         return data;
+    }
+
+    /** For commands that use elements without an open collection. */
+    public ElementView elements() {
+        return execution.elements();
     }
 
     /** For the path, and for commands that wait for replicas. Commands on data need only {@link #data}. */

@@ -1,6 +1,6 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.execution.DataView;
+import io.ringtail.cluster.execution.KeyFilter;
 import java.util.Arrays;
 
 /**
@@ -10,7 +10,7 @@ import java.util.Arrays;
  * <p>Everything but a star takes exactly one byte, so on a mismatch only the last star need give way: no recursion, and
  * never more than (bytes of pattern × bytes of text) steps, however many stars there are.
  */
-public final class GlobPattern implements DataView.KeyFilter {
+public final class GlobPattern implements KeyFilter {
     private final byte[] pattern;
     private final boolean all;
 

@@ -1,6 +1,5 @@
 package io.ringtail.server.command.data;
 
-import io.ringtail.cluster.execution.DataView;
 import io.ringtail.cluster.execution.OpenCollection;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ElementChanges;
@@ -57,19 +56,19 @@ final class CopiedCollection {
         return elements;
     }
 
-    void write(DataView data, Key to) {
-        write(data, to, elements, endMillis);
+    void write(Call call, Key to) {
+        write(call, to, elements, endMillis);
     }
 
     /** Stores a collection in place of whatever a key holds. */
-    static void write(DataView data, Key to, ElementChanges elements, long endMillis) {
+    static void write(Call call, Key to, ElementChanges elements, long endMillis) {
         for (int i = 0; i < elements.count(); i++) {
             Call.checkElement(to, elements.name(i).length);
         }
         NamedElements.checkBytes(to, elements.count());
-        data.changeElements(to, null, elements, true);
+        call.elements().change(to, null, elements, true);
         if (endMillis != 0) {
-            data.expire(to, endMillis);
+            call.data().expire(to, endMillis);
         }
     }
 }

@@ -226,7 +226,7 @@ final class KeyCommands {
             Consumer<OpenTrees> filler = made -> made.of(tree.type()).copy(WholeTrees.checkSize(call, tree));
             WholeTrees.write(call, to, tree.type(), filler, record.expireAtMillis());
         } else if (record.showsCollection()) {
-            CopiedCollection.read(call, from).write(call.data(), to);
+            CopiedCollection.read(call, from).write(call, to);
         } else {
             call.data().copy(from, record, to);
         }

@@ -1,6 +1,6 @@
 package io.ringtail.server.command.data;
 
-import io.ringtail.cluster.execution.DataView;
+import io.ringtail.cluster.execution.ElementView;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -75,13 +75,13 @@ abstract sealed class MemberStream implements AutoCloseable {
     static final class Walked extends MemberStream {
         private static final int STEPS_BEFORE_LEAP = 64;
 
-        private final DataView data;
+        private final ElementView elements;
         private final Key key;
         private final Record header;
         private @Nullable RecordCursor cursor;
 
-        Walked(DataView data, Key key, Record header) {
-            this.data = data;
+        Walked(ElementView elements, Key key, Record header) {
+            this.elements = elements;
             this.key = key;
             this.header = header;
         }
@@ -90,7 +90,7 @@ abstract sealed class MemberStream implements AutoCloseable {
         boolean next() {
             RecordCursor at = cursor;
             if (at == null) {
-                at = data.members(key, header, 0);
+                at = elements.members(key, header, 0);
                 cursor = at;
             }
             if (!at.next()) {
@@ -115,7 +115,7 @@ abstract sealed class MemberStream implements AutoCloseable {
                 }
             }
             close();
-            cursor = data.members(key, header, other.hash);
+            cursor = elements.members(key, header, other.hash);
             return super.seek(other);
         }
 

@@ -144,7 +144,7 @@ final class SerializationCommands {
         if (treeType != null) {
             WholeTrees.write(call, key, treeType, payload::readInto, expireAtMillis);
         } else if (elements != null) {
-            CopiedCollection.write(call.data(), key, elements, expireAtMillis);
+            CopiedCollection.write(call, key, elements, expireAtMillis);
         } else {
             call.data().write(key, payload.array(), payload.offset(), payload.size(), expireAtMillis);
         }

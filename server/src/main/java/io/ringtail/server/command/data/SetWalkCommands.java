@@ -143,7 +143,9 @@ final class SetWalkCommands {
         for (int i = 0; i < count; i++) {
             Key key = call.key(first + i, new Key());
             Record header = new Record();
-            streams[i] = readSet(call, key, header) ? new MemberStream.Walked(call.data(), key, header.detach()) : MemberStream.NONE;
+            streams[i] = readSet(call, key, header)
+                    ? new MemberStream.Walked(call.elements(), key, header.detach())
+                    : MemberStream.NONE;
         }
         return streams;
     }
@@ -167,7 +169,7 @@ final class SetWalkCommands {
                 streams[i] = MemberStream.NONE;
                 continue;
             }
-            List<byte[]> members = call.data().gather(keys[i], headers[i], 0, Integer.MAX_VALUE, false);
+            List<byte[]> members = call.elements().gather(keys[i], headers[i], 0, Integer.MAX_VALUE, false);
             for (byte[] member : members) {
                 bytes += MEMBER_OVERHEAD + member.length;
             }
@@ -212,7 +214,7 @@ final class SetWalkCommands {
                 Call.checkElement(key, size);
                 members.put(array, offset, size, NO_VALUE, 0, 0, 0, false);
             });
-            data.changeElements(key, null, members, true);
+            call.elements().change(key, null, members, true);
             call.changed(event, 1);
         } else if (found) {
             data.deleteFound(key, before);
