@@ -14,6 +14,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +32,12 @@ import org.junit.jupiter.api.Test;
  */
 class ArchitectureTest {
     private static final List<String> OF_TYPES = List.of(
-            "protocol", "engine.record", "engine.tree", "cluster.execution", "server.collection", "server.command");
+            "protocol", "engine.record", "engine.tree", "cluster.view", "cluster.collection", "server.collection",
+            "server.command");
+
+    /** The packages beneath {@code cluster.execution}. They know no client, leader or ring. */
+    private static final List<String> ROOMS =
+            List.of("cluster.scan", "cluster.view", "cluster.store", "cluster.collection");
 
     private static final String ROOT = "io.ringtail";
 
@@ -72,6 +79,19 @@ class ArchitectureTest {
                     List.of("cluster.register", "cluster.ring", "cluster.topology", "cluster.transport",
                             "cluster.message", "cluster.flaw")),
             Map.entry("cluster.clock", List.of()),
+            Map.entry("cluster.scan", List.of("engine", "engine.record", "cluster.clock", "cluster.quorum")),
+            Map.entry(
+                    "cluster.view",
+                    List.of("engine", "engine.record", "engine.tree", "cluster.clock", "cluster.flaw",
+                            "cluster.message", "cluster.quorum", "cluster.replica", "cluster.scan")),
+            Map.entry(
+                    "cluster.store",
+                    List.of("engine", "engine.record", "engine.sstable", "cluster.quorum", "cluster.scan",
+                            "cluster.view")),
+            Map.entry(
+                    "cluster.collection",
+                    List.of("engine", "engine.record", "engine.tree", "cluster.message", "cluster.quorum",
+                            "cluster.replica", "cluster.scan", "cluster.view")),
             Map.entry(
                     "cluster.leader",
                     List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.memory",
@@ -108,7 +128,7 @@ class ArchitectureTest {
                             "server.session")),
             Map.entry(
                     "server.script",
-                    List.of("protocol", "lua", "cluster.clock", "cluster.execution", "cluster.gossip",
+                    List.of("protocol", "lua", "cluster.clock", "cluster.execution", "cluster.view", "cluster.gossip",
                             "cluster.message", "cluster.node", "cluster.quorum", "cluster.ring", "cluster.topology",
                             "cluster.transport", "server.command", "server.config", "server.session")),
             Map.entry(
@@ -119,17 +139,21 @@ class ArchitectureTest {
             Map.entry("server.tls", List.of("server.config")),
             Map.entry("server.config", List.of()),
             Map.entry("server.metrics", List.of()),
-            Map.entry("server.session", List.of("protocol", "engine.record", "cluster.execution", "cluster.message")),
+            Map.entry(
+                    "server.session",
+                    List.of("protocol", "engine.record", "cluster.collection", "cluster.execution", "cluster.view",
+                            "cluster.message")),
             Map.entry(
                     "server.collection",
-                    List.of("protocol", "engine.record", "engine.tree", "cluster.execution")),
+                    List.of("protocol", "engine.record", "engine.tree", "cluster.collection", "cluster.view")),
             Map.entry(
                     "server.waiting",
                     List.of("engine", "engine.record", "cluster.execution", "cluster.message", "cluster.node",
                             "cluster.quorum", "cluster.transport", "server.loop")),
             Map.entry(
                     "server.command",
-                    List.of("protocol", "engine.record", "cluster.execution", "server.collection", "server.session")),
+                    List.of("protocol", "engine.record", "cluster.collection", "cluster.execution", "cluster.scan",
+                            "cluster.view", "server.collection", "server.session")),
             Map.entry("server.command.dump", OF_TYPES),
             Map.entry("server.command.list", OF_TYPES),
             Map.entry("server.command.sorted", OF_TYPES),
@@ -137,16 +161,16 @@ class ArchitectureTest {
             Map.entry(
                     "server.command.data",
                     List.of("engine.tree", "server.collection", "server.command.list", "server.command.sorted",
-                            "server.command.stream",
-                            "protocol", "engine.record", "cluster.clock", "cluster.execution", "cluster.ring",
+                            "server.command.stream", "protocol", "engine.record", "cluster.clock",
+                            "cluster.collection", "cluster.execution", "cluster.scan", "cluster.view", "cluster.ring",
                             "server.command", "server.command.dump", "server.session")),
             Map.entry(
                     "server.command.path",
-                    List.of("server.collection", "server.waiting",
-                            "protocol", "protocol.client", "engine.record", "cluster.execution", "cluster.memory",
-                            "cluster.message", "cluster.quorum", "cluster.topology", "server.command",
-                            "server.command.service", "server.config", "lua", "server.messaging", "server.metrics",
-                                    "server.script", "server.security", "server.session")),
+                    List.of("server.collection", "server.waiting", "protocol", "protocol.client", "engine.record",
+                            "cluster.execution", "cluster.scan", "cluster.view", "cluster.memory", "cluster.message",
+                            "cluster.quorum", "cluster.topology", "server.command", "server.command.service",
+                            "server.config", "lua", "server.messaging", "server.metrics", "server.script",
+                            "server.security", "server.session")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
                     "server.peer",
@@ -155,10 +179,9 @@ class ArchitectureTest {
             Map.entry(
                     "server.net",
                     List.of("protocol", "protocol.client", "cluster.execution", "cluster.memory", "cluster.quorum",
-                            "cluster.transport",
-                            "server.config", "server.loop", "server.metrics", "server.session",
-                                    "server.command.service", "server.conversation", "server.command",
-                            "server.security", "server.tls")));
+                            "cluster.transport", "server.config", "server.loop", "server.metrics", "server.session",
+                            "server.command.service", "server.conversation", "server.command", "server.security",
+                            "server.tls")));
 
     /** What {@code docs/architecture.md} draws: a module knows those its arrows lead to. */
     private static final Map<String, Set<String>> MODULES = Map.of(
@@ -206,6 +229,35 @@ class ArchitectureTest {
                     type -> resideInAPackage(ROOT + "..").test(type) && !resideInAnyPackage(allowed).test(type));
             noClasses().that().resideInAPackage(ROOT + "." + name).should().dependOnClassesThat(notAllowed).check(CODE);
         });
+    }
+
+    @Test
+    void viewsAndCollectionsKnowOfQuorumsOnlyTheError() {
+        noClasses()
+                .that().resideInAnyPackage(ROOMS.stream().map(room -> ROOT + "." + room).toArray(String[]::new))
+                .should().dependOnClassesThat(describe(
+                        "are in cluster.quorum and are not its exception",
+                        type -> type.getPackageName().equals(ROOT + ".cluster.quorum")
+                                && !type.getSimpleName().equals("QuorumException")))
+                .check(CODE);
+    }
+
+    @Test
+    void theClassesOfViewsAndCollectionsDependOnEachOtherInOneDirectionOnly() {
+        SliceAssignment byFile = new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return ROOMS.stream().anyMatch(room -> type.getPackageName().equals(ROOT + "." + room))
+                        ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
+                        : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription() {
+                return "the files of " + ROOMS;
+            }
+        };
+        slices().assignedFrom(byFile).should().beFreeOfCycles().check(CODE);
     }
 
     @Test

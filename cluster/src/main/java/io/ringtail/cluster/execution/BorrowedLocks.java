@@ -5,6 +5,8 @@ import io.ringtail.cluster.leader.Shard;
 import io.ringtail.cluster.leader.Shards;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.view.KeyGuard;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -6,6 +6,7 @@ import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.ring.TokenRanges;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.view.Suspension;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -5,6 +5,8 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WalkPage;
 import io.ringtail.cluster.replica.ReplicaScan;
+import io.ringtail.cluster.scan.MemberCursor;
+import io.ringtail.cluster.scan.PausingScan;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to its thread, which may wait. Holds two pages at the most: for each replica asked,
  * {@link ReplicaScan#MAX_BYTES} and a key.
  */
-public final class ClusterWalk extends PausingWalk {
+public final class ClusterWalk extends PausingScan {
     private static final int FIRST_ENTRIES = 64;
     private static final int GROWTH = 8;
     private static final byte[] FROM_THE_BEGINNING = {};

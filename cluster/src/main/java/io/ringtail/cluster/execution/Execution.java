@@ -1,11 +1,24 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.collection.CollectionView;
 import io.ringtail.cluster.leader.Shards;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.VersionGate.Verdict;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.scan.KeyFilter;
+import io.ringtail.cluster.store.StoreCommit;
+import io.ringtail.cluster.store.StoreReader;
+import io.ringtail.cluster.store.StoreSource;
+import io.ringtail.cluster.view.Commit;
+import io.ringtail.cluster.view.CriticalSection;
+import io.ringtail.cluster.view.DataView;
+import io.ringtail.cluster.view.Overlay;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Savepoint;
+import io.ringtail.cluster.view.Source;
+import io.ringtail.cluster.view.Suspension;
 import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.CollectionType;
@@ -33,7 +46,7 @@ public final class Execution implements AutoCloseable {
     public static final int PREFETCH_MAX = ReplicaData.PREFETCH_MAX;
 
     final LocalCoordinator node;
-    final Section section;
+    final CriticalSection section;
     final StoreSession store;
     final StoreReader reader;
     final StoreCommit storeCommit;
@@ -41,7 +54,7 @@ public final class Execution implements AutoCloseable {
 
     final Overlay overlay;
     private final StoreSource storeSource;
-    private final ElementView elements;
+    private final CollectionView elements;
     private final DataView view;
     /** Clients that have changed something in this turn. */
     private final List<KnownSynced> changed = new ArrayList<>();
@@ -62,7 +75,7 @@ public final class Execution implements AutoCloseable {
     private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock, LongConsumer pause) {
         this.node = node;
         this.peers = peers;
-        section = new Section(node.lock(), node.wallClock(), mayBlock);
+        section = new CriticalSection(node.lock(), node.wallClock(), mayBlock);
         store = node.store().session();
         reader = new StoreReader(store, section);
         storeSource = new StoreSource(node.store(), reader, section, node.knownMembers(), node.census());
@@ -72,7 +85,7 @@ public final class Execution implements AutoCloseable {
         clusterSource = storeSource;
         clusterCommit = storeCommit;
         overlay = new Overlay(section, storeSource, storeCommit);
-        elements = new ElementView(node.collections(), overlay, new PageFetches(this));
+        elements = new CollectionView(node.collections(), overlay, new PageFetches(this));
         view = new DataView(overlay, node.clock(), node.store().actor(), node.siblingWriter(), node.census(), elements);
         node.opened(view);
     }
@@ -117,7 +130,7 @@ public final class Execution implements AutoCloseable {
         return view;
     }
 
-    public ElementView elements() {
+    public CollectionView elements() {
         return elements;
     }
 

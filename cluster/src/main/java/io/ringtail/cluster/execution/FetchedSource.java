@@ -3,8 +3,13 @@ package io.ringtail.cluster.execution;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.scan.MemberOrder;
+import io.ringtail.cluster.scan.NameCursor;
+import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Source;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -108,7 +113,7 @@ final class FetchedSource implements Source {
     @Override
     public List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
         List<byte[]> outside = gatherOutside(key, header, fromHash, wanted, toChange);
-        byte[][] held = NameWalk.ofHeld(key, header, 0, execution.section.nowMillis()).names();
+        byte[][] held = NameCursor.ofHeld(key, header, 0, execution.section.nowMillis()).names();
         if (held.length == 0) {
             return outside;
         }
@@ -138,7 +143,7 @@ final class FetchedSource implements Source {
 
     @Override
     public PausingCursor members(Key key, Record header, long fromHash) {
-        return NameWalk.of(key, header, gather(key, header, 0, Integer.MAX_VALUE, false), fromHash);
+        return NameCursor.of(key, header, gather(key, header, 0, Integer.MAX_VALUE, false), fromHash);
     }
 
     @Override

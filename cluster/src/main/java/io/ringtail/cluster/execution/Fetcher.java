@@ -12,6 +12,8 @@ import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Loop;
+import io.ringtail.cluster.view.CriticalSection;
+import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -219,7 +221,7 @@ public final class Fetcher {
             loop.execute(goOn);
         });
         if (!isTaken) {
-            of.timesCopied = Section.REPEATED_MAX;
+            of.timesCopied = CriticalSection.REPEATED_MAX;
             loop.execute(goOn);
         }
     }

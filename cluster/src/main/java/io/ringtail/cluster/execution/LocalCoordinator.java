@@ -1,8 +1,15 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.clock.WallClock;
+import io.ringtail.cluster.collection.NodeCollections;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.replica.NodeClock;
+import io.ringtail.cluster.scan.KeyspaceCensus;
+import io.ringtail.cluster.scan.KnownMembers;
+import io.ringtail.cluster.view.Claims;
+import io.ringtail.cluster.view.DataView;
+import io.ringtail.cluster.view.SiblingWriter;
+import io.ringtail.cluster.view.WriteLock;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;
 import java.util.List;

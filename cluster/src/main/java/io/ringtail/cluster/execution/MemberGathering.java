@@ -5,6 +5,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WalkPage;
 import io.ringtail.cluster.replica.ReplicaScan;
+import io.ringtail.cluster.scan.MemberCursor;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;

@@ -2,6 +2,8 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.cluster.view.FreedPages;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import org.jspecify.annotations.Nullable;

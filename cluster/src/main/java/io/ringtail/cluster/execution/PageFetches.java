@@ -1,7 +1,11 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.collection.PageSource;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.view.CriticalSection;
+import io.ringtail.cluster.view.Overlay;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -44,7 +48,7 @@ final class PageFetches implements PageSource {
     public void read(Key collection, Key page, Record into) {
         Overlay overlay = execution.overlay;
         Attempt attempt = execution.client.attempt;
-        Section section = execution.section;
+        CriticalSection section = execution.section;
         if (overlay.changes().touch(page)) {
             overlay.read(page, into, ValuePart.ALL);
         } else if (overlay.isAlone()) {
@@ -93,12 +97,14 @@ final class PageFetches implements PageSource {
 
     @Override
     public RuntimeException missing() {
-        if (++execution.client.attempt.missedPages < MISSED_MAX && !(execution.overlay.isAlone() && execution.section.isHeld())) {
+        if (++execution.client.attempt.missedPages < MISSED_MAX
+                && !(execution.overlay.isAlone() && execution.section.isHeld())) {
             return Restart.Reason.LATER.restart();
         }
-        return new QuorumException(execution.overlay.isAlone()
-                ? "ERR a part of this key's value is missing from the store"
-                : "NOREPLICAS none of the replicas that answer has a part of this key's value");
+        return new QuorumException(
+                execution.overlay.isAlone()
+                        ? "ERR a part of this key's value is missing from the store"
+                        : "NOREPLICAS none of the replicas that answer has a part of this key's value");
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import java.util.function.Consumer;
 

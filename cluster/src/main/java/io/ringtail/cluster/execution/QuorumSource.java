@@ -1,7 +1,9 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.scan.MemberCursor;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.view.Source;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;

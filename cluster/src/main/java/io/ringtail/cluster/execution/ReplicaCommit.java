@@ -5,6 +5,11 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.cluster.view.Commit;
+import io.ringtail.cluster.view.CriticalSection;
+import io.ringtail.cluster.view.DataView;
+import io.ringtail.cluster.view.FreedPages;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -75,7 +80,7 @@ final class ReplicaCommit implements Commit {
             return held.clear();
         }
         // The fetch brings the record into memory, if it asks this node. The loop waits only when that keeps failing.
-        boolean mayWait = execution.client.attempt.retries >= Section.REPEATED_MAX;
+        boolean mayWait = execution.client.attempt.retries >= CriticalSection.REPEATED_MAX;
         if (!execution.reader.tryRead(key, held, ValuePart.ALL, mayWait)) {
             throw Restart.Reason.LATER.restart();
         }
@@ -106,7 +111,7 @@ final class ReplicaCommit implements Commit {
         if (entry == null || !read.hasValue() || start > read.wholeValueSize()) {
             return false;
         }
-        if (fetched.timesCopied < Section.REPEATED_MAX && quorums.copiesFirst(key, read, end)) {
+        if (fetched.timesCopied < CriticalSection.REPEATED_MAX && quorums.copiesFirst(key, read, end)) {
             fetched.copy = new Fetched.Copy(new Key().setEncoded(key.bytes(), 0, key.size()), end);
             throw Restart.Reason.FETCH.restart();
         }

@@ -5,6 +5,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.transport.Loop;
+import io.ringtail.cluster.view.Restart;
 import java.util.concurrent.TimeUnit;
 
 /**

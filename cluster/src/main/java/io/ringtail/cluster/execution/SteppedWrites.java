@@ -4,6 +4,8 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.view.FreedPages;
+import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.WriteKind;

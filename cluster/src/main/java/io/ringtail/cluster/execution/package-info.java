@@ -1,13 +1,9 @@
 /**
- * How commands read and change the data, on one node or many.
+ * Runs commands on one node or many. The {@code Execution} of a thread gives its view a source and a commit: the node's
+ * store, or replicas and leaders. {@code Fetcher} brings what a restarted command lacks.
  *
- * <p>A handler sees a {@code DataView}: its own staged {@code Changes} over a {@code Source}. When it has ended, the
- * changes go to a {@code Commit}. The {@code Execution} of its thread chooses source and commit. A command that lacks
- * something ends with a {@code Restart}, and {@code Fetcher} brings what it lacks.
- *
- * <p>Uses {@code cluster.quorum}, {@code cluster.replica}, {@code cluster.ring}, {@code cluster.topology},
- * {@code cluster.transport}, {@code cluster.message}, {@code cluster.clock} and the engine. Start reading at
- * {@link io.ringtail.cluster.execution.DataView}, then {@link io.ringtail.cluster.execution.Execution}.
+ * <p>Uses {@code cluster.view}, {@code cluster.collection}, {@code cluster.store}, {@code cluster.scan}, the packages
+ * that reach other nodes, and the engine. Start reading at {@link io.ringtail.cluster.execution.Execution}.
  */
 @NullMarked
 package io.ringtail.cluster.execution;

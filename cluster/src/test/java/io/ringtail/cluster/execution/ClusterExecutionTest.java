@@ -11,6 +11,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.settle.ClosedBooks;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.io.IOException;

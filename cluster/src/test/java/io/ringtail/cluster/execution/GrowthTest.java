@@ -2,11 +2,14 @@ package io.ringtail.cluster.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.collection.CollectionWriter;
+import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Replication;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;

@@ -3,6 +3,8 @@ package io.ringtail.cluster.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringtail.cluster.scan.KeyFilter;
+import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
@@ -93,14 +95,14 @@ class LocalCoordinatorTest {
             set("key" + i, new byte[1], i == 7 ? SOON : 0);
         }
         assertThat(execution.view().countKeys(0)).isEqualTo(3000);
-        long walked = coordinator.census().slotsWalked();
+        long walked = coordinator.census().slotsScanned();
         set("one more", new byte[1], 0);
         set("key5", new byte[2], 0);
         assertThat(execution.view().countKeys(0)).isEqualTo(3001);
-        assertThat(coordinator.census().slotsWalked() - walked).isLessThanOrEqualTo(2);
+        assertThat(coordinator.census().slotsScanned() - walked).isLessThanOrEqualTo(2);
         nowMillis = SOON;
         assertThat(execution.view().countKeys(0)).isEqualTo(3000);
-        assertThat(coordinator.census().slotsWalked() - walked).isLessThanOrEqualTo(3);
+        assertThat(coordinator.census().slotsScanned() - walked).isLessThanOrEqualTo(3);
     }
 
     @Test
@@ -111,13 +113,13 @@ class LocalCoordinatorTest {
         set("alive", new byte[1], 0);
         nowMillis = SOON;
         assertThat(execution.view().someKey(0)).isNotNull();
-        long walked = coordinator.census().slotsWalked();
+        long walked = coordinator.census().slotsScanned();
         for (int i = 0; i < 10; i++) {
             Key found = execution.view().someKey(0);
             assertThat(found).isNotNull();
             assertThat(new String(found.userKey(), StandardCharsets.UTF_8)).isEqualTo("alive");
         }
-        assertThat(coordinator.census().slotsWalked() - walked).isEqualTo(10);
+        assertThat(coordinator.census().slotsScanned() - walked).isEqualTo(10);
         execution.enter();
         execution.view().delete(key("alive"));
         execution.commit();

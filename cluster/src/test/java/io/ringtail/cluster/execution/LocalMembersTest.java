@@ -3,6 +3,11 @@ package io.ringtail.cluster.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringtail.cluster.scan.KnownMembers;
+import io.ringtail.cluster.scan.PausingCursor;
+import io.ringtail.cluster.store.LocalMembers;
+import io.ringtail.cluster.view.CriticalSection;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
@@ -49,7 +54,7 @@ class LocalMembersTest {
         coordinator = new LocalCoordinator(store, () -> 1_700_000_000_000L);
         worker = Execution.alone(coordinator, true);
         loop = Execution.alone(coordinator, false);
-        coordinator.knownMembers().whileWalking(() -> {
+        coordinator.knownMembers().whileScanning(() -> {
             if (store.writeLock().isLocked()) {
                 stepsWithin++;
             } else {
@@ -128,9 +133,9 @@ class LocalMembersTest {
     void whatChangesDuringTheWalkIsInWhatItFinds() {
         pass(10);
         letGo(CANDIDATES);
-        Runnable look = coordinator.knownMembers().whileWalking();
+        Runnable look = coordinator.knownMembers().whileScanning();
         int[] steps = {0};
-        coordinator.knownMembers().whileWalking(() -> {
+        coordinator.knownMembers().whileScanning(() -> {
             look.run();
             int step = steps[0]++;
             // A queue in use: some come, and go again, all over the set.
@@ -138,7 +143,7 @@ class LocalMembersTest {
             change(loop, false, step % 2 == 0 ? List.of("new" + step) : List.of("stays" + step));
         });
         worker.workAhead();
-        coordinator.knownMembers().whileWalking(look);
+        coordinator.knownMembers().whileScanning(look);
         assertThat(steps[0]).isGreaterThan(20);
         TreeSet<String> expected = new TreeSet<>(names("stays", 10));
         for (int step = 0; step < steps[0]; step++) {
@@ -155,9 +160,9 @@ class LocalMembersTest {
     void aSetBegunAnewDuringTheWalkHasOnlyWhatCameSince() {
         pass(10);
         letGo(CANDIDATES);
-        Runnable look = coordinator.knownMembers().whileWalking();
-        coordinator.knownMembers().whileWalking(() -> {
-            coordinator.knownMembers().whileWalking(look);
+        Runnable look = coordinator.knownMembers().whileScanning();
+        coordinator.knownMembers().whileScanning(() -> {
+            coordinator.knownMembers().whileScanning(look);
             loop.enter();
             loop.view().delete(queue, null);
             loop.commit();
@@ -241,7 +246,7 @@ class LocalMembersTest {
     @Test
     void aCommandThatIsHeldUpAgainAndAgainGoesThroughInTheEnd() {
         pass(10);
-        for (int time = 0; time <= Section.REPEATED_MAX; time++) {
+        for (int time = 0; time <= CriticalSection.REPEATED_MAX; time++) {
             letGo(CANDIDATES);
             worker.workAhead();
             // Deleted and made again by others, each time when it has just been walked; what was known is not right any

@@ -13,6 +13,7 @@ import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;

@@ -9,6 +9,8 @@ import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Replication;
+import io.ringtail.cluster.view.DataView;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;

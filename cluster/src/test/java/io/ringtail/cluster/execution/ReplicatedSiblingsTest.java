@@ -11,6 +11,7 @@ import io.ringtail.cluster.topology.ConflictPolicy;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Replication;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Causal;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;

@@ -4,9 +4,9 @@ import static io.ringtail.engine.record.CollectionType.HASH;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
-import io.ringtail.cluster.execution.OpenCollection;
 import io.ringtail.cluster.hint.ManualLoop;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;

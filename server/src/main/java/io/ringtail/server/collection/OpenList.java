@@ -1,8 +1,8 @@
 package io.ringtail.server.collection;
 
-import io.ringtail.cluster.execution.DataView;
-import io.ringtail.cluster.execution.ElementView;
-import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.cluster.collection.CollectionView;
+import io.ringtail.cluster.collection.OpenTree;
+import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.engine.tree.MergeRule;
@@ -45,7 +45,7 @@ public final class OpenList extends OpenTree {
 
     private final EntryBytes position = new EntryBytes();
 
-    public OpenList(DataView data, ElementView elements) {
+    public OpenList(DataView data, CollectionView elements) {
         super(data, elements, CollectionType.LIST, RULE);
     }
 

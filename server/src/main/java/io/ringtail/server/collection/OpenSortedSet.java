@@ -1,8 +1,8 @@
 package io.ringtail.server.collection;
 
-import io.ringtail.cluster.execution.DataView;
-import io.ringtail.cluster.execution.ElementView;
-import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.cluster.collection.CollectionView;
+import io.ringtail.cluster.collection.OpenTree;
+import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.tree.EntryBytes;
@@ -58,7 +58,7 @@ public final class OpenSortedSet extends OpenTree {
     private final EntryBytes value = new EntryBytes();
     private double foundScore;
 
-    public OpenSortedSet(DataView data, ElementView elements) {
+    public OpenSortedSet(DataView data, CollectionView elements) {
         super(data, elements, CollectionType.SORTED_SET, RULE);
     }
 

@@ -1,10 +1,10 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.execution.DataView;
-import io.ringtail.cluster.execution.ElementView;
+import io.ringtail.cluster.collection.CollectionView;
+import io.ringtail.cluster.collection.OpenCollection;
+import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.OpenCollection;
-import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -125,7 +125,7 @@ public final class Call {
     }
 
     /** For commands that use elements without an open collection. */
-    public ElementView elements() {
+    public CollectionView elements() {
         return execution.elements();
     }
 

@@ -1,6 +1,6 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.execution.KeyFilter;
+import io.ringtail.cluster.scan.KeyFilter;
 import java.util.Arrays;
 
 /**

@@ -1,6 +1,6 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.protocol.Request;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.ringtail.server.conversation;
 
-import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

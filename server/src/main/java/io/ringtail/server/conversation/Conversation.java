@@ -2,8 +2,8 @@ package io.ringtail.server.conversation;
 
 import io.netty.buffer.ByteBuf;
 import io.ringtail.cluster.execution.Unsettled;
-import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.protocol.BufferMemory;
 import io.ringtail.protocol.ProtocolException;
 import io.ringtail.protocol.ProtocolLimits;

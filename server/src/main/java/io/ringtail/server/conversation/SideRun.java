@@ -2,8 +2,8 @@ package io.ringtail.server.conversation;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.path.CommandErrors;

@@ -1,6 +1,6 @@
 package io.ringtail.server.conversation;
 
-import io.ringtail.cluster.execution.WriteRefusedException;
+import io.ringtail.cluster.view.WriteRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /** Something that has replies to send when a turn of its event loop ends. Confined to the event loop. */

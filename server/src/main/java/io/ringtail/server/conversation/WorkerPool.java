@@ -1,7 +1,7 @@
 package io.ringtail.server.conversation;
 
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.WriteRefusedException;
+import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.path.Dispatcher;

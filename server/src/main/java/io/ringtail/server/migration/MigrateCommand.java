@@ -1,8 +1,6 @@
 package io.ringtail.server.migration;
 
-import static java.nio.file.StandardOpenOption.WRITE;
-
-import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;

@@ -1,9 +1,9 @@
 package io.ringtail.server.script;
 
 import io.ringtail.cluster.clock.WallClock;
-import io.ringtail.cluster.execution.Restart;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.node.DataLoop;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.lua.Interpreter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;

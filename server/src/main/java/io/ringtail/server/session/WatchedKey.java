@@ -1,9 +1,9 @@
 package io.ringtail.server.session;
 
-import io.ringtail.cluster.execution.Absence;
-import io.ringtail.cluster.execution.DataView;
-import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.message.Digest;
+import io.ringtail.cluster.view.Absence;
+import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;

@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.data.DataCommands;

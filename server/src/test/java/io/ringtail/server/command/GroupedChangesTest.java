@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.ringtail.cluster.execution.Commit;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
-import io.ringtail.cluster.execution.Restart;
-import io.ringtail.cluster.execution.Source;
 import io.ringtail.cluster.replica.NodeClock;
+import io.ringtail.cluster.view.Commit;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Source;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.protocol.ReplyWriter;

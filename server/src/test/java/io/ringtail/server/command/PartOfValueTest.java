@@ -2,10 +2,10 @@ package io.ringtail.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.Commit;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
-import io.ringtail.cluster.execution.Source;
+import io.ringtail.cluster.view.Commit;
+import io.ringtail.cluster.view.Source;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;

@@ -1,13 +1,13 @@
 package io.ringtail.server.net;
 
 import io.netty.channel.EventLoop;
-import io.ringtail.cluster.execution.Commit;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.Restart;
-import io.ringtail.cluster.execution.Source;
-import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ForwardHandler;
+import io.ringtail.cluster.view.Commit;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Source;
+import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.MemoryStore;
 import io.ringtail.server.command.service.DataSource;

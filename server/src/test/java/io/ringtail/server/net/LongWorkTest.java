@@ -2,7 +2,7 @@ package io.ringtail.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.server.Server;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.config.Configuration;

@@ -6,8 +6,8 @@ import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
-import io.ringtail.cluster.execution.Restart;
 import io.ringtail.cluster.topology.Eviction;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;

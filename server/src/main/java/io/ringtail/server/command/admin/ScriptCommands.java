@@ -7,7 +7,7 @@ import static io.ringtail.server.command.CommandFlag.SCRIPT;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.lua.Script;
 import io.ringtail.lua.ScriptException;
 import io.ringtail.protocol.Request;

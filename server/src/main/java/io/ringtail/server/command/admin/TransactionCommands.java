@@ -21,7 +21,7 @@ import io.ringtail.server.session.WatchedKey;
  *
  * <p>{@code WATCH} keeps the version of what a key holds, and {@code EXEC} looks whether it is still that; so nothing
  * has to be noted when keys are written. Of a key that is not there it keeps an
- * {@link io.ringtail.cluster.execution.Absence}.
+ * {@link io.ringtail.cluster.view.Absence}.
  *
  * <p>Safe for concurrent use.
  */

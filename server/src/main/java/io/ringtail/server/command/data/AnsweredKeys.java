@@ -1,7 +1,7 @@
 package io.ringtail.server.command.data;
 
-import io.ringtail.cluster.execution.PausingCursor;
 import io.ringtail.cluster.ring.TokenRanges;
+import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.Call;
 import java.util.concurrent.ThreadLocalRandom;
@@ -15,7 +15,7 @@ public final class AnsweredKeys {
 
     private AnsweredKeys() {}
 
-    /** Walks them, between two tokens; {@link io.ringtail.cluster.execution.DataView#scan} otherwise. */
+    /** Walks them, between two tokens; {@link io.ringtail.cluster.view.DataView#scan} otherwise. */
     public static PausingCursor scan(Call call, int database, long fromToken, long throughToken) {
         TokenRanges answered = call.session().state().answeredTokens();
         return answered == null

@@ -1,6 +1,6 @@
 package io.ringtail.server.command.data;
 
-import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;

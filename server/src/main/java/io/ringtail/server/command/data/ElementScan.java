@@ -1,8 +1,8 @@
 package io.ringtail.server.command.data;
 
-import io.ringtail.cluster.execution.OpenCollection;
-import io.ringtail.cluster.execution.OpenTree;
-import io.ringtail.cluster.execution.PausingCursor;
+import io.ringtail.cluster.collection.OpenCollection;
+import io.ringtail.cluster.collection.OpenTree;
+import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -106,7 +106,7 @@ final class ElementScan {
             collection.forEach(this::take);
             return 0;
         }
-        try (PausingCursor cursor = collection.walk(fromHash)) {
+        try (PausingCursor cursor = collection.scan(fromHash)) {
             int seen = 0;
             long last = fromHash;
             cursor.pauseAfter(ScanCommands.passedMax(count));

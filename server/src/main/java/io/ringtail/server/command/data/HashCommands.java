@@ -9,7 +9,7 @@ import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;

@@ -4,8 +4,8 @@ import static io.ringtail.server.command.CommandFlag.LOADING;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.STALE;
 
-import io.ringtail.cluster.execution.OpenCollection;
-import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.cluster.collection.OpenCollection;
+import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;

@@ -1,6 +1,6 @@
 package io.ringtail.server.command.data;
 
-import io.ringtail.cluster.execution.ElementView;
+import io.ringtail.cluster.collection.CollectionView;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -75,12 +75,12 @@ abstract sealed class MemberStream implements AutoCloseable {
     static final class Walked extends MemberStream {
         private static final int STEPS_BEFORE_LEAP = 64;
 
-        private final ElementView elements;
+        private final CollectionView elements;
         private final Key key;
         private final Record header;
         private @Nullable RecordCursor cursor;
 
-        Walked(ElementView elements, Key key, Record header) {
+        Walked(CollectionView elements, Key key, Record header) {
             this.elements = elements;
             this.key = key;
             this.header = header;

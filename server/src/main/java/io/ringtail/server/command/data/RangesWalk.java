@@ -1,7 +1,7 @@
 package io.ringtail.server.command.data;
 
-import io.ringtail.cluster.execution.PausingCursor;
 import io.ringtail.cluster.ring.TokenRanges;
+import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.PausingCursor;
+import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.protocol.ReplyWriter;

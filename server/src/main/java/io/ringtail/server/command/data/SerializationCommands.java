@@ -4,8 +4,8 @@ import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.DataView;
-import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.cluster.collection.OpenTree;
+import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;

@@ -9,7 +9,7 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;

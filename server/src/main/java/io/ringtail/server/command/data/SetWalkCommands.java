@@ -11,8 +11,8 @@ import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.DataView;
-import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.collection.OpenCollection;
+import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;

@@ -2,8 +2,8 @@ package io.ringtail.server.command.data;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.ringtail.cluster.execution.OpenCollection;
-import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.cluster.collection.OpenCollection;
+import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;

@@ -1,11 +1,11 @@
 package io.ringtail.server.command.data;
 
-import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
-import static io.ringtail.cluster.execution.OpenTree.Purpose.REPLACE;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
 
-import io.ringtail.cluster.execution.OpenCollection;
-import io.ringtail.cluster.execution.OpenTree;
-import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.collection.OpenCollection;
+import io.ringtail.cluster.collection.OpenTree;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.collection.OpenTrees;

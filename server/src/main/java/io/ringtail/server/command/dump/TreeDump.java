@@ -2,7 +2,7 @@ package io.ringtail.server.command.dump;
 
 import static io.ringtail.server.command.dump.PackedElements.check;
 
-import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.server.collection.OpenList;
 import io.ringtail.server.collection.OpenSortedSet;

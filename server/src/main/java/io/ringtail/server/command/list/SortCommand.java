@@ -1,7 +1,7 @@
 package io.ringtail.server.command.list;
 
-import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
-import static io.ringtail.cluster.execution.OpenTree.Purpose.REPLACE;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.LAST_KEY;
@@ -9,7 +9,7 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.protocol.Request;

@@ -1,6 +1,6 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.WriteRefusedException;
+import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;

@@ -1,9 +1,9 @@
 package io.ringtail.server.command.path;
 
 import io.ringtail.cluster.execution.Forwarder;
-import io.ringtail.cluster.execution.Restart;
 import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.ReplyWriter;

@@ -1,8 +1,8 @@
 package io.ringtail.server.command.path;
 
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.Restart;
-import io.ringtail.cluster.execution.Suspension;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Suspension;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;

@@ -1,6 +1,6 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.Restart;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;

@@ -1,10 +1,10 @@
 package io.ringtail.server.command.path;
 
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.Restart;
-import io.ringtail.cluster.execution.Suspension;
-import io.ringtail.cluster.execution.WriteRefusedException;
 import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Suspension;
+import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;

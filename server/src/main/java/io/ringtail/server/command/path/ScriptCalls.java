@@ -1,7 +1,7 @@
 package io.ringtail.server.command.path;
 
 import io.ringtail.cluster.execution.ScriptAttempts;
-import io.ringtail.cluster.execution.WriteRefusedException;
+import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.engine.record.WriteKind;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;

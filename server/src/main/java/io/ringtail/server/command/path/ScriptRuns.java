@@ -1,8 +1,8 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.Restart;
 import io.ringtail.cluster.execution.ScriptAttempts;
-import io.ringtail.cluster.execution.Suspension;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Suspension;
 import io.ringtail.lua.Interpreter;
 import io.ringtail.lua.ScriptException;
 import io.ringtail.protocol.BufferMemory;

@@ -1,7 +1,7 @@
 package io.ringtail.server.command.sorted;
 
-import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
-import static io.ringtail.cluster.execution.OpenTree.Purpose.REPLACE;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
@@ -10,7 +10,7 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.OpenCollection;
+import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;

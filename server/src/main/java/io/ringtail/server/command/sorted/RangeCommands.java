@@ -1,8 +1,8 @@
 package io.ringtail.server.command.sorted;
 
-import static io.ringtail.cluster.execution.OpenTree.Purpose.CHANGE;
-import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
-import static io.ringtail.cluster.execution.OpenTree.Purpose.REPLACE;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;

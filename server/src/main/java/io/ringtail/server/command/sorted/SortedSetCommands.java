@@ -1,7 +1,7 @@
 package io.ringtail.server.command.sorted;
 
-import static io.ringtail.cluster.execution.OpenTree.Purpose.CHANGE;
-import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
@@ -9,7 +9,7 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.OpenSortedSet;

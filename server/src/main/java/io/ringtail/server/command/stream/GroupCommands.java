@@ -1,6 +1,6 @@
 package io.ringtail.server.command.stream;
 
-import static io.ringtail.cluster.execution.OpenTree.Purpose.CHANGE;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.WRITE;

@@ -1,14 +1,14 @@
 package io.ringtail.server.command.stream;
 
-import static io.ringtail.cluster.execution.OpenTree.Purpose.CHANGE;
-import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.execution.OpenTree;
+import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.collection.ConsumerGroup;
 import io.ringtail.server.collection.ConsumerGroup.Pending;

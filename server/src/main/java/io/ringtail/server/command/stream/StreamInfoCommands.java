@@ -1,6 +1,6 @@
 package io.ringtail.server.command.stream;
 
-import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 
 import io.ringtail.protocol.ReplyWriter;

@@ -1,7 +1,7 @@
 package io.ringtail.server.command.stream;
 
-import static io.ringtail.cluster.execution.OpenTree.Purpose.CHANGE;
-import static io.ringtail.cluster.execution.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.BLOCKING;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.READONLY;

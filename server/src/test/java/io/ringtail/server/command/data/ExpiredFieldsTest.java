@@ -3,7 +3,7 @@ package io.ringtail.server.command.data;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.Source;
+import io.ringtail.cluster.view.Source;
 import io.ringtail.server.command.CommandTester;
 import io.ringtail.server.command.MemoryStore;
 import io.ringtail.server.session.WatchedKey;

@@ -2,9 +2,9 @@ package io.ringtail.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.PausingCursor;
 import io.ringtail.cluster.ring.TokenRanges;
 import io.ringtail.cluster.ring.TokenRanges.Slots;
+import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.ArrayList;

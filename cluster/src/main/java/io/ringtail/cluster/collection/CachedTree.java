@@ -1,0 +1,279 @@
+package io.ringtail.cluster.collection;
+
+import io.ringtail.cluster.replica.NodeClock;
+import io.ringtail.cluster.view.DataView;
+import io.ringtail.cluster.view.DeferredChange;
+import io.ringtail.cluster.view.Overlay;
+import io.ringtail.cluster.view.RecordSink;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Context;
+import io.ringtail.engine.record.ElementChanges;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ShownElements;
+import io.ringtail.engine.tree.EntryBytes;
+import io.ringtail.engine.tree.MergeRule;
+import io.ringtail.engine.tree.Tree;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The header and the {@link Tree} of one key, in memory. Commands use it through an {@link OpenTree}. The changes of
+ * all commands up to the next save have one version, and make one new root.
+ *
+ * <p>The header holds the root as an element without a name. Roots that were written at the same time lie side by side
+ * there: readers merge them in memory, and the next change stores the merge. So one record decides what the collection
+ * is, and a command takes effect whole on each replica.
+ *
+ * <p>Reused for other keys; confined to its thread.
+ */
+final class CachedTree extends DeferredChange {
+    /** A tree that holds more of the heap is saved by the command that has changed it. */
+    private static final int DEFERRED_BYTES_MAX = 256 << 10;
+
+    private static final byte[] NO_NAME = {};
+
+    /** How far the command has come that opened the tree last. */
+    private enum Stage {
+        OPENED,
+        COMMITTED,
+        /** The key was used in another way, and the tree was saved without the changes of this command. */
+        OVERTAKEN
+    }
+
+    private final DataView data;
+    private final NodeClock clock;
+    private final Overlay overlay;
+    private final CollectionType type;
+    private final long actor;
+    private final KeptHeader kept;
+    private final Key key;
+    private final Record header;
+    private final PageRecords pages;
+    private final Tree tree;
+    private final ShownElements roots = new ShownElements();
+    private final ElementChanges change = new ElementChanges();
+    private final Context seen = new Context();
+    private Stage stage = Stage.COMMITTED;
+    private int userCount;
+
+    private boolean isLive;
+
+    /** Whether the header shows the collection that the tree continues. */
+    private boolean isThere;
+
+    /** Whether the tree was opened from the header, or saved to it. */
+    private boolean isOfHeader;
+
+    /** The header whose roots the tree is the merge of, for a reader. Merging may take long. */
+    private byte @Nullable [] mergedHeader;
+
+    /** The header before a save that may be undone. */
+    private final Record unsavedHeader = new Record();
+
+    private boolean isHeaderSaved;
+
+    CachedTree(DataView data, CollectionView elements, CollectionType type, MergeRule rule) {
+        this.data = data;
+        this.clock = elements.node.clock;
+        this.overlay = elements.overlay;
+        this.type = type;
+        this.actor = elements.node.store.actor();
+        this.kept = elements.newKeptHeader();
+        this.key = kept.key;
+        this.header = kept.record;
+        this.pages = new PageRecords(elements, type, key, header);
+        this.tree = new Tree(elements.node.treeShape(), rule, pages);
+    }
+
+    Tree tree() {
+        return tree;
+    }
+
+    CollectionType type() {
+        return type;
+    }
+
+    int headerSize() {
+        return header.size();
+    }
+
+    /** Whether the key held anything when the command opened it. */
+    boolean replacesAnything() {
+        return isLive;
+    }
+
+    /** An {@link OpenTree} shows this tree until it calls {@link #release}. */
+    void retain() {
+        userCount++;
+    }
+
+    void release() {
+        userCount--;
+    }
+
+    /** Whether a caller that has retained it so often may open it for any key. */
+    boolean isFree(int ownCount) {
+        return userCount == ownCount && isIdle();
+    }
+
+    // ---- opening
+
+    /** Lets the next command go on with the dirty tree. */
+    void resume() {
+        restoreMarked();
+        isLive = true;
+        pages.begin();
+        stage = Stage.OPENED;
+    }
+
+    /**
+     * Opens what a key holds. The tree is empty unless a collection of its type is found.
+     *
+     * @param replaces whether the tree begins empty, whatever the key holds
+     */
+    OpenCollection.Found open(Key of, boolean changes, boolean replaces) {
+        boolean isOpen = kept.read(of) && isOfHeader && !tree.isChanged() && !header.hasEnds();
+        isOfHeader = false;
+        isHeaderSaved = false;
+        stage = Stage.OPENED;
+        pages.begin();
+        long hlc = -1;
+        if (changes) {
+            hlc = beginChange();
+        } else {
+            isLive = data.countRead(header);
+        }
+        isThere = isLive && header.collectionType() == type && !replaces;
+        if (isThere && !changes && isMergedAlready()) {
+            return OpenCollection.Found.COLLECTION;
+        }
+        mergedHeader = null;
+        tree.begin(hlc, actor);
+        if (!isThere) {
+            tree.clear();
+            isLive = isLive && !data.isEmptied(key, header);
+            return isLive && !replaces ? OpenCollection.Found.ANOTHER_TYPE : OpenCollection.Found.NOTHING;
+        }
+        if (!isOpen) {
+            openRoots(changes);
+        }
+        isOfHeader = true;
+        return OpenCollection.Found.COLLECTION;
+    }
+
+    private void openRoots(boolean changes) {
+        roots.of(header, data.nowMillis());
+        if (header.causal().elementCount() == 1 && roots.find(NO_NAME, 0, 0)) {
+            tree.open(roots.valueArray(), roots.valueOffset(), roots.valueSize());
+        } else {
+            tree.merge(roots.allValues());
+        }
+        if (tree.isChanged() && !changes && !header.hasEnds()) {
+            mergedHeader = Arrays.copyOf(header.encoded(), header.size());
+        }
+    }
+
+    private boolean isMergedAlready() {
+        byte[] merged = mergedHeader;
+        return merged != null && Arrays.equals(merged, 0, merged.length, header.encoded(), 0, header.size());
+    }
+
+    /** Returns the time of the change. A new root claims to know all earlier roots of this node, so it reads them. */
+    private long beginChange() {
+        long nowMillis = data.nowMillis();
+        Record held = overlay.commit().heldBeside(key);
+        if (held != null) {
+            header.merge(held).detach();
+        } else if (overlay.changes().touch(key)) {
+            // The staged bytes may be committed and reused before the tree is saved.
+            header.detach();
+        }
+        isLive = header.isLive(nowMillis);
+        return CollectionWriter.tick(clock, nowMillis, header.maxHlc());
+    }
+
+    // ---- changing
+
+    /** Makes the command's changes count. All that may read pages, restart or fail is done here and not by the save. */
+    void commit(boolean mayBeEmpty) {
+        if (stage == Stage.OVERTAKEN) {
+            throw new IllegalStateException("a command has used the key of a tree that it was changing");
+        }
+        boolean isFirst = stage == Stage.OPENED;
+        boolean isNew = isFirst && !isThere && !isDirty();
+        stage = Stage.COMMITTED;
+        if (tree.count() == 0 && !mayBeEmpty) {
+            // A collection that was never saved gets a tombstone too, so that WATCH sees that the key was changed.
+            if (isFirst && isLive) {
+                discard();
+                data.delete(key, seen.of(header));
+            }
+        } else if (isNew || tree.isChangedSinceSavepoint()) {
+            tree.balance();
+            overlay.defer(this, tree.heldBytes() <= DEFERRED_BYTES_MAX);
+        }
+    }
+
+    @Override
+    protected void write(RecordSink sink, boolean mayBeUndone) {
+        stage = stage == Stage.OPENED ? Stage.OVERTAKEN : stage;
+        kept.forget();
+        if (mayBeUndone) {
+            unsavedHeader.clear();
+            if (!header.isEmpty()) {
+                unsavedHeader.copyOf(header);
+            }
+            isHeaderSaved = true;
+        }
+        pages.beginSave(sink);
+        EntryBytes root = tree.save();
+        change.begin(type).put(NO_NAME, 0, 0, root.array(), 0, root.size(), 0, isThere);
+        header.changeElements(tree.hlc(), actor, change, seen.of(header), !isThere, data.nowMillis());
+        sink.write(key, header, true);
+        pages.endSave(tree.hlc());
+        kept.written();
+    }
+
+    @Override
+    protected void restore(int state) {
+        tree.rollBack(state);
+        if (isHeaderSaved) {
+            isHeaderSaved = false;
+            header.clear();
+            if (!unsavedHeader.isEmpty()) {
+                header.copyOf(unsavedHeader);
+            }
+        }
+    }
+
+    @Override
+    protected Key key() {
+        return key;
+    }
+
+    @Override
+    protected long bytes() {
+        return key.size() + tree.unsavedBytes();
+    }
+
+    @Override
+    protected boolean isInUse() {
+        return userCount > 0;
+    }
+
+    @Override
+    protected boolean hasUnnamedState() {
+        return tree.isChangedSinceSavepoint();
+    }
+
+    @Override
+    protected int nameState() {
+        return tree.savepoint();
+    }
+
+    @Override
+    protected void forgetStates() {
+        tree.forgetSavepoints();
+    }
+}

@@ -1,0 +1,227 @@
+package io.ringtail.cluster.collection;
+
+import io.ringtail.cluster.scan.KnownMembers;
+import io.ringtail.cluster.scan.MemberOrder;
+import io.ringtail.cluster.scan.NameCursor;
+import io.ringtail.cluster.scan.PausingCursor;
+import io.ringtail.cluster.view.CriticalSection;
+import io.ringtail.cluster.view.ElementTracker;
+import io.ringtail.cluster.view.Overlay;
+import io.ringtail.engine.record.Context;
+import io.ringtail.engine.record.ElementChanges;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The elements of collections as a command sees and changes them. Most handlers use them through an
+ * {@link OpenCollection} or an {@link OpenTree}. Each thread that runs commands has one; confined to that thread.
+ */
+public final class CollectionView implements ElementTracker {
+    final NodeCollections node;
+    final Overlay overlay;
+    final PageSource pages;
+    final CountedFields fields;
+
+    private final CriticalSection section;
+    private final KnownMembers known;
+    private final CollectionWriter writer;
+    private final Growth growth;
+    private final CollectionWriter.Place place = new OverlayPlace();
+    private final Record probe = new Record();
+    /** The header that is being changed, when it need not be read again. */
+    private @Nullable Record knownHeader;
+
+    private boolean mayLeaveHeader;
+
+    public CollectionView(NodeCollections node, Overlay overlay, PageSource pages) {
+        this.node = node;
+        this.overlay = overlay;
+        this.pages = pages;
+        this.section = overlay.section();
+        this.fields = new CountedFields(node.fieldCounts, section, overlay);
+        this.known = node.knownMembers();
+        this.writer = new CollectionWriter(node.clock, node.store.actor(), node.heldMax);
+        this.growth = new Growth(node, section, overlay);
+    }
+
+    // ---- scanning
+
+    /**
+     * Scans the elements of a collection in the order of their hashes. A record of the scan may be empty: the element
+     * is then read by its name.
+     *
+     * @param header what {@link DataView#readRecord} has found at {@code key}; neither may change before the cursor is
+     *     closed
+     * @param fromHash unsigned
+     */
+    public PausingCursor members(Key key, Record header, long fromHash) {
+        if (!header.hasElementsOutside()) {
+            return NameCursor.ofHeld(key, header, fromHash, section.nowMillis());
+        }
+        return sourceShows(key)
+                ? overlay.source().members(key, header, fromHash)
+                : NameCursor.of(key, header, gatherChanged(key, header, 0, Integer.MAX_VALUE), fromHash);
+    }
+
+    long count(Key key, Record header) {
+        return sourceShows(key)
+                ? overlay.source().countMembers(key, header)
+                : members(key, header, 0).countRest();
+    }
+
+    /**
+     * The names of some elements, or of all: from a hash on, and behind the last element on from the first.
+     *
+     * @param wanted how many, if there are so many
+     * @param toChange whether the command goes on to change them
+     */
+    public List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
+        if (!header.hasElementsOutside()) {
+            return NameCursor.ofHeld(key, header, 0, section.nowMillis()).some(fromHash, wanted);
+        }
+        return sourceShows(key)
+                ? overlay.source().gather(key, header, fromHash, wanted, toChange)
+                : gatherChanged(key, header, fromHash, wanted);
+    }
+
+    @Override
+    public boolean areGone(Key key, Record header) {
+        FieldCount.Tally counted = fields.known(key, header);
+        if (counted != null) {
+            return counted.count() == 0;
+        }
+        boolean isEmpty = gather(key, header, ThreadLocalRandom.current().nextLong(), 1, false)
+                .isEmpty();
+        if (isEmpty) {
+            fields.foundEmpty(key, header);
+        }
+        return isEmpty;
+    }
+
+    /** Whether the source shows a collection as the command has left it. A node alone sees to that. */
+    private boolean sourceShows(Key key) {
+        // Every change of an element changes its header.
+        if (overlay.isAlone() && overlay.changes().touch(key)) {
+            overlay.commitEarly();
+        }
+        return !overlay.changes().touch(key);
+    }
+
+    /** Takes the elements that the source has and those that were staged, as far as the staged header shows them. */
+    private List<byte[]> gatherChanged(Key key, Record header, long fromHash, int wanted) {
+        long nowMillis = section.nowMillis();
+        int type = header.causal().type();
+        Record before = new Record();
+        overlay.source().read(key, before, ValuePart.ALL);
+        // Each change may have removed one. Rounded up, so that a long transaction asks the replicas only a few times.
+        long enough = 2 * Long.highestOneBit((long) wanted + overlay.changes().count());
+        List<byte[]> stored = before.isLive(nowMillis)
+                        && before.hasElementsOutside()
+                        && before.causal().type() == type
+                ? overlay.source().gather(key, before, fromHash, Math.clamp(enough, 1, Integer.MAX_VALUE), true)
+                : List.of();
+        TreeSet<byte[]> found = new TreeSet<>(MemberOrder::compare);
+        found.addAll(List.of(NameCursor.ofHeld(key, header, 0, nowMillis).names()));
+        Key element = new Key();
+        Iterator<byte[]> names = Stream.concat(
+                        stored.stream(), overlay.changes().elementsOf(key, type))
+                .iterator();
+        while (found.size() < wanted && names.hasNext()) {
+            byte[] name = names.next();
+            overlay.read(MemberKeys.set(element, key, type, name, 0, name.length), probe, ValuePart.ALL);
+            if (header.hasMember(probe, nowMillis)) {
+                found.add(name);
+            }
+        }
+        return MemberOrder.from(found.toArray(byte[][]::new), fromHash, wanted);
+    }
+
+    // ---- changing
+
+    /**
+     * Changes elements of a collection as one event.
+     *
+     * @param read what {@link DataView#readRecord} has found at the key, used up; null when it is to be read again
+     * @param begins whether there was no such collection: whatever else was there is void, and elements are only added
+     */
+    public void change(Key key, @Nullable Record read, ElementChanges changes, boolean begins) {
+        boolean mayHold = overlay.commit().mayHoldElements(changes.type());
+        overlay.commit().checkState(key);
+        mayLeaveHeader = overlay.isAlone() || (!begins && growth.moveOut(key, place));
+        knownHeader = overlay.isAlone() && overlay.isUnchanged() ? read : null;
+        writer.change(section.nowMillis(), key, changes, begins, mayHold, place);
+        if (overlay.isAlone()) {
+            // Should the change be dropped, no header has the new version, and what is known counts for nothing.
+            known.changed(key, writer.headerBeforeHlc(), writer.headerHlc(), changes, begins);
+        }
+    }
+
+    @Override
+    public void expire(Key key, Record header, Runnable change) {
+        long before = header.maxHlc();
+        FieldCount counted = fields.beginExpire(key, header);
+        change.run();
+        CountedFields.end(counted, header);
+        known.keep(key, before, header.maxHlc());
+    }
+
+    KeptHeader newKeptHeader() {
+        return new KeptHeader(overlay, node.store.changes());
+    }
+
+    /** The header as the last change has left it. */
+    Record changedHeader() {
+        return writer.header();
+    }
+
+    private final class OverlayPlace implements CollectionWriter.Place {
+        @Override
+        public Record readHeader(Key key, Context seen, Record spare) {
+            if (knownHeader == null) {
+                return CollectionWriter.Place.super.readHeader(key, seen, spare);
+            }
+            seen.of(knownHeader);
+            return knownHeader;
+        }
+
+        @Override
+        public void read(Key key, Context seen, Record state) {
+            overlay.read(key, state, ValuePart.ALL);
+            seen.of(state);
+            Record held = overlay.commit().heldBeside(key);
+            if (held != null) {
+                state.merge(held).detach();
+            }
+        }
+
+        @Override
+        public void write(Key key, Record record, boolean isWhole) {
+            // Only then is the store still as it was read, and need not merge.
+            overlay.write(key, record, isWhole && overlay.commitsAtOnce());
+        }
+
+        @Override
+        public void writeHeader(Key key, Record whole) {
+            overlay.write(key, whole, true);
+        }
+
+        @Override
+        public boolean put(Key key, Record element) {
+            if (overlay.commitsAtOnce()) {
+                write(key, element, false);
+            } else if (overlay.isAlone()) {
+                overlay.read(key, probe, ValuePart.ALL);
+                write(key, probe.merge(element), false);
+            }
+            return mayLeaveHeader;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.ringtail.cluster.collection;
+
+import io.ringtail.cluster.view.Overlay;
+import io.ringtail.engine.SlotChanges;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+
+/**
+ * The header that a thread has read or written last. On a node alone the next command on the same collection finds it
+ * here, decoded, unless its hash slot has changed since. Confined to its thread.
+ */
+final class KeptHeader {
+    private static final long NOT_KEPT = -1;
+
+    final Key key = new Key();
+    final Record record = new Record();
+
+    private final Overlay overlay;
+    private final SlotChanges changes;
+
+    /** How many changes the store had when the record was right. */
+    private long keptAt = NOT_KEPT;
+
+    KeptHeader(Overlay overlay, SlotChanges changes) {
+        this.overlay = overlay;
+        this.changes = changes;
+    }
+
+    /** Returns whether the record is still what it was. */
+    boolean read(Key of) {
+        overlay.saveDeferred(of);
+        boolean showsStore = overlay.mayCommitEarly() && !overlay.changes().touch(of);
+        if (showsStore && keptAt != NOT_KEPT && of.isSame(key) && !changes.isChangedSince(keptAt, of.slot())) {
+            return true;
+        }
+        long before = changes.count();
+        forget();
+        key.setEncoded(of.bytes(), 0, of.size());
+        overlay.read(of, record, ValuePart.ALL);
+        keptAt = showsStore ? before : NOT_KEPT;
+        return false;
+    }
+
+    /** The record is about to be changed. */
+    void forget() {
+        keptAt = NOT_KEPT;
+    }
+
+    /** The changed record has been written, and the thread is still in the exclusive section. */
+    void written() {
+        boolean isStored = overlay.mayCommitEarly() && !overlay.changes().touch(key);
+        keptAt = isStored && record.isPacked() ? changes.count() : NOT_KEPT;
+    }
+}

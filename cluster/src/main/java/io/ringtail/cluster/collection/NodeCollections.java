@@ -1,0 +1,49 @@
+package io.ringtail.cluster.collection;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.ringtail.cluster.replica.NodeClock;
+import io.ringtail.cluster.scan.KnownMembers;
+import io.ringtail.engine.Store;
+import io.ringtail.engine.tree.Page;
+import io.ringtail.engine.tree.PageId;
+import io.ringtail.engine.tree.TreeShape;
+
+/**
+ * What the {@link CollectionView}s of all threads of a node share: its limits and its caches. Safe for concurrent use.
+ */
+public final class NodeCollections {
+    /** Elements that a header holds itself, unless it is to be otherwise. */
+    public static final int HELD_MAX = 128;
+
+    /** The cache of pages takes this part of the heap. */
+    private static final int CACHE_SHARE = 16;
+
+    final Store store;
+    final NodeClock clock;
+    final int heldMax;
+    final FieldCounts fieldCounts = new FieldCounts();
+    final Cache<PageId, Page> pages = Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumWeight(Runtime.getRuntime().maxMemory() / CACHE_SHARE)
+            .weigher((PageId _, Page page) -> page.heapBytes())
+            .build();
+
+    private final KnownMembers knownMembers = new KnownMembers();
+
+    /** @param heldMax elements of a collection that is one record */
+    public NodeCollections(Store store, NodeClock clock, int heldMax) {
+        this.store = store;
+        this.clock = clock;
+        this.heldMax = heldMax;
+    }
+
+    public KnownMembers knownMembers() {
+        return knownMembers;
+    }
+
+    /** A node that keeps its collections smaller than usual does so with trees, too. */
+    TreeShape treeShape() {
+        return heldMax < HELD_MAX ? TreeShape.TINY : TreeShape.USUAL;
+    }
+}

@@ -1,0 +1,324 @@
+package io.ringtail.cluster.collection;
+
+import io.ringtail.cluster.scan.PausingCursor;
+import io.ringtail.cluster.view.DataView;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.ElementChanges;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ShownElements;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.ToLongFunction;
+
+/**
+ * One collection as a command sees it and changes it, wherever its elements are.
+ *
+ * <p>A command opens it, looks at elements, says what becomes of them, and {@linkplain #commit commits} that as one
+ * event. Reused for every command of a thread; confined to it.
+ */
+public final class OpenCollection {
+    private static final byte[] EMPTY = {};
+    private static final int NEAR_MILLIS = 60_000;
+
+    private final DataView data;
+    private final CollectionView elements;
+    private final KeptHeader kept;
+    private final Record header;
+    private final Record element = new Record();
+    private final Record heldElement = new Record();
+    private final Key elementKey = new Key();
+    private final ShownElements held = new ShownElements();
+    private final ElementChanges changes = new ElementChanges();
+    private final ToLongFunction<byte[]> expiryOf =
+            name -> find(name, 0, name.length) ? endMillis() : FieldCount.ABSENT;
+    private Key key = new Key();
+    private CollectionType type = CollectionType.SET;
+    private boolean isThere;
+    private boolean hasOutside;
+
+    private byte[] valueArray = EMPTY;
+    private int valueOffset;
+    private int valueSize;
+    private long endMillis;
+
+    public OpenCollection(DataView data, CollectionView elements) {
+        this.elements = elements;
+        this.data = data;
+        this.kept = elements.newKeptHeader();
+        this.header = kept.record;
+    }
+
+    /** What there is instead of a collection of the wanted type. */
+    public enum Found {
+        /** There is one, though it may have lost its last element. */
+        COLLECTION,
+        NOTHING,
+        ANOTHER_TYPE
+    }
+
+    /** @param of not to be changed as long as this is used */
+    public Found open(Key of, CollectionType wanted) {
+        key = of;
+        type = wanted;
+        changes.begin(wanted);
+        boolean ignored = kept.read(of);
+        boolean isLive = data.countRead(header);
+        isThere = isLive && header.collectionType() == wanted;
+        hasOutside = isThere && header.hasElementsOutside();
+        if (isThere) {
+            held.of(header, data.nowMillis());
+        }
+        return isThere ? Found.COLLECTION : isLive && !data.isEmptied(of, header) ? Found.ANOTHER_TYPE : Found.NOTHING;
+    }
+
+    /** The header that was read; not to be changed. */
+    public Record header() {
+        return header;
+    }
+
+    /** Whether elements have records of their own: looking at all of them may take long. */
+    public boolean isLarge() {
+        return hasOutside;
+    }
+
+    /** Says which elements will be looked at, so that those with records of their own are read together. */
+    public void expect(Key[] keys, int count) {
+        if (hasOutside && count > 1) {
+            data.expect(keys, count);
+        }
+    }
+
+    /** Finds an element; what it is, {@link #valueArray} and the others tell. */
+    public boolean find(byte[] name, int offset, int size) {
+        if (!isThere) {
+            return false;
+        }
+        boolean isHeld = held.find(name, offset, size);
+        if (hasOutside && isOutside(name, offset, size, isHeld)) {
+            valueArray = element.valueArray();
+            valueOffset = element.valueOffset();
+            valueSize = element.valueSize();
+            endMillis = element.expireAtMillis();
+            return true;
+        }
+        if (isHeld) {
+            showHeld();
+        }
+        return isHeld;
+    }
+
+    private boolean isOutside(byte[] name, int offset, int size, boolean isHeld) {
+        MemberKeys.set(elementKey, key, type.id(), name, offset, size);
+        if (!data.readRecord(elementKey, element) || !header.hasMember(element, data.nowMillis())) {
+            return false;
+        }
+        if (isHeld && heldElement.ofElement(header, type, name, offset, size)) {
+            element.merge(heldElement);
+        }
+        Record ignored = header.withoutVoidCounts(element);
+        return element.isLive(data.nowMillis());
+    }
+
+    private void showHeld() {
+        valueArray = held.valueArray();
+        valueOffset = held.valueOffset();
+        valueSize = held.valueSize();
+        endMillis = held.endMillis();
+    }
+
+    /** Valid until another element is looked at. */
+    public byte[] valueArray() {
+        return valueArray;
+    }
+
+    public int valueOffset() {
+        return valueOffset;
+    }
+
+    public int valueSize() {
+        return valueSize;
+    }
+
+    /** When the element ends, in milliseconds since 1970; 0 is never. */
+    public long endMillis() {
+        return endMillis;
+    }
+
+    /** How many elements there are. May have to count them. */
+    public long size() {
+        if (!isThere) {
+            return 0;
+        }
+        long outside = held.outside();
+        if (outside >= 0) {
+            return outside + held.count();
+        }
+        return held.outsideEndMillis() == 0 ? elements.count(key, header) : tally().count();
+    }
+
+    private FieldCount.Tally tally() {
+        return elements.fields.tally(
+                key,
+                header,
+                count -> forEach(
+                        (name, offset, size, _, _, _) -> count.met(MemberKeys.hash(name, offset, size), endMillis)));
+    }
+
+    /** No element ends before this time; {@link Long#MAX_VALUE} when none ends. May have to count them. */
+    public long nextEndMillis() {
+        if (!isThere) {
+            return Long.MAX_VALUE;
+        }
+        long outsideMillis = held.outsideEndMillis();
+        // The header's time may be that of a field which has got a later one since. That matters only if it is near.
+        if (outsideMillis != 0 && outsideMillis - data.nowMillis() < NEAR_MILLIS) {
+            return tally().nextExpiryMillis();
+        }
+        long heldMillis = held.of(header, data.nowMillis()).nextEndMillis();
+        return outsideMillis == 0 ? heldMillis : Math.min(heldMillis, outsideMillis);
+    }
+
+    /**
+     * Told of elements, one after the other; what is given is valid for the call, and {@link #endMillis} tells when the
+     * element ends.
+     */
+    @FunctionalInterface
+    public interface Visitor {
+        void element(byte[] name, int nameOffset, int nameSize, byte[] value, int valueOffset, int valueSize);
+    }
+
+    /**
+     * Goes over all elements: of a small collection in the order in which they were added, of another in that of their
+     * hashes.
+     */
+    public void forEach(Visitor visitor) {
+        if (!isThere) {
+            return;
+        }
+        if (!hasOutside) {
+            held.of(header, data.nowMillis());
+            while (held.next()) {
+                endMillis = held.endMillis();
+                visitor.element(
+                        held.nameArray(),
+                        held.nameOffset(),
+                        held.nameSize(),
+                        held.valueArray(),
+                        held.valueOffset(),
+                        held.valueSize());
+            }
+            return;
+        }
+        try (PausingCursor cursor = elements.members(key, header, 0)) {
+            while (cursor.next()) {
+                Key at = cursor.key();
+                int offset = MemberKeys.memberOffset(at);
+                Record record = header.withoutVoidCounts(cursor.record());
+                endMillis = record.hasValue() ? record.expireAtMillis() : 0;
+                if (!type.hasValues()) {
+                    visitor.element(at.bytes(), offset, at.size() - offset, EMPTY, 0, 0);
+                } else if (record.hasValue()) {
+                    visitor.element(
+                            at.bytes(),
+                            offset,
+                            at.size() - offset,
+                            record.valueArray(),
+                            record.valueOffset(),
+                            record.valueSize());
+                } else if (find(at.bytes(), offset, at.size() - offset)) {
+                    visitor.element(at.bytes(), offset, at.size() - offset, valueArray, valueOffset, valueSize);
+                }
+            }
+        }
+    }
+
+    /** Scans the elements in the order of their hashes, from one on. */
+    public PausingCursor scan(long fromHash) {
+        return elements.members(key, header, fromHash);
+    }
+
+    /**
+     * Names of some elements, or of all: in the order of their hashes from a random one on.
+     *
+     * @param wanted how many, if there are so many
+     * @param toChange whether the command goes on to change them
+     */
+    public List<byte[]> some(int wanted, boolean toChange) {
+        return isThere
+                ? elements.gather(key, header, ThreadLocalRandom.current().nextLong(), wanted, toChange)
+                : List.of();
+    }
+
+    // ---- changes
+
+    /** Puts an element in place of what {@link #find} has found at its name. Nothing is copied. */
+    public void put(
+            byte[] name, int nameOffset, int nameSize, byte[] value, int offset, int size, long end, boolean wasFound) {
+        changes.put(name, nameOffset, nameSize, value, offset, size, end, wasFound);
+    }
+
+    /** Removes an element that {@link #find} has found. */
+    public void remove(byte[] name, int offset, int size) {
+        changes.remove(name, offset, size);
+    }
+
+    /** Adds to the number at a name. Whether the sum fits has been looked at. */
+    public void add(byte[] name, int offset, int size, long delta, boolean wasFound) {
+        changes.add(name, offset, size, delta, wasFound);
+    }
+
+    /** How many elements were put that were not there. */
+    public int added() {
+        return changes.added();
+    }
+
+    public int removed() {
+        return changes.removed();
+    }
+
+    public boolean hasChanges() {
+        return changes.count() > 0;
+    }
+
+    /**
+     * Makes the changes. A collection that loses its last element is deleted. What it was is not to be looked at any
+     * more.
+     */
+    public void commit() {
+        if (changes.count() == 0) {
+            return;
+        }
+        if (!changes.leavesAny() && leavesNothing()) {
+            data.delete(key, null);
+        } else {
+            kept.forget();
+            boolean begins = begins();
+            FieldCount counted =
+                    hasOutside && !begins ? elements.fields.beginChange(key, header, changes, expiryOf) : null;
+            elements.change(key, header, changes, begins);
+            CountedFields.end(counted, elements.changedHeader());
+        }
+    }
+
+    private boolean leavesNothing() {
+        long outside = held.outside();
+        return outside >= 0
+                && outside + held.count() <= changes.removed()
+                && elements.overlay.source().gathersAll(key);
+    }
+
+    /**
+     * Whether the collection begins with what is put: also when the one that was there has lost all its elements, and
+     * its end is not to be this one's.
+     */
+    private boolean begins() {
+        return !isThere
+                || (header.expireAtMillis() != 0
+                        && !header.isSurelyFilled()
+                        // Who cannot be sure keeps what may be there.
+                        && elements.overlay.source().gathersAll(key)
+                        && data.isEmptied(key, header));
+    }
+}

@@ -1,0 +1,142 @@
+package io.ringtail.cluster.collection;
+
+import io.ringtail.cluster.view.DataView;
+import io.ringtail.cluster.view.Overlay;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.tree.MergeRule;
+import io.ringtail.engine.tree.Tree;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A collection that is stored as a {@link Tree}, as one command sees it and changes it. Each such type has a subclass,
+ * which says what the keys and values of its tree are.
+ *
+ * <p>It shows one {@link CachedTree} at a time. A tree that an earlier command of the exclusive section has changed is
+ * still in memory, and the next command goes on with it. Reused for every command of a thread; confined to it.
+ */
+public abstract class OpenTree {
+    public enum Purpose {
+        READ,
+        CHANGE,
+        /** The collection begins empty, in place of whatever the key holds. */
+        REPLACE
+    }
+
+    private static final int SAMPLED_ENTRIES = 16;
+
+    /** The tree of the key that was opened last. */
+    protected Tree tree;
+
+    private final DataView data;
+    private final CollectionView elements;
+    private final Overlay overlay;
+    private final CollectionType type;
+    private final MergeRule rule;
+
+    /** The trees that this has made. {@link DeferredChanges} bounds how many are not free. */
+    private final List<CachedTree> pool = new ArrayList<>();
+
+    private CachedTree current;
+
+    protected OpenTree(DataView data, CollectionView elements, CollectionType type, MergeRule rule) {
+        this.data = data;
+        this.elements = elements;
+        this.overlay = elements.overlay;
+        this.type = type;
+        this.rule = rule;
+        current = new CachedTree(data, elements, type, rule);
+        current.retain();
+        pool.add(current);
+        tree = current.tree();
+    }
+
+    /** Opens what a key holds. The collection is empty unless one is found. */
+    public final OpenCollection.Found open(Key of, Purpose purpose) {
+        if (purpose != Purpose.READ) {
+            boolean ignored = overlay.commit().mayHoldElements(type);
+            overlay.commit().checkState(of);
+        }
+        if (purpose != Purpose.REPLACE && overlay.deferred(of) instanceof CachedTree dirty && dirty.type() == type) {
+            if (purpose == Purpose.READ) {
+                data.countHit();
+            }
+            show(dirty).resume();
+            return OpenCollection.Found.COLLECTION;
+        }
+        overlay.saveDeferred(of);
+        return show(freeTree(of)).open(of, purpose != Purpose.READ, purpose == Purpose.REPLACE);
+    }
+
+    private CachedTree show(CachedTree next) {
+        current.release();
+        next.retain();
+        current = next;
+        tree = next.tree();
+        return next;
+    }
+
+    /** Prefers the tree that had the key last, which may not have to be read again. */
+    private CachedTree freeTree(Key of) {
+        CachedTree free = null;
+        for (int i = pool.size() - 1; i >= 0; i--) {
+            CachedTree each = pool.get(i);
+            if (each.isFree(each == current ? 1 : 0)) {
+                if (each.key().isSame(of)) {
+                    return each;
+                }
+                free = each;
+            }
+        }
+        if (free == null) {
+            free = new CachedTree(data, elements, type, rule);
+            pool.add(free);
+        }
+        return free;
+    }
+
+    /**
+     * Makes the changes count. A collection that is empty now is deleted. After that only its size may be asked for.
+     * From {@link #open} to here the command must not use the key in another way.
+     */
+    public final void commit() {
+        current.commit(mayBeEmpty());
+    }
+
+    protected boolean mayBeEmpty() {
+        return false;
+    }
+
+    public final CollectionType type() {
+        return type;
+    }
+
+    /** How many elements it has. */
+    public abstract long size();
+
+    /** Whether the key held anything when it was opened. */
+    public final boolean replacesAnything() {
+        return current.replacesAnything();
+    }
+
+    /** Whether it is more than its header. */
+    public final boolean isLarge() {
+        return tree.hasPages();
+    }
+
+    /** About how many bytes it takes before compression, judged by a few entries. */
+    public final long estimateBytes() {
+        long samples = Math.min(tree.count(), SAMPLED_ENTRIES);
+        long bytes = 0;
+        for (long i = 0; i < samples; i++) {
+            bytes += tree.seek(i * tree.count() / samples).entrySize();
+        }
+        return current.key().size() + Math.max(current.headerSize(), samples == 0 ? 0 : bytes / samples * tree.count());
+    }
+
+    /** Fills this empty collection with all of another one of its type. */
+    public final void copy(OpenTree other) {
+        tree.copy(other.tree);
+    }
+}

@@ -1,0 +1,151 @@
+package io.ringtail.cluster.collection;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import io.ringtail.cluster.view.FreedPages;
+import io.ringtail.cluster.view.Overlay;
+import io.ringtail.cluster.view.RecordSink;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.tree.Page;
+import io.ringtail.engine.tree.PageId;
+import io.ringtail.engine.tree.PageStore;
+import io.ringtail.engine.tree.TreeShape;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the pages of an {@link OpenTree} as members of its collection, each named by its id.
+ *
+ * <p>A page never changes, so it is taken from the node's cache if it is there, and else from a {@link PageSource}.
+ *
+ * <p>Confined to its thread.
+ */
+final class PageRecords implements PageStore {
+    /** What a command reads of one tree before it leaves the event loop. */
+    private static final int LOOP_BYTES_MAX = 1 << 20;
+
+    private static final int KEPT_BYTES_MAX = 64 << 10;
+
+    private final PageSource source;
+    private final Overlay overlay;
+    private final Cache<PageId, Page> cache;
+    private final int type;
+    private final long actor;
+    private final Key key;
+    private final Record header;
+    private final Key pageKey = new Key();
+    private final ArrayList<PageId> freed = new ArrayList<>();
+    private Record record = new Record();
+    private RecordSink sink;
+    private long readBytes;
+
+    /** @param key and {@code header} are those of the collection that is open */
+    PageRecords(CollectionView elements, CollectionType type, Key key, Record header) {
+        this.source = elements.pages;
+        this.overlay = elements.overlay;
+        this.sink = overlay;
+        this.cache = elements.node.pages;
+        this.type = type.id();
+        this.actor = elements.node.store.actor();
+        this.key = key;
+        this.header = header;
+    }
+
+    void begin() {
+        readBytes = 0;
+    }
+
+    private Key keyOf(PageId id) {
+        return MemberKeys.set(pageKey, key, type, id.bytes(), 0, PageId.SIZE);
+    }
+
+    // ---- reading
+
+    @Override
+    public @Nullable Page page(PageId id) {
+        Page page = cache.getIfPresent(id);
+        if (page == null && read(id)) {
+            page = Page.decode(record.valueArray(), record.valueOffset(), record.valueSize());
+            cache.put(id, page);
+        }
+        count(TreeShape.USUAL.pageBytes());
+        return page;
+    }
+
+    @Override
+    public byte @Nullable [] value(PageId id) {
+        byte[] value = read(id) ? record.value() : null;
+        int size = record.valueSize();
+        record = size > KEPT_BYTES_MAX ? new Record() : record;
+        count(size);
+        return value;
+    }
+
+    private void count(int bytes) {
+        if (readBytes > LOOP_BYTES_MAX) {
+            source.readsMuch();
+        }
+        readBytes += bytes;
+    }
+
+    private boolean read(PageId id) {
+        source.read(key, keyOf(id), record);
+        return record.isLive(0);
+    }
+
+    @Override
+    public void expect(List<PageId> ids) {
+        if (source.fetchesTogether()) {
+            for (PageId id : ids) {
+                boolean ignored = cache.getIfPresent(id) != null || overlay.expect(keyOf(id));
+            }
+        }
+    }
+
+    @Override
+    public RuntimeException missing() {
+        return source.missing();
+    }
+
+    @Override
+    public boolean isVoid(long hlc, long byActor) {
+        return header.causal().voidsChange(hlc, byActor, overlay.section().nowMillis())
+                || Long.compareUnsigned(hlc, source.floor(key.database())) <= 0;
+    }
+
+    // ---- writing
+
+    void beginSave(RecordSink to) {
+        sink = to;
+        freed.clear();
+    }
+
+    @Override
+    public void write(PageId id, byte[] bytes, int size, @Nullable Page page) {
+        sink.write(keyOf(id), record.clear().addSibling(id.hlc(), actor, null, bytes, 0, size, 0), true);
+        record = size > KEPT_BYTES_MAX ? new Record() : record;
+        if (page != null) {
+            cache.put(id, page);
+        }
+    }
+
+    @Override
+    public void free(PageId id) {
+        freed.add(id);
+    }
+
+    /** Writes the tombstones of what was freed. The new root has been written. */
+    void endSave(long hlc) {
+        if (freed.isEmpty()) {
+            return;
+        }
+        Key collection = new Key().setEncoded(key.bytes(), 0, key.size());
+        sink.bury(new FreedPages(collection, type, List.copyOf(freed), hlc, actor));
+        cache.invalidateAll(freed);
+        freed.clear();
+        freed.trimToSize();
+    }
+}

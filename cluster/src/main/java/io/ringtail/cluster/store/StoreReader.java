@@ -1,0 +1,57 @@
+package io.ringtail.cluster.store;
+
+import io.ringtail.cluster.scan.MemberCursor;
+import io.ringtail.cluster.view.CriticalSection;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.sstable.Lookup;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Reads records of this node's own store. Confined to its thread. */
+public final class StoreReader {
+    private final StoreSession data;
+    private final CriticalSection section;
+
+    public StoreReader(StoreSession data, CriticalSection section) {
+        this.data = data;
+        this.section = section;
+    }
+
+    void read(Key key, Record into, ValuePart part) {
+        if (!tryRead(key, into, part, section.mayWait())) {
+            throw Restart.Reason.WORKER.restart();
+        }
+    }
+
+    /** Returns false when it would have to wait for the disk, and may not. */
+    public boolean tryRead(Key key, Record into, ValuePart part, boolean mayWait) {
+        try {
+            Lookup lookup = data.get(key, into, part, mayWait);
+            if (lookup == Lookup.MISSING) {
+                into.clear();
+            }
+            return lookup != Lookup.COLD;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A scan over what the store holds of a collection, from a hash on. */
+    MemberCursor members(Key key, Record header, long fromHash) {
+        byte[] behind = MemberKeys.before(key, header.causal().type(), fromHash);
+        long voidThrough = header.causal().membersVoidThrough();
+        RecordCursor records = data.scanDatabase(key.database(), behind, key.token(), key.token(), voidThrough);
+        return new MemberCursor(records, key, header, fromHash, section.nowMillis());
+    }
+
+    /** A scan over all records of a database behind an internal key, between two tokens. */
+    RecordCursor records(int database, byte[] behind, long fromToken, long throughToken) {
+        return data.scanDatabase(database, behind, fromToken, throughToken, 0);
+    }
+}

@@ -1,0 +1,86 @@
+package io.ringtail.cluster.view;
+
+import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the changes of a command go: into this node's store, or to all replicas.
+ *
+ * <p>The checks are made while a change is staged, and may throw an error or a {@link Restart}. The writes follow in
+ * the same exclusive section, and never restart the command. Confined to its thread.
+ */
+public interface Commit extends ChangeSink {
+    /** Throws unless the key can be written now. Null stands for all keys of a database. */
+    void check(@Nullable Key key);
+
+    /** Throws unless this node may now make the next state of a collection or of a key with siblings. */
+    default void checkState(Key key) {
+        check(key);
+    }
+
+    /**
+     * What this node holds of a key, where that may be more than the source shows; null elsewhere. A new state claims
+     * to know all earlier writes of this node, so none of them may be missing from it. Valid until the next call.
+     */
+    default @Nullable Record heldBeside(Key key) {
+        return null;
+    }
+
+    /** Whether all nodes can read a header that holds elements. Throws when they cannot read the type at all. */
+    default boolean mayHoldElements(CollectionType type) {
+        // A single node stores sets and hashes at any version.
+        int least = ProtocolVersion.leastFor(type);
+        if (least > ProtocolVersion.ELEMENTS && ProtocolVersion.NEWEST < least) {
+            throw new QuorumException("ERR a " + type.title() + " cannot be written: this node is held to version "
+                    + ProtocolVersion.NEWEST + " of the node protocol");
+        }
+        return ProtocolVersion.NEWEST >= ProtocolVersion.ELEMENTS;
+    }
+
+    /** Whether all replicas hold the same record of a key. False as well when one of them does not tell. */
+    default boolean allAgree(Key key) {
+        return true;
+    }
+
+    /**
+     * Sees to it that {@link #patch} will not take long.
+     *
+     * @param read the value as the command sees it, possibly without its bytes; empty when there is none
+     * @param end of the changed bytes, exclusive
+     * @return false when the whole value has to be written instead
+     */
+    boolean preparePatch(Key key, Record read, int start, int end);
+
+    /** Has a large value copied for another key outside of the section; whether {@link #writeCopy} finds the copy. */
+    default boolean prepareCopy(Key from, Record read, Key to) {
+        return false;
+    }
+
+    /** Gives the copy its version. False, and nothing done, when it has to be written as any other value. */
+    default boolean writeCopy(Key to, Record header) {
+        return false;
+    }
+
+    /**
+     * Whether the changes of the running command will take effect all at once, so that their order and the states
+     * between them do not matter.
+     */
+    default boolean isAtomic() {
+        return true;
+    }
+
+    /** Whether so many changes of so many bytes may stay staged. If not, they are committed early. */
+    boolean hasRoom(int count, long bytes);
+
+    /** Has {@code writes} run, among which are pages of a tree or their tombstones. */
+    default void withPages(Runnable writes) {
+        writes.run();
+    }
+
+    /** Hands the turn to the log. Returns the position that must be durable before its replies are sent, or 0. */
+    long endTurn();
+}

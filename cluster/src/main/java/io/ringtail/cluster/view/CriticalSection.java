@@ -1,0 +1,138 @@
+package io.ringtail.cluster.view;
+
+import io.ringtail.cluster.clock.WallClock;
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.record.Key;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One thread's hold on the {@link WriteLock}, which is its exclusive section, and what the command that it runs may
+ * wait for. Confined to that thread.
+ *
+ * <p>A command that would hold the section for long lets go of it. Its worker does the long part outside, and the
+ * command starts again. Another client may change the key in between, and the work was in vain. After
+ * {@value #REPEATED_MAX} such repetitions the command does the work within the section, and so does a pinned one.
+ */
+public final class CriticalSection {
+    /** How often one command lets go in vain. */
+    public static final int REPEATED_MAX = 8;
+
+    private final boolean mayBlock;
+    private final WriteLock lock;
+    private final WallClock clock;
+    private final Set<ByteBuffer> keysWorkedFor = new HashSet<>();
+    private boolean isHeld;
+    private boolean isPinned;
+    private long nowMillis;
+    private long frozenMillis;
+    private int timesRepeated;
+    private @Nullable Runnable work;
+
+    public CriticalSection(WriteLock lock, WallClock clock, boolean mayBlock) {
+        this.lock = lock;
+        this.clock = clock;
+        this.mayBlock = mayBlock;
+    }
+
+    /** Whether the thread is a worker. */
+    public boolean mayBlock() {
+        return mayBlock;
+    }
+
+    public long nowMillis() {
+        if (nowMillis == 0) {
+            nowMillis = clock.millis();
+        }
+        return nowMillis;
+    }
+
+    /** Stops the clock at a time; 0 lets it go. */
+    void freeze(long millis) {
+        frozenMillis = millis;
+        nowMillis = millis;
+    }
+
+    public void endTurn() {
+        nowMillis = 0;
+    }
+
+    public void enter() {
+        lock.enter();
+        isHeld = true;
+        if (mayBlock) {
+            // What was read ahead may have taken long.
+            nowMillis = frozenMillis;
+        }
+    }
+
+    /** Returns whether the command has ended, and has not just let go for long work. */
+    public boolean exit() {
+        isHeld = false;
+        isPinned = false;
+        lock.exit();
+        if (work == null && !keysWorkedFor.isEmpty()) {
+            timesRepeated = 0;
+            keysWorkedFor.clear();
+        }
+        return work == null;
+    }
+
+    public boolean isHeld() {
+        return isHeld;
+    }
+
+    /** Some changes of the command are in the store: it cannot start again, and waits for whatever it needs. */
+    void pin() {
+        isPinned = true;
+    }
+
+    public void unpin() {
+        isPinned = false;
+    }
+
+    public boolean mayWait() {
+        return mayBlock || isPinned;
+    }
+
+    /** Sends the command to a worker, unless it may wait here. */
+    public void checkMayWait() {
+        if (!mayWait()) {
+            throw Restart.Reason.WORKER.restart();
+        }
+    }
+
+    /** Has long work done outside of the section. Returns within the section only if the caller has to do it there. */
+    public void doOutside(Key key, Consumer<Key> longWork) {
+        checkMayWait();
+        if (isPinned || timesRepeated >= REPEATED_MAX) {
+            return;
+        }
+        Key kept = new Key().setEncoded(key.bytes(), 0, key.size());
+        work = () -> longWork.accept(kept);
+        if (!keysWorkedFor.add(ByteBuffer.wrap(kept.bytes(), 0, kept.size()))) {
+            timesRepeated++;
+        }
+        if (isHeld) {
+            throw Restart.Reason.LONG_WORK.restart();
+        }
+        workAhead();
+    }
+
+    public void workAhead() {
+        Runnable outside = work;
+        work = null;
+        try {
+            if (outside != null) {
+                outside.run();
+            }
+        } catch (QuorumException | UncheckedIOException | OutOfMemoryError e) {
+            // The command meets it, too, and is answered so.
+            timesRepeated = REPEATED_MAX;
+        }
+    }
+}

@@ -1,0 +1,423 @@
+package io.ringtail.cluster.view;
+
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.ValuePatch;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records that one command sees: its own {@link Changes} over a {@link Source}. Confined to its thread.
+ *
+ * <p>A node alone may commit before the command ends, because the exclusive section hides that from other clients, and
+ * the log takes all of it in one frame. The command is {@linkplain CriticalSection#pin pinned} from then on.
+ *
+ * <p>Above the staged changes lie the {@link DeferredChanges}. A cluster saves them before it commits. On a node alone
+ * a commit only puts them out of the reach of a rollback, and they are saved when the exclusive section ends.
+ */
+public final class Overlay implements RecordSink {
+    private static final long GUARDED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+    private final Changes own = new Changes();
+    private final DeferredChanges deferred = new DeferredChanges();
+
+    /** Stages records without a check that could fail. */
+    private final RecordSink staging = new RecordSink() {
+        @Override
+        public void write(Key key, Record record, boolean isWhole) {
+            changes.add(key, record, isWhole, commit.isAtomic());
+        }
+
+        @Override
+        public void bury(FreedPages pages) {
+            changes.addFreed(pages, commit.isAtomic());
+        }
+    };
+
+    private final CriticalSection section;
+
+    /** This thread's own, or those of a suspension. */
+    private Changes changes = own;
+
+    private @Nullable KeyGuard guard;
+    private @Nullable Suspension suspension;
+    private @Nullable Submitter submitter;
+    private Source source;
+    private Commit commit;
+    private boolean isAlone = true;
+    private boolean commitsAtOnce;
+    private boolean holdsChanges;
+    private boolean hasCommitted;
+
+    /** Commits the only change of a command without staging it. */
+    public interface Submitter {
+        /** False, and nothing done, if the change has to be staged. */
+        boolean trySubmit(Key key, Record register);
+    }
+
+    public Overlay(CriticalSection section, Source source, Commit commit) {
+        this.section = section;
+        this.source = source;
+        this.commit = commit;
+    }
+
+    public void use(Source from, Commit to, boolean alone) {
+        if (isAlone) {
+            // What was committed while the node was alone belongs into its store.
+            saveDeferred();
+        }
+        source = from;
+        commit = to;
+        isAlone = alone;
+    }
+
+    public CriticalSection section() {
+        return section;
+    }
+
+    public Changes changes() {
+        return changes;
+    }
+
+    public Source source() {
+        return source;
+    }
+
+    public Commit commit() {
+        return commit;
+    }
+
+    public boolean isAlone() {
+        return isAlone;
+    }
+
+    public boolean hasCommitted() {
+        return hasCommitted;
+    }
+
+    /** The staged changes have been committed past {@link #commitChanges}. */
+    public void noteCommitted() {
+        hasCommitted = true;
+    }
+
+    /**
+     * Lets a command write.
+     *
+     * @param readsFirst whether it neither fails nor needs anything new after its first change
+     * @param direct null unless it is a command of a cluster that is no part of a transaction or a script
+     */
+    public void admit(boolean readsFirst, @Nullable Submitter direct) {
+        commitsAtOnce = readsFirst && mayCommitEarly();
+        submitter = direct;
+    }
+
+    public boolean isGuarded() {
+        return guard != null;
+    }
+
+    /** Has a guard asked about each key until the attempt ends. */
+    public void guard(KeyGuard by) {
+        guard = by;
+    }
+
+    /** Throws if the command is suspended and has been ended. */
+    void checkAlive() {
+        if (suspension != null) {
+            suspension.checkAlive();
+        }
+    }
+
+    public boolean commitsAtOnce() {
+        return commitsAtOnce;
+    }
+
+    public boolean mayCommitEarly() {
+        return isAlone && !staysStaged();
+    }
+
+    /** Keeps a worker from committing early while the changes fit into memory, unless it has done so already. */
+    public void holdsChanges(boolean holds) {
+        holdsChanges = holds && !hasCommitted;
+    }
+
+    /** Whether {@link #commitEarly} does nothing, so that readers have to look at the staged changes. */
+    boolean staysStaged() {
+        return guard != null || holdsChanges;
+    }
+
+    public void attach(Suspension of) {
+        saveDeferred();
+        keep(Savepoint.JOB);
+        suspension = of;
+        changes = of.changes;
+        section.freeze(of.nowMillis);
+    }
+
+    /** Leaves a suspension with the changes of the commands that have ended well. */
+    public void detach() {
+        if (guard == null) {
+            return;
+        }
+        guard = null;
+        if (suspension != null) {
+            changes.rollBack(Savepoint.COMMAND);
+            changes = own;
+            suspension = null;
+            section.freeze(0);
+        }
+    }
+
+    public void guardRead(Key key) {
+        if (guard != null) {
+            guard.reads(key);
+        }
+    }
+
+    private void guardWrite(@Nullable Key key) {
+        if (guard != null) {
+            guard.writes(key);
+        }
+    }
+
+    public boolean isUnchanged() {
+        return !hasCommitted && !hasChanges();
+    }
+
+    /** Whether a commit would change anything. */
+    public boolean hasChanges() {
+        return changes.count() > 0 || deferred.hasUncommitted();
+    }
+
+    public void eachChangedKey(Consumer<Key> consumer) {
+        changes.eachKey(consumer);
+        deferred.eachUncommittedKey(consumer);
+    }
+
+    /** About what the changes will take in a message. */
+    public long encodedBytes() {
+        return changes.encodedBytes() + deferred.bytes();
+    }
+
+    public void read(Key key, Record into, ValuePart part) {
+        guardRead(key);
+        saveDeferred(key);
+        if (changes.count() == 0) {
+            source.read(key, into, part);
+        } else {
+            changes.read(key, into, part, source);
+        }
+    }
+
+    /** See {@link Source#expect}. */
+    public boolean expect(Key key) {
+        guardRead(key);
+        return changes.touch(key) || deferred.of(key) != null || source.expect(key);
+    }
+
+    @Override
+    public void write(Key key, Record record, boolean isWhole) {
+        guardWrite(key);
+        saveDeferred(key);
+        if (commitsAtOnce) {
+            pin();
+            commit.write(key, record, isWhole);
+        } else {
+            staging.write(key, record, isWhole);
+            checkRoom();
+        }
+    }
+
+    /** {@link #write} as a command's last use of the data. Its only change need not be staged. */
+    void writeLast(Key key, Record register) {
+        if (submitter != null && !hasChanges() && submitter.trySubmit(key, register)) {
+            hasCommitted = true;
+        } else {
+            write(key, register, false);
+        }
+    }
+
+    @Override
+    public void bury(FreedPages pages) {
+        if (commitsAtOnce) {
+            commit.bury(pages);
+        } else {
+            staging.bury(pages);
+            checkRoom();
+        }
+    }
+
+    void patch(Key key, ValuePatch patch, int sizeAfter) {
+        guardWrite(key);
+        saveDeferred(key);
+        if (commitsAtOnce) {
+            pin();
+            commit.patch(key, patch);
+        } else {
+            changes.addPatch(key, patch, sizeAfter);
+            checkRoom();
+        }
+    }
+
+    void clear(int database, long hlc) {
+        guardWrite(null);
+        saveDeferred();
+        changes.addClear(database, hlc);
+        checkRoom();
+    }
+
+    // ---- deferred changes
+
+    /** The dirty change of a key that the command is about to use. */
+    public @Nullable DeferredChange deferred(Key key) {
+        DeferredChange dirty = deferred.of(key);
+        if (dirty != null) {
+            guardRead(key);
+        }
+        return dirty;
+    }
+
+    public boolean hasDeferred() {
+        return deferred.first() != null;
+    }
+
+    /**
+     * Makes the present state of a change count. It is saved at once if the order of records matters, or if the
+     * command may go on at another thread.
+     *
+     * @param isSmall whether its records may be staged later without a look at the memory
+     */
+    public void defer(DeferredChange change, boolean isSmall) {
+        guardWrite(change.key());
+        DeferredChange evicted = deferred.mark(change);
+        if (evicted != null) {
+            save(evicted);
+        }
+        if (!isSmall || suspension != null || !commit.isAtomic()) {
+            change.save(this, false);
+        } else if (changes.count() > 0) {
+            checkRoom();
+        }
+    }
+
+    public void saveDeferred(Key key) {
+        DeferredChange dirty = deferred.isEmpty() ? null : deferred.of(key);
+        if (dirty != null) {
+            save(dirty);
+        }
+    }
+
+    public void saveDeferred() {
+        for (DeferredChange dirty = deferred.first(); dirty != null; dirty = deferred.first()) {
+            save(dirty);
+        }
+    }
+
+    private void save(DeferredChange change) {
+        if (commitsAtOnce && !change.isCommitted()) {
+            pin();
+        }
+        boolean isCommitted = change.isCommitted();
+        change.save(isCommitted ? commit : staging, isCommitted);
+    }
+
+    /** Comes before a scan of the source: see {@link #commitEarly}. */
+    void showAll() {
+        saveDeferred();
+        commitEarly();
+    }
+
+    // ---- savepoints and commits
+
+    public void keep(Savepoint savepoint) {
+        changes.keep(savepoint);
+        deferred.keep(savepoint);
+    }
+
+    public void rollBack(Savepoint savepoint) {
+        changes.rollBack(savepoint);
+        deferred.rollBack(savepoint);
+    }
+
+    private void checkRoom() {
+        if (guard != null && changes.bytes(true) > GUARDED_BYTES_MAX) {
+            throw new QuorumException("OOM the changes of a script, of a command beside a long script, or of SWAPDB"
+                    + " may take " + GUARDED_BYTES_MAX + " bytes (see memory-limit)");
+        }
+        if (holdsChanges && changes.bytes(false) > GUARDED_BYTES_MAX) {
+            holdsChanges = false;
+        }
+        if (commitsAtOnce || !commit.hasRoom(changes.count(), changes.bytes(false))) {
+            commitEarly();
+        }
+    }
+
+    /**
+     * Has the source show the staged changes, unless they {@linkplain #staysStaged stay staged}. Only a worker does
+     * that: a pinned command may wait for the disk.
+     */
+    public void commitEarly() {
+        if (changes.count() > 0 && !staysStaged()) {
+            section.checkMayWait();
+            pin();
+            changes.commit(commit);
+        }
+    }
+
+    /** Some changes of the command go to the store now, so none of its deferred changes can be taken back either. */
+    void pin() {
+        hasCommitted = true;
+        deferred.keep(Savepoint.COMMIT);
+        section.pin();
+    }
+
+    /** Stages all that a cluster is to commit, and drops what is superseded. */
+    public void prepareCommit() {
+        for (DeferredChange dirty = deferred.first(); dirty != null; dirty = deferred.first()) {
+            dirty.save(staging, true);
+        }
+        keep(Savepoint.JOB);
+    }
+
+    public void commitChanges() {
+        if (!deferred.isEmpty()) {
+            hasCommitted |= deferred.hasUncommitted();
+            deferred.keep(Savepoint.COMMIT);
+        }
+        if (changes.count() > 0) {
+            hasCommitted = true;
+            if (changes.hasPages() && !isAlone) {
+                commit.withPages(() -> changes.commit(commit));
+            } else {
+                changes.commit(commit);
+            }
+        }
+    }
+
+    /** The attempt has ended; whether it has committed anything. */
+    public boolean end() {
+        boolean committed = hasCommitted;
+        detach();
+        hasCommitted = false;
+        commitsAtOnce = false;
+        holdsChanges = false;
+        submitter = null;
+        changes.clear();
+        deferred.rollBack(Savepoint.COMMIT);
+        return committed;
+    }
+
+    /** Follows {@link #end} when the exclusive section ends. Returns whether it has written anything. */
+    public boolean flush() {
+        if (deferred.isEmpty()) {
+            return false;
+        }
+        try {
+            saveDeferred();
+        } finally {
+            deferred.clear();
+        }
+        return true;
+    }
+}

@@ -1,0 +1,52 @@
+package io.ringtail.cluster.view;
+
+/**
+ * Ends an attempt at a command that cannot go on here and now. The staged changes and the reply are dropped, and the
+ * command starts again when its reason is dealt with. Handlers neither throw nor catch it.
+ *
+ * <p>Immutable: there is one instance for each reason, without a stack trace.
+ */
+public final class Restart extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    public enum Reason {
+        /** The command would wait for the disk or take long, and this thread is an event loop. */
+        WORKER,
+        /** It would hold the exclusive section for long: its worker does the long part outside. */
+        LONG_WORK,
+        /** It needs something that has to be fetched from other nodes. */
+        FETCH,
+        /** It changes a collection or siblings, which only a replica may do, under the lock of the slot. */
+        LOCK,
+        /** It has the lock of one slot and would need that of another. */
+        PARTS,
+        /** Somebody hears its messages: it needs locks, or its client's earlier writes have to end first. */
+        ORDER,
+        /** The ring is changing, or what it has read has changed: a moment later will do. */
+        LATER,
+        /** It waits for something that will call it back. */
+        CALLBACK,
+        /** A long script has a key or a thread that it needs. It is tried again until the script has ended. */
+        BUSY,
+        /** Another thread is to go on with it. Its locks and its {@link Suspension} stay. */
+        SUSPENDED;
+
+        @SuppressWarnings("ImmutableEnumChecker") // it has no stack trace, cause or suppressed exceptions
+        private final Restart restart = new Restart(this);
+
+        public Restart restart() {
+            return restart;
+        }
+    }
+
+    private final Reason reason;
+
+    private Restart(Reason reason) {
+        super(reason.name(), null, false, false);
+        this.reason = reason;
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+}

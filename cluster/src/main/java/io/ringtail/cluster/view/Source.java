@@ -1,0 +1,68 @@
+package io.ringtail.cluster.view;
+
+import io.ringtail.cluster.scan.KeyFilter;
+import io.ringtail.cluster.scan.PausingCursor;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.ValuePart;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Where a {@link DataView} reads what its command has not changed: this node's store, records fetched from
+ * replicas, or replicas that a worker waits for.
+ *
+ * <p>Every method may throw {@link Restart}. Confined to its thread.
+ */
+public interface Source {
+    /** Reads at least a part of a record, visible or not. {@code into} is empty when there is none. */
+    void read(Key key, Record into, ValuePart part);
+
+    /**
+     * Announces a read, so that several records are fetched together.
+     *
+     * @return false when the record has to be fetched first
+     */
+    default boolean expect(Key key) {
+        return true;
+    }
+
+    /** Scans elements from a hash on, which is unsigned. Only where elements have records of their own. */
+    PausingCursor members(Key key, Record header, long fromHash);
+
+    /** The names of as many elements as wanted, from a hash on and then from the first. Likewise. */
+    List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange);
+
+    default long countMembers(Key key, Record header) {
+        return members(key, header, 0).countRest();
+    }
+
+    /** Whether {@link #gather} finds every acknowledged element. Not at levels whose reads may miss writes. */
+    default boolean gathersAll(Key key) {
+        return true;
+    }
+
+    /** See {@link DataView#scan}. */
+    PausingCursor scan(int database, long fromToken, long throughToken);
+
+    default long countKeys(int database) {
+        return scan(database, 0, -1).countRest();
+    }
+
+    default void eachKey(int database, KeyFilter filter, Consumer<Key> taker) {
+        eachKey(scan(database, 0, -1), filter, taker);
+    }
+
+    /** Closes the cursor. */
+    static void eachKey(RecordCursor cursor, KeyFilter filter, Consumer<Key> taker) {
+        try (cursor) {
+            while (cursor.next()) {
+                Key key = cursor.key();
+                if (filter.takes(key.bytes(), key.userKeyOffset(), key.userKeySize())) {
+                    taker.accept(key);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.ringtail.cluster.view;
+
+import io.ringtail.engine.record.Key;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command that keeps its staged changes while it lets go of the exclusive section: a long script, or a transaction
+ * with one. Its clock stands still. On a node alone it has {@link Claims} on its keys, in a cluster their slots' locks.
+ *
+ * <p>It belongs to one thread at a time: the client's, or, from {@link #leave} to {@link #comeBack}, that of its
+ * script. The client's thread may {@link #end} it at any time.
+ *
+ * <p>No command waits while it has claims. One that meets another's claim starts again, and then claims at once all
+ * that it has touched. So there is no deadlock, and each start gets further.
+ */
+public final class Suspension implements KeyGuard, Claims.Owner {
+    /** A command that touches more keys claims all keys instead, so that its claims take bounded memory. */
+    private static final long TOKENS_MAX = Runtime.getRuntime().maxMemory() / 2048;
+
+    final Changes changes = new Changes();
+    final long nowMillis;
+
+    private final Claims claims;
+    private final Set<Long> tokens;
+    private final Map<Class<?>, Object> parts = new HashMap<>();
+    private final boolean isDistributed;
+    private @Nullable Runnable errand;
+    private Runnable wake = () -> {};
+    private Runnable whenEnded = () -> {};
+    private volatile boolean isAway;
+    private volatile boolean isInterrupted;
+
+    /** In the exclusive section. */
+    public Suspension(Claims claims, Set<Long> touched, long nowMillis, boolean isDistributed) {
+        this.claims = claims;
+        this.tokens = touched;
+        this.nowMillis = nowMillis;
+        this.isDistributed = isDistributed;
+        if (!isDistributed) {
+            claims.add(this, touched);
+        }
+    }
+
+    public boolean isDistributed() {
+        return isDistributed;
+    }
+
+    /** What the path keeps from one step to the next: one object of each class. */
+    public <T> T part(Class<T> type, Supplier<T> first) {
+        Object part = parts.get(type);
+        if (part == null) {
+            part = first.get();
+            parts.put(type, part);
+        }
+        return type.cast(part);
+    }
+
+    public void drop(Class<?> part) {
+        parts.remove(part);
+    }
+
+    /** Says what starts the other thread. Returns what ends this thread's step. */
+    public Restart suspend(Runnable start) {
+        errand = start;
+        isAway = true;
+        return Restart.Reason.SUSPENDED.restart();
+    }
+
+    public boolean isAway() {
+        return isAway;
+    }
+
+    /** The client's thread has let go of everything. {@code resume} is called when it is to go on. */
+    public void leave(Runnable resume) {
+        Runnable start = errand;
+        if (start != null) {
+            errand = null;
+            wake = resume;
+            start.run();
+        }
+    }
+
+    public void comeBack() {
+        isAway = false;
+        wake.run();
+    }
+
+    public void whenEnded(Runnable listener) {
+        whenEnded = listener;
+    }
+
+    /** Ends a scan over the keys, and refuses further claims. From any thread. */
+    public void interrupt() {
+        isInterrupted = true;
+    }
+
+    @Override
+    public void checkAlive() {
+        if (isInterrupted) {
+            throw Restart.Reason.BUSY.restart();
+        }
+    }
+
+    public void end() {
+        interrupt();
+        claims.remove(this);
+        whenEnded.run();
+    }
+
+    @Override
+    public void reads(Key key) {
+        writes(key);
+    }
+
+    @Override
+    public void writes(@Nullable Key key) {
+        if (isDistributed || tokens.contains(Claims.ALL_KEYS)) {
+            return;
+        }
+        long token = key == null || tokens.size() >= TOKENS_MAX ? Claims.ALL_KEYS : key.token();
+        if (tokens.add(token)) {
+            claims.add(this, List.of(token));
+        }
+    }
+}
