@@ -4,6 +4,7 @@ import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.engine.commitlog.SyncPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /**
@@ -18,12 +19,14 @@ final class Deployment {
 
     private final RandomGenerator random;
     private final SyncPolicy syncPolicy;
+    private final List<Integer> firstVersions;
     private final List<Integer> versions;
 
     /** @param versions of the first machines, by index; further machines get the newest */
     Deployment(RandomGenerator random, SyncPolicy syncPolicy, List<Integer> versions) {
         this.random = random;
         this.syncPolicy = syncPolicy;
+        this.firstVersions = List.copyOf(versions);
         this.versions = new ArrayList<>(versions);
     }
 
@@ -56,5 +59,11 @@ final class Deployment {
         if (machine < versions.size()) {
             versions.set(machine, ProtocolVersion.NEWEST);
         }
+    }
+
+    @Override
+    public String toString() {
+        String mixed = versions.isEmpty() ? "" : ", protocol versions " + firstVersions + ", in the end " + versions;
+        return "appendfsync " + syncPolicy.name().toLowerCase(Locale.ROOT) + mixed;
     }
 }

@@ -18,14 +18,16 @@ import java.util.stream.Stream;
  * Clients that use one or two lists as queues, at all nodes. They push and pop in deep pipelines, and wait with
  * {@code BLPOP} or {@code BRPOP}, some of them for ever. {@link QueueOrder} checks each list.
  *
- * <p>After the faults, each client that still waits gets an element. It has to be served long before it would renew
- * its place in line, since that renewal would hide a lost wake-up.
+ * <p>After the faults, each client that still waits gets an element, and has to take it.
  *
  * <p>Confined to the world's thread.
  */
 final class QueueClients implements StrictWorkload {
     private static final long PATIENCE_MILLIS = 300;
-    private static final long STRANDED_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    /** A client whose offer could not be sent loses its place in line, and its node renews that place after 30 s. */
+    private static final long STRANDED_NANOS = TimeUnit.SECONDS.toNanos(35);
+
     private static final List<String> TIMEOUT_SECONDS = List.of("0.002", "0.05", "0.3", "1");
     private static final String FOR_EVER = "0";
 

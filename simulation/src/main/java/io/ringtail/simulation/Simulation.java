@@ -73,6 +73,7 @@ public final class Simulation {
 
     private final SimulationOptions options;
     private final SyncPolicy syncPolicy;
+    private final Deployment deployment;
     private final SimulatedWorld world;
     private final SimulatedCluster cluster;
     private final History history = new History();
@@ -104,7 +105,7 @@ public final class Simulation {
         this.skewMaxMillis = clocksAgree ? 0 : 1 + random.nextLong(SKEW_MAX_MILLIS);
         this.workload = new Workload(random, nodes, datacenters(seed), (seed & 16) == 0, seed % 5 < 2);
         this.hasDatacenters = datacenters(seed) != Workload.Datacenters.NONE;
-        Deployment deployment = Deployment.draw(new SplittableRandom(seed), nodes, syncPolicy);
+        this.deployment = Deployment.draw(new SplittableRandom(seed), nodes, syncPolicy);
         this.cluster = new SimulatedCluster(world, factory, options, workload.keyspaces(), workload.leastMembers(),
                 1 + random.nextInt(2), mending(seed), deployment);
     }
@@ -223,7 +224,8 @@ public final class Simulation {
         }
         int operations = history.operations().size() + strictCommands;
         return new SimulationResult(
-                world.seed(), nodes, operations, history, faults, violations, world.eventsRun(), world.traceHash());
+                world.seed(), nodes, operations, history, deployment.toString(), faults, violations,
+                world.eventsRun(), world.traceHash());
     }
 
     private static Violation thrown(Throwable e) {

@@ -10,12 +10,13 @@ import java.util.Set;
 /**
  * How a run went. Immutable, its history aside, which nobody writes any more.
  *
+ * @param deployment how the nodes were set up
  * @param traceHash equal for equal runs
  */
 public record SimulationResult(
         long seed,
         int nodes, int operations, History history,
-
+        String deployment,
         List<Fault> faults,
         List<Violation> violations,
         long events,
@@ -37,6 +38,7 @@ public record SimulationResult(
         text.append(operations).append(" operations, ").append(faults.size()).append(" faults: ");
         text.append(violations.size()).append(violations.size() == 1 ? " violation" : " violations").append('\n');
         violations.stream().limit(VIOLATIONS_SHOWN).forEach(violation -> text.append(violation).append('\n'));
+        text.append(deployment).append('\n');
         text.append("faults:\n");
         faults.forEach(fault -> text.append("    ").append(fault).append('\n'));
         Set<String> shown = new LinkedHashSet<>();
