@@ -10,15 +10,21 @@ import java.util.Locale;
 public final class ProtocolException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final boolean silent;
-
-    public ProtocolException(String message) {
-        this(message, false);
+    private enum Kind {
+        MALFORMED,
+        HTTP,
+        QUERY_BUFFER_FULL
     }
 
-    private ProtocolException(String message, boolean silent) {
+    private final Kind kind;
+
+    public ProtocolException(String message) {
+        this(message, Kind.MALFORMED);
+    }
+
+    private ProtocolException(String message, Kind kind) {
         super(message, null, false, false);
-        this.silent = silent;
+        this.kind = kind;
     }
 
     /**
@@ -27,12 +33,20 @@ public final class ProtocolException extends Exception {
      * answer to read.
      */
     static ProtocolException http(String line) {
-        return new ProtocolException("HTTP is not spoken here: " + line, true);
+        return new ProtocolException("HTTP is not spoken here: " + line, Kind.HTTP);
     }
 
     /** Whether to close with no reply; a warning in the log is due, as it may be an attack. */
     public boolean silent() {
-        return silent;
+        return kind == Kind.HTTP;
+    }
+
+    static ProtocolException queryBufferFull(long limitBytes) {
+        return new ProtocolException("query buffer limit of " + limitBytes + " bytes exceeded", Kind.QUERY_BUFFER_FULL);
+    }
+
+    public boolean isQueryBufferFull() {
+        return kind == Kind.QUERY_BUFFER_FULL;
     }
 
     /** A byte for a message: itself if it is printable ASCII, else an escape. */

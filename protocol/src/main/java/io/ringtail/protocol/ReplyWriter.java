@@ -327,6 +327,18 @@ public final class ReplyWriter {
         return out;
     }
 
+    /** Whether the reply that begins at a {@link #mark} is an error. */
+    public boolean isErrorAt(int mark) {
+        int at = mark;
+        for (Part part : parts) {
+            if (at < part.size) {
+                return part.array[at] == '-';
+            }
+            at -= part.size;
+        }
+        return array[at] == '-';
+    }
+
     /** {@link #drain} into an array. */
     public byte[] takeBytes() {
         byte[] all = new byte[size()];

@@ -16,11 +16,27 @@ public final class Request {
     /** Arguments it keeps room for when it is reused: a larger request's room is given back. */
     private static final int KEPT_ARGUMENTS = 1024;
 
-    private byte[] array = new byte[0];
-    private int[] offsets = new int[INITIAL_ARGUMENTS];
-    private int[] sizes = new int[INITIAL_ARGUMENTS];
+    private byte[] array;
+    private int[] offsets;
+    private int[] sizes;
     private int count;
     private @Nullable String refusal;
+
+    public Request() {
+        this(new byte[0], new int[INITIAL_ARGUMENTS], new int[INITIAL_ARGUMENTS], 0);
+    }
+
+    private Request(byte[] array, int[] offsets, int[] sizes, int count) {
+        this.array = array;
+        this.offsets = offsets;
+        this.sizes = sizes;
+        this.count = count;
+    }
+
+    /** A request whose arguments are slices of an array, in ascending order. Nothing is copied. */
+    public static Request over(byte[] array, int[] offsets, int[] sizes) {
+        return new Request(array, offsets, sizes, offsets.length);
+    }
 
     /** Starts over with no arguments, over {@code array}. */
     void reset(byte[] array) {
@@ -124,8 +140,7 @@ public final class Request {
             total += sizes[i];
         }
         byte[] bytes = new byte[total];
-        Request copy = new Request();
-        copy.reset(bytes);
+        Request copy = new Request(bytes, new int[count], new int[count], 0);
         int at = 0;
         for (int i = 0; i < count; i++) {
             System.arraycopy(array, offsets[i], bytes, at, sizes[i]);

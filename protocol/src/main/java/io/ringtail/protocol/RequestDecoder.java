@@ -1,7 +1,6 @@
 package io.ringtail.protocol;
 
 import io.netty.buffer.ByteBuf;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,7 +134,7 @@ public final class RequestDecoder {
         }
         long needed = (long) (limit - start) + added;
         if (needed > Math.min(limits.maxBufferBytes(), MAX_ARRAY_BYTES)) {
-            fail("query buffer limit of " + limits.maxBufferBytes() + " bytes exceeded");
+            fail(ProtocolException.queryBufferFull(limits.maxBufferBytes()));
             in.skipBytes(added);
             return;
         }
@@ -218,54 +217,6 @@ public final class RequestDecoder {
             }
         }
         return incomplete(request);
-    }
-
-    /**
-     * Decodes a later request without consuming it, if it has the same name, first argument and number of arguments as
-     * the request that {@link #next} has just given, and is whole, well-formed and small.
-     *
-     * @param skipped bytes of requests between the two
-     * @return its bytes; 0 if there is no such request
-     */
-    public int peekLike(Request last, int skipped, Request into) {
-        return peek(last, 1, skipped, into);
-    }
-
-    /** The same for the next request, whose first argument may be another. */
-    public int peekNamesake(Request last, Request into) {
-        return peek(last, 0, 0, into);
-    }
-
-    private int peek(Request last, int lastCommon, int skipped, Request into) {
-        int from = position - decodedBytes;
-        int begin = position + skipped;
-        int common = last.offset(lastCommon) + last.size(lastCommon) + 2 - from;
-        if (last.array() != array || from < 0 || common <= 0 || common > limit - begin || array[from] != '*'
-                || !Arrays.equals(array, from, from + common, array, begin, begin + common)) {
-            return 0;
-        }
-        into.reset(array);
-        into.add(last.offset(0), last.size(0));
-        if (lastCommon > 0) {
-            into.add(last.offset(1), last.size(1));
-        }
-        int at = begin + common;
-        while (into.count() < last.count()) {
-            int line = ShortBulk.line(array, at, limit);
-            if (line == ShortBulk.NONE) {
-                return 0;
-            }
-            into.add(at + ShortBulk.lineBytes(line), ShortBulk.size(line));
-            at += ShortBulk.lineBytes(line) + ShortBulk.size(line) + 2;
-        }
-        return at - begin;
-    }
-
-    /** Consumes requests that {@link #peekLike} has decoded. */
-    public void consume(int bytes) {
-        decodedBytes += bytes;
-        position += bytes;
-        start = position;
     }
 
     /**

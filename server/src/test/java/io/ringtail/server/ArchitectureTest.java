@@ -142,7 +142,7 @@ class ArchitectureTest {
             Map.entry(
                     "server.session",
                     List.of("protocol", "engine.record", "cluster.collection", "cluster.execution", "cluster.view",
-                            "cluster.message")),
+                            "cluster.message", "cluster.quorum")),
             Map.entry(
                     "server.collection",
                     List.of("protocol", "engine.record", "engine.tree", "cluster.collection", "cluster.view")),
@@ -170,7 +170,8 @@ class ArchitectureTest {
                             "cluster.execution", "cluster.scan", "cluster.view", "cluster.memory", "cluster.message",
                             "cluster.quorum", "cluster.topology", "server.command", "server.command.service",
                             "server.config", "lua", "server.messaging", "server.metrics", "server.script",
-                            "server.security", "server.session")),
+                            "server.security", "server.session", "server.job", "cluster.route", "cluster.flaw")),
+            Map.entry("cluster.route", List.of("engine.record")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
                     "server.peer",
@@ -181,7 +182,7 @@ class ArchitectureTest {
                     List.of("protocol", "protocol.client", "cluster.execution", "cluster.memory", "cluster.quorum",
                             "cluster.transport", "server.config", "server.loop", "server.metrics", "server.session",
                             "server.command.service", "server.conversation", "server.command", "server.security",
-                            "server.tls")));
+                            "server.pipeline", "server.tls")));
 
     /** What {@code docs/architecture.md} draws: a module knows those its arrows lead to. */
     private static final Map<String, Set<String>> MODULES = Map.of(

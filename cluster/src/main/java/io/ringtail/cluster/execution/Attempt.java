@@ -26,8 +26,10 @@ public final class Attempt {
     public int replyIndex;
     /** Whether it may be answered from this node's data while other replicas have yet to confirm them. */
     public boolean showsReads;
-    /** Whether it may run beside its connection, so that the commands behind it need not wait. */
-    public boolean mayRunBeside;
+    /** Whether an owner has handed it back, because it has to run in parts. */
+    public boolean needsParts;
+    /** Whether other replicas have not confirmed the leader's own records, so that it reads at a quorum. */
+    public boolean distrustsStore;
     /** Whether it may write. Then it does not see what was read ahead without its slot's lock. */
     public boolean writes;
     /** Whether only a replica may run it, under its slot's lock. */
@@ -47,7 +49,7 @@ public final class Attempt {
     /** Whether it has messages that somebody hears, so that it waits for the client's earlier writes. */
     public boolean isHeard;
 
-    /** Whether it takes the locks of the keys that it writes unseen, for the order of their events. */
+    /** Whether it takes the locks of its keys whatever it does: it queues for a slot, or its events need an order. */
     public boolean needsLocks;
 
     /** Whether a read has to run under locks: it has not found its records at one moment, or a key has expired. */
@@ -82,6 +84,8 @@ public final class Attempt {
 
     public void nextCommand() {
         needsReplica = false;
+        needsParts = false;
+        distrustsStore = false;
         readsNothing = false;
         isHeard = false;
         needsLocks = false;
@@ -120,6 +124,12 @@ public final class Attempt {
     /** Whether it is settled that the command runs here, and its records have been asked for. */
     public boolean isPlaced() {
         return isPlaced;
+    }
+
+    /** Has a read run under its locks. */
+    public void keepWritersOut() {
+        locksReads = true;
+        needsReplica = true;
     }
 
     /** Whether writers keep changing what it reads, so that it has to keep them out. */

@@ -7,6 +7,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.view.KeyGuard;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.route.Places;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -120,7 +121,7 @@ final class BorrowedLocks implements KeyGuard {
     void lock(ClientState client, List<Key> keys, boolean isFirst, Runnable then) {
         Held held = held(client.fetched);
         Map<Long, List<Loan.Wish>> byLender = lenders(client, keys, isFirst && client.attempt.clears);
-        if (byLender.containsKey(Forwarder.NOBODY)) {
+        if (byLender.containsKey(Places.NOBODY)) {
             client.fetched.lacksLocks = true;
             held.awaited++;
             peers.loop().execute(() -> told(client, held, then));
@@ -144,7 +145,7 @@ final class BorrowedLocks implements KeyGuard {
         if (allSlots) {
             Shards shards = leadership.shards();
             for (Shard shard : shards.allStrict()) {
-                List<Loan.Wish> wishes = wishesOf(byLender, forwarder.leader(shard));
+                List<Loan.Wish> wishes = wishesOf(byLender, new ClientPlaces(peers, client).leader(shard));
                 for (int i = 0; i < shards.slotsEach(); i++) {
                     wishes.add(new Loan.Wish(shards.firstSlot(shard) + i, shard));
                 }

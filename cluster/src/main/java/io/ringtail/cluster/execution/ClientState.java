@@ -1,6 +1,7 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.leader.Submission;
+import io.ringtail.cluster.quorum.AcceptanceListener;
 import io.ringtail.cluster.quorum.Acceptances;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.quorum.WriteGroup;
@@ -11,12 +12,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's state in the cluster: its levels, its current command, and what its replies wait for. Made for each
- * connection, and for each command that runs beside one or for another node. Confined to the thread that runs the
- * client's command.
+ * The state in the cluster of a pipeline or of a slot's queue: its levels, the records and locks of its current job,
+ * and what its replies wait for. Confined to the thread that runs the job.
  */
 public final class ClientState {
-    public final Attempt attempt = new Attempt();
+    private final Attempt noJob = new Attempt();
+    /** Of the job that is being run. */
+    public Attempt attempt = noJob;
+
     public final Unsettled unsettled = new Unsettled();
 
     final Fetched fetched = new Fetched();
@@ -32,6 +35,7 @@ public final class ClientState {
     private @Nullable ConsistencyLevel writeLevel;
     private Supplier<@Nullable TokenRanges> answeredTokens = () -> null;
     private @Nullable RequestTrace trace;
+    private @Nullable AcceptanceListener groupClients;
 
     /** What this connection asks for when it reads; null is what the keyspace says. */
     public @Nullable ConsistencyLevel readLevel() {
@@ -57,6 +61,15 @@ public final class ClientState {
     /** What the current command reads at. */
     @Nullable ConsistencyLevel fetchLevel() {
         return attempt.readLevel != null ? attempt.readLevel : readLevel;
+    }
+
+    /** Whether the current job has the lock of a slot. */
+    public boolean isLocked() {
+        return fetched.isLocked();
+    }
+
+    public boolean holdsLock(int slot) {
+        return fetched.holds(slot);
     }
 
     /** See {@link Fetched#lacksLocks}. */
@@ -85,25 +98,54 @@ public final class ClientState {
         trace = into;
     }
 
-    /**
-     * This state is that of a command carried out for another node: who accepts its writes is counted for that node's
-     * client.
-     */
-    public void countFor(Acceptances client) {
-        copies.own = client;
+    /** Says which job is run next. */
+    public void runs(Attempt ofJob) {
+        attempt = ofJob;
+    }
+
+    /** The job has ended, or runs elsewhere from now on. */
+    public void runsNothing() {
+        attempt = noJob;
+    }
+
+    /** This state is that of a slot's queue: the writes of its next group count for these clients. */
+    public void countFor(AcceptanceListener clients) {
+        groupClients = clients;
         synced.ofAnother();
     }
 
-    /**
-     * This state is that of a command carried out beside others of {@code client}: at its levels, and what it writes
-     * is the client's.
-     */
-    public void actFor(ClientState client) {
-        readLevel = client.readLevel;
-        writeLevel = client.writeLevel;
-        copies = client.copies;
-        synced = client.synced;
-        staysOnLoop = client.staysOnLoop;
+    /** Counts who accepts the writes that this node makes for the client. */
+    public Acceptances acceptances() {
+        return copies.own;
+    }
+
+    /** A slot's queue runs jobs of the client. */
+    public void wroteElsewhere() {
+        synced.changedElsewhere();
+    }
+
+    /** Another member has run jobs of the client. At least so many nodes have what they have written. */
+    public void wroteAt(long memberId, int copyCount) {
+        copies.carriedBy(memberId, copyCount);
+    }
+
+    /** The state with which another thread reads for the current job. */
+    public ClientState deputy() {
+        ClientState made = new ClientState();
+        made.readLevel = readLevel;
+        made.answeredTokens = answeredTokens;
+        return made;
+    }
+
+    /** The state for jobs that run beside those of a client: at its levels, and what they write is the client's. */
+    public static ClientState actingFor(ClientState client) {
+        ClientState made = new ClientState();
+        made.readLevel = client.readLevel;
+        made.writeLevel = client.writeLevel;
+        made.copies = client.copies;
+        made.synced = client.synced;
+        made.staysOnLoop = client.staysOnLoop;
+        return made;
     }
 
     /** {@code WAIT} has been answered, or nobody is there to be answered. */
@@ -132,6 +174,11 @@ public final class ClientState {
      */
     public void nextCommand() {
         attempt.nextCommand();
+        nextFetch();
+    }
+
+    /** The same for a job that is new. */
+    public void nextFetch() {
         writtenHlc = 0;
         if (fetched.count > 0 && --fetched.ahead < 0) {
             fetched.clear();
@@ -176,13 +223,13 @@ public final class ClientState {
     /** The same group, for messages to join. */
     WriteGroup group() {
         if (unsettled.group == null) {
-            unsettled.group = new WriteGroup(copies.own);
+            unsettled.group = new WriteGroup(groupClients == null ? copies.own : groupClients);
             unsettled.group.trace(trace);
         }
         return unsettled.group;
     }
 
-    void note(long memberId, String step, String why) {
+    public void note(long memberId, String step, String why) {
         if (trace != null) {
             trace.note(memberId, step, why);
         }

@@ -1,7 +1,7 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.collection.CollectionView;
-import io.ringtail.cluster.leader.Shards;
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.VersionGate.Verdict;
 import io.ringtail.cluster.quorum.QuorumException;
@@ -126,6 +126,11 @@ public final class Execution implements AutoCloseable {
         overlay.use(aloneSource, aloneCommit, true);
     }
 
+    /** Whose command is being run. */
+    public ClientState client() {
+        return client;
+    }
+
     public DataView view() {
         return view;
     }
@@ -189,11 +194,6 @@ public final class Execution implements AutoCloseable {
     /** What {@link #begin} has returned last. */
     public boolean isDistributed() {
         return isDistributed;
-    }
-
-    /** Whether some keyspace of the cluster keeps siblings. */
-    public boolean anyKeepsSiblings() {
-        return ring().anyKeepsSiblings();
     }
 
     /**
@@ -286,21 +286,20 @@ public final class Execution implements AutoCloseable {
         }
     }
 
-    /** Whether a value can be written to a key without reading or waiting: to the store, or to the key's leader. */
-    public boolean writesBlindly(Key key) {
-        return !node.keepsSiblings(key) && (!isDistributed || (isLed(key) && !client.attempt.isPlaced
-                && !client.unsettled.hasReads() && !client.unsettled.hasBarrier()));
-    }
-
     /** Whether anything was committed since {@link #enter} or {@link #next}. */
     public boolean hasCommitted() {
         return overlay.hasCommitted();
     }
 
-    /** Ends a command as {@link #exit} does, but stays in the section for the client's next one. */
-    public void next() {
-        boolean ignored = endCommand();
+    /** Ends a command as {@link #exit} does, but stays in the section for the next one. */
+    public boolean next() {
         section.unpin();
+        return endCommand();
+    }
+
+    /** Whether the thread may stay in the section for another command: the log need not be written first. */
+    public boolean mayGoOn() {
+        return !storeCommit.hasMuchPending();
     }
 
     private boolean endCommand() {
@@ -374,24 +373,27 @@ public final class Execution implements AutoCloseable {
     }
 
     /**
-     * Decides whether a command that is being placed is {@linkplain Attempt#isLed led}: one of its keys is strict.
+     * Says that the job which is being placed here is {@linkplain Attempt#isLed led}.
      *
      * @param clears whether it clears a database
      * @param writes whether it goes by the write level, or by the read level
      */
-    public boolean leads(List<Key> keys, boolean clears, boolean writes) {
-        return led != null && led.leads(keys, clears, writes);
+    public void lead(List<Key> keys, boolean clears, boolean writes) {
+        Objects.requireNonNull(led).lead(keys, clears, writes);
     }
 
-    /** Whether keys need one lock of one leader. */
-    public boolean haveOneLock(List<Key> keys) {
-        Shards shards = Objects.requireNonNull(peers).leaders().node.shards();
-        for (int i = 1; i < keys.size(); i++) {
-            if (keys.get(i).slot() != keys.getFirst().slot() || shards.of(keys.get(i)) != shards.of(keys.getFirst())) {
-                return false;
-            }
-        }
-        return !keys.isEmpty();
+    /** Whether a disk may be full, so that writes which add data must not share their fate with other writes. */
+    public boolean mayLackRoom() {
+        return node.store().refusal() != null || (peers != null && peers.leaders().node.mayLackRoom());
+    }
+
+    /** The bytes of the largest changes that go in one entry. Only on an event loop of a cluster. */
+    public long entryBytesMax() {
+        return Objects.requireNonNull(led).entryBytesMax();
+    }
+
+    public boolean has(Flaw flaw) {
+        return peers != null && peers.leaders().node.has(flaw);
     }
 
     /**
@@ -456,8 +458,7 @@ public final class Execution implements AutoCloseable {
 
     /** The node that changes the collection at a key for a client; 0 for this node. Throws if none can be reached. */
     public long primaryOf(ClientState of, Key key) {
-        of.attempt.needsReplica = true;
-        return forwarder == null ? 0 : forwarder.primary(of, key);
+        return forwarder == null ? 0 : forwarder.placesOf(of).primary(key, true);
     }
 
     // ---- ahead of a command

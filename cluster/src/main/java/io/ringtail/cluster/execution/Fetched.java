@@ -1,6 +1,7 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.leader.Shard;
+import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.nio.ByteBuffer;
@@ -83,6 +84,8 @@ final class Fetched {
     BorrowedLocks.@Nullable Held borrowed;
     /** Of a command whose messages are heard. */
     @Nullable Publication publication;
+    /** Records that the leader has taken from its own store, and that others have to confirm before the entry. */
+    @Nullable ReadGroup assumed;
     /** Whether the next holder of the lock may go on at once: this node's store shows all that it has to follow. */
     boolean isHeldHere = true;
     @Nullable Entry toCompare;
@@ -177,6 +180,7 @@ final class Fetched {
         timesCopied = 0;
         isHeldHere = true;
         publication = null;
+        assumed = null;
         number++;
     }
 }

@@ -48,8 +48,11 @@ final class FetchedSource implements Source {
                 if (attempt.isLed) {
                     execution.fetcher().borrowed.reads(key);
                 }
-                client.fetched.add(key);
-                throw missing(part);
+                entry = client.fetched.add(key);
+                if (!execution.fetcher().readAtLeader(client, entry)) {
+                    throw missing(part);
+                }
+                read(entry, into, part);
             }
         } else if (!attempt.showsReads
                 || client.unsettled.mayLackWrite(key)
@@ -107,7 +110,8 @@ final class FetchedSource implements Source {
         if (client.attempt.isLed && !execution.fetcher().borrowed.covers(key)) {
             return false;
         }
-        return !client.attempt.isPlaced || client.fetched.add(key).state != Fetched.State.AWAITED;
+        Fetched.Entry entry = client.attempt.isPlaced ? client.fetched.add(key) : null;
+        return entry == null || entry.state != Fetched.State.AWAITED || execution.fetcher().readAtLeader(client, entry);
     }
 
     @Override

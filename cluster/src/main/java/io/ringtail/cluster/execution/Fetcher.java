@@ -262,24 +262,44 @@ public final class Fetcher {
                         && leadership.shards().isPlain(key, client.fetchLevel(), false);
     }
 
-    /** Takes a record from this node's store, if it is known to be the latest. */
-    private boolean readCurrent(ClientState client, Fetched.Entry entry) {
+    /**
+     * Takes a record from the store of the key's leader, so that the job need not wait. If the record is not known to
+     * be the latest, other replicas confirm it before the job's entry is proposed.
+     */
+    boolean readAtLeader(ClientState client, Fetched.Entry entry) {
+        Fetched of = client.fetched;
         try {
             if (!leads(client, entry.key) || !quorums.readHeld(entry.key, probe, small) || probe.isPart()) {
+                return false;
+            }
+            if (leadership.currentKeys().has(entry.key, of.term, probe) || leadership.has(Flaw.LEADER_READS_ALONE)) {
+                client.note(selfId, "read here", "the leader knows that it has the latest version");
+            } else if (!assume(client, entry.key)) {
                 return false;
             }
         } catch (UncheckedIOException e) {
             // The quorum read meets the damage too, and asks another replica.
             return false;
         }
-        if (!leadership.currentKeys().has(entry.key, client.fetched.term, probe)
-                && !leadership.has(Flaw.LEADER_READS_ALONE)) {
-            return false;
-        }
         entry.record = probe.isEmpty() ? entry.record.clear() : entry.record.copyOf(probe);
         entry.state = Fetched.State.READ;
-        client.note(selfId, "read here", "the leader knows that it has the latest version");
         return true;
+    }
+
+    private boolean assume(ClientState client, Key key) {
+        Fetched of = client.fetched;
+        // A trace is to show the replicas, and a page that this node lacks has to come from them.
+        if (client.attempt.distrustsStore || client.trace() != null || FreedPages.isPage(key)) {
+            return false;
+        }
+        ReadGroup group = of.assumed == null ? new ReadGroup() : of.assumed;
+        if (!quorums.readHere(key, client.fetchLevel(), probe, small, group, 0)) {
+            return false;
+        }
+        of.assumed = group;
+        // Whoever lets go of the lock without a confirmation takes this back.
+        leadership.currentKeys().add(key, of.term, probe);
+        return !probe.isPart();
     }
 
     /** Reads the versions of all entries again; whether nothing is left to wait for. */
@@ -322,7 +342,7 @@ public final class Fetcher {
                 prefetch(of, i);
             }
             Fetched.Entry entry = of.entries[i];
-            if (entry.state == Fetched.State.AWAITED && !readCurrent(client, entry)) {
+            if (entry.state == Fetched.State.AWAITED && !readAtLeader(client, entry)) {
                 of.outstanding++;
                 if (!mayLeave || !confirmHeld(client, entry, wanted, versionsOnly)) {
                     read(client, entry, versionsOnly, nowNanos);
@@ -452,6 +472,9 @@ public final class Fetcher {
     public void release(ClientState client) {
         Fetched of = client.fetched;
         int slot = of.lockedSlot;
+        if (slot >= 0 && of.assumed != null) {
+            leadership.currentKeys().forget(slot);
+        }
         // The locks of a led command that has written are with its entry.
         WriteGroup writes = client.attempt.isLed ? null : client.unsettled.group;
         if (slot >= 0 && (of.isHeldHere || writes == null || writes.isDone())) {

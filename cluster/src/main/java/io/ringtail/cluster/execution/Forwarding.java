@@ -1,24 +1,13 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.quorum.MemberSet;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * Takes a client's command to the member that carries it out, and asks members what became of it. Confined to the loop.
- */
+/** Asks other members for locks, and for what became of a client's writes there. Confined to the loop. */
 public interface Forwarding {
     /** A name for a client, by which other nodes know whose commands they carry out. */
     long newClientName();
-
-    /**
-     * @param client whose command it is
-     * @param extraMillis see {@link Attempt#extraMillis}
-     * @param listener told how it ended, not from within this call
-     * @return false when it was not sent
-     */
-    boolean forward(long memberId, long client, ByteBuffer command, long extraMillis, ForwardListener listener);
 
     /**
      * Asks a member, which may be this node, for locks.

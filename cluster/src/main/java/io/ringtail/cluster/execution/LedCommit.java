@@ -9,6 +9,7 @@ import io.ringtail.cluster.leader.Shard;
 import io.ringtail.cluster.leader.Shards;
 import io.ringtail.cluster.leader.Submission;
 import io.ringtail.cluster.quorum.Quorums;
+import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.view.ChangeSink;
@@ -16,6 +17,7 @@ import io.ringtail.cluster.view.Changes;
 import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -44,6 +46,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
     private final Leaders leaders;
     private final Leadership leadership;
     private final Quorums quorums;
+    private final Loop loop;
     private final Predicate<Key> isLed;
 
     /** Null while a write is submitted. */
@@ -54,23 +57,19 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
         this.leaders = peers.leaders();
         this.leadership = leaders.node;
         this.quorums = peers.quorums();
+        this.loop = peers.loop();
         this.isLed = execution::isLed;
     }
 
-    /** See {@link Execution#leads}. */
-    boolean leads(List<Key> keys, boolean clears, boolean writes) {
+    /** See {@link Execution#lead}. */
+    void lead(List<Key> keys, boolean clears, boolean writes) {
         ClientState client = execution.client;
         Attempt attempt = client.attempt;
-        if (!leadership.isActive()) {
-            return false;
-        }
         Shards shards = leadership.shards();
-        boolean isStrict = clears && !shards.allStrict().isEmpty();
         ConsistencyLevel readLevel = null;
         for (int i = 0; i < keys.size(); i++) {
             Key key = keys.get(i);
             boolean isOfKey = shards.isStrict(key, writes ? client.writeLevel() : client.readLevel(), writes);
-            isStrict |= isOfKey;
             if (attempt.readsNothing && isOfKey && !shards.isPlain(key, client.writeLevel(), true)) {
                 // Its versions have to be above those of writes that went past the leader.
                 readLevel = shards.level(key, client.writeLevel(), true);
@@ -79,15 +78,16 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
                 readLevel = ConsistencyLevel.QUORUM;
             }
         }
-        if (isStrict) {
-            attempt.isLed = true;
-            attempt.clears = clears;
-            attempt.readLevel = readLevel;
-        }
-        if (attempt.clears) {
+        attempt.isLed = true;
+        attempt.clears = clears;
+        attempt.readLevel = readLevel;
+        if (clears) {
             quorums.checkClearable();
         }
-        return isStrict;
+    }
+
+    long entryBytesMax() {
+        return Math.min(ENTRY_BYTES_MAX, quorums.memory().limitBytes() / BUDGET_SHARE);
     }
 
     /** Returns false, and does nothing, if the changes need no leader. May restart the command. */
@@ -175,7 +175,12 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
         }
         execution.storeCommit.noteWrite();
         client.synced.changedElsewhere();
-        if (changes.encodedBytes() > Math.min(ENTRY_BYTES_MAX, quorums.memory().limitBytes() / BUDGET_SHARE)) {
+        if (changes.encodedBytes() > entryBytesMax()) {
+            if (of.assumed != null) {
+                // These writes could not be taken back.
+                client.attempt.distrustsStore = true;
+                throw Restart.Reason.LATER.restart();
+            }
             writeDirectly(client, overlay, ending);
             return;
         }
@@ -186,7 +191,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
         ending.group.began();
         try {
             changes.commit(this);
-            leaders.proposer.propose(entry, ending);
+            ending.propose(entry);
             overlay.noteCommitted();
             ending.takeLocks(of);
         } finally {
@@ -217,7 +222,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
     void confirm(ClientState client) {
         if (client.attempt.isLed && client.fetched.isLocked() && !leadership.has(Flaw.UNCHANGED_UNCONFIRMED)) {
             Ending ending = new Ending(client);
-            leaders.proposer.propose(ending.draft(null), ending);
+            ending.propose(ending.draft(null));
             ending.takeLocks(client.fetched);
         }
     }
@@ -279,6 +284,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
         private final long term;
         private final BorrowedLocks.@Nullable Held borrowed;
         private final @Nullable Publication publication;
+        private final @Nullable ReadGroup assumed;
 
         Ending(ClientState client) {
             group = client.writes();
@@ -288,6 +294,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
             term = client.fetched.term;
             borrowed = client.fetched.borrowed;
             publication = client.fetched.publication;
+            assumed = client.fetched.assumed;
         }
 
         boolean isOver() {
@@ -296,7 +303,9 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
         }
 
         Draft draft(@Nullable ConsistencyLevel level) {
-            Draft entry = leaders.proposer.draft(leadership.shards(), level);
+            Draft entry = assumed == null
+                    ? leaders.proposer.draft(leadership.shards(), level)
+                    : leaders.proposer.lastingDraft(leadership.shards(), level);
             if (shard != null) {
                 entry.fence(shard, term);
             }
@@ -304,6 +313,31 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
                 borrowed.terms.forEach(entry::fence);
             }
             return entry;
+        }
+
+        /** Proposes the entry, once other replicas have confirmed the records that it was made of. */
+        void propose(Draft entry) {
+            if (assumed == null || (assumed.isDone() && !assumed.isDoubtful())) {
+                leaders.proposer.propose(entry, this);
+            } else if (assumed.isDone()) {
+                loop.execute(this::endUnconfirmed);
+            } else {
+                assumed.whenDone(() -> propose(entry));
+            }
+        }
+
+        /** No other node has heard of the entry, so the terms stay. */
+        private void endUnconfirmed() {
+            quorums.beginTurn();
+            if (publication != null) {
+                publication.isVoid = true;
+            }
+            leadership.currentKeys().forget(slot);
+            leadership.locks.release(slot);
+            if (borrowed != null) {
+                borrowed.end(true);
+            }
+            group.failed(replyIndex, Leaders.UNCONFIRMED);
         }
 
         void takeLocks(Fetched from) {

@@ -112,5 +112,9 @@ public enum Flaw {
     MOMENT_UNCHECKED,
 
     /** A leader goes on in its term after an entry or a loan has ended with an unknown outcome. */
-    TERM_OUTLIVES_DOUBT
+    TERM_OUTLIVES_DOUBT,
+    /** The jobs of a group are answered as soon as they have run, whatever becomes of their entry. */
+    REPLY_BEFORE_ENTRY,
+    /** A job that cannot end in its group leaves its changes there. */
+    FAILED_JOB_KEPT
 }

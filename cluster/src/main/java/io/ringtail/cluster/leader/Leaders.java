@@ -32,6 +32,9 @@ public final class Leaders {
     /** The reply to a command that has met the end of a term. A node that has forwarded it tries again. */
     public static final String MOVED = "NOREPLICAS the leader of this key has changed; nothing was written";
 
+    /** Ends a group whose reads other replicas have not confirmed. Its queue runs the group again. */
+    public static final String UNCONFIRMED = "NOREPLICAS replicas differ; nothing was written";
+
     public static final String NONE = "NOREPLICAS this key has no leader that can be reached; nothing was written";
 
     /** Counts the acceptances of what is written for a client of another node. */

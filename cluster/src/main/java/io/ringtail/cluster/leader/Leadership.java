@@ -155,6 +155,11 @@ public final class Leadership {
         return shards().seat(key).council().hasMajority(member -> !unfit.isLasting(member));
     }
 
+    /** Whether any member may have a full disk. */
+    public boolean mayLackRoom() {
+        return !slow.isEmpty();
+    }
+
     /** Whether some of these replicas may have a full disk. Such a replica says that it is slow. */
     boolean mayLackRoom(Council council) {
         return !slow.isEmpty() && council.members().stream().anyMatch(slow::contains);

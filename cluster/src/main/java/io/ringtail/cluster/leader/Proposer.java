@@ -48,6 +48,11 @@ public final class Proposer {
         return draft.begin(shards, level);
     }
 
+    /** Begins an entry that may be proposed in a later turn. */
+    public Draft lastingDraft(Shards shards, @Nullable ConsistencyLevel level) {
+        return new Draft(shards).begin(shards, level);
+    }
+
     /** Has an entry proposed when this turn or the next ends. The listener is not told from within this call. */
     public void propose(Draft entry, EntryListener listener) {
         stragglers.opened();

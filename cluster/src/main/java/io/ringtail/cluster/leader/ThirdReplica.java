@@ -1,6 +1,6 @@
 package io.ringtail.cluster.leader;
 
-import io.ringtail.cluster.quorum.Acceptances;
+import io.ringtail.cluster.quorum.AcceptanceListener;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +12,7 @@ final class ThirdReplica {
 
     private final Leaders at;
     private final List<LogEntry> entries;
-    private final List<Acceptances> clients = new ArrayList<>();
+    private final List<AcceptanceListener> clients = new ArrayList<>();
     private long memberId;
 
     ThirdReplica(Leaders at, List<Long> all, List<Long> both, List<LogEntry> entries, List<EntryListener> listeners) {
@@ -22,7 +22,7 @@ final class ThirdReplica {
             memberId = both.contains(member) ? memberId : member;
         }
         for (int i = 0; i < entries.size(); i++) {
-            Acceptances client = entries.get(i).hasChanges() ? listeners.get(i).group().acceptances() : null;
+            AcceptanceListener client = entries.get(i).hasChanges() ? listeners.get(i).group().acceptances() : null;
             if (client != null && (clients.isEmpty() || clients.getLast() != client)) {
                 clients.add(client);
                 client.began();
@@ -35,7 +35,7 @@ final class ThirdReplica {
 
     void answered(boolean hasAccepted) {
         boolean isLost = !hasAccepted && !keepHints();
-        for (Acceptances client : clients) {
+        for (AcceptanceListener client : clients) {
             if (hasAccepted) {
                 client.acceptedBy(memberId);
                 client.changed(2, 3);

@@ -96,7 +96,10 @@ public enum MessageType {
     RENEW(68),
     /** Writes that have read nothing, for the leader of their keys. */
     SUBMIT(70),
-    SUBMIT_REPLY(71);
+    SUBMIT_REPLY(71),
+    /** Jobs of one client, for the queue of one slot. */
+    JOBS(72),
+    JOBS_REPLY(73);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[128];
 

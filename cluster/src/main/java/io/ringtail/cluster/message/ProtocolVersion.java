@@ -12,7 +12,7 @@ public final class ProtocolVersion {
     public static final int OLDEST = 1;
 
     /** The newest that there is. */
-    public static final int LATEST = 11;
+    public static final int LATEST = 12;
 
     /**
      * From which on a record for several replicas of another data center is sent to one of them, which passes it on.
@@ -51,6 +51,9 @@ public final class ProtocolVersion {
 
     /** From which on partitions have leaders. */
     public static final int LEADERS = 11;
+
+    /** From which on several jobs of a client are forwarded in one message. */
+    public static final int JOBS = 12;
 
     private static final String PROPERTY = "ringtail.protocol.version";
 

@@ -490,8 +490,8 @@ public final class ClusterNode implements RingView {
      *
      * @param beginTurn called when something waits for the turn's end, so that there will be one
      */
-    public DataLoop dataLoop(Loop loop, Transport transport, Runnable beginTurn, ForwardHandler forwarded) {
-        DataLoop made = new DataLoop(this, loop, transport, beginTurn, forwarded);
+    public DataLoop dataLoop(Loop loop, Transport transport, Runnable beginTurn) {
+        DataLoop made = new DataLoop(this, loop, transport, beginTurn);
         synchronized (dataLoops) {
             if (dataLoops.isEmpty()) {
                 made.whenLinkChanges(leadership::linkChanged);

@@ -3,7 +3,6 @@ package io.ringtail.cluster.node;
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.RepairServer;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.ForwardListener;
 import io.ringtail.cluster.execution.Forwarding;
 import io.ringtail.cluster.execution.Loan;
 import io.ringtail.cluster.execution.Peers;
@@ -31,8 +30,6 @@ import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.Transport;
 import io.ringtail.cluster.transport.TransportListener;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -65,14 +62,11 @@ public final class DataLoop implements TransportListener, Forwarding {
     private final Reachability reachability;
     private final Peers peers;
     private final Execution execution;
-    private final ForwardHandler forwardHandler;
     private final Map<MessageType, LinkService> services = new EnumMap<>(MessageType.class);
     private final List<LongConsumer> linkListeners = new ArrayList<>();
     private final MessageReader reader = new MessageReader();
-    private final MessageWriter forwarded = new MessageWriter();
     private final MessageWriter answer = new MessageWriter();
     private final MessageWriter question = new MessageWriter();
-    private final int forwardTimeoutMillis;
     private final int askTimeoutMillis;
     private final Runnable beginTurn;
     /** Who has what was carried out here for clients of other nodes, the last {@value #CLIENTS_MAX} of them. */
@@ -86,15 +80,12 @@ public final class DataLoop implements TransportListener, Forwarding {
     /** A client of another node, by the name that this has given it. */
     private record OtherClient(long memberId, long name) {}
 
-    DataLoop(ClusterNode node, Loop loop, Transport transport, Runnable beginTurn, ForwardHandler forwardHandler) {
+    DataLoop(ClusterNode node, Loop loop, Transport transport, Runnable beginTurn) {
         this.node = node;
         this.loop = loop;
-        this.forwardHandler = forwardHandler;
         QuorumOptions options = node.options().quorums();
-        // What is forwarded waits for a read and a write there.
         this.askTimeoutMillis = options.writeTimeoutMillis();
         this.beginTurn = beginTurn;
-        this.forwardTimeoutMillis = options.readTimeoutMillis() + options.writeTimeoutMillis();
         calls = new Calls(transport, loop);
         reachability = id -> transport.isResponsive(id) && !node.liveness().isDown(id);
         HintSink hints = node.hintSink();
@@ -111,10 +102,11 @@ public final class DataLoop implements TransportListener, Forwarding {
         peers = new Peers(
                 node.selfId(), loop, quorums, node, reachability, leaders, this, node::refusal, versionGate());
         execution = Execution.onLoop(node.local(), peers);
-        lentLocks = new LentLocks(this, node, forwardTimeoutMillis);
+        lentLocks = new LentLocks(this, node, (int) leaders.patienceMillis());
     }
 
-    private Acceptances acceptances(long memberId, long clientName) {
+    /** Counts who accepts what this node writes for a client of another member. */
+    public Acceptances acceptances(long memberId, long clientName) {
         return otherClients.computeIfAbsent(new OtherClient(memberId, clientName), _ -> new Acceptances());
     }
 
@@ -215,12 +207,7 @@ public final class DataLoop implements TransportListener, Forwarding {
     @Override
     public void request(ReplyPath from, byte[] message, int offset, int size) {
         MessageType type = reader.begin(message, offset, size);
-        if (type == MessageType.FORWARD) {
-            long id = reader.readLong();
-            Acceptances acceptances = acceptances(from.memberId(), reader.readLong());
-            int from0 = reader.skip(reader.remaining());
-            forwardHandler.forwarded(from, id, acceptances, message, from0, offset + size - from0);
-        } else if (type == MessageType.COPIES) {
+        if (type == MessageType.COPIES) {
             long id = reader.readLong();
             CopiesMessage.Question asked = CopiesMessage.Question.read(reader);
             tellCopies(from, id, new OtherClient(from.memberId(), asked.client()), asked.sync());
@@ -322,38 +309,6 @@ public final class DataLoop implements TransportListener, Forwarding {
     }
 
     @Override
-    public boolean forward(long memberId, long client, ByteBuffer command, long extraMillis, ForwardListener listener) {
-        // What the client wrote before comes before: the command reads it there.
-        quorums.endTurn();
-        Calls.begin(forwarded, MessageType.FORWARD)
-                .writeLong(client)
-                .writeRaw(command.array(), command.arrayOffset() + command.position(), command.remaining());
-        long timeoutMillis = forwardTimeoutMillis + extraMillis;
-        return calls.send(memberId, forwarded, timeoutMillis, new Calls.Callback() {
-            @Override
-            public void replied(long member, MessageType type, MessageReader body) {
-                // What this node's clients write next comes after what the command wrote.
-                node.clock().observe(body.readLong());
-                int count = body.remaining();
-                int at = body.skip(count);
-                listener.replied(body.array(), at, count);
-            }
-
-            @Override
-            public boolean asksLeader() {
-                return true;
-            }
-
-            @Override
-            public void failed(long member, boolean timedOut) {
-                String error = "-TIMEOUT the outcome of this command is unknown: the node that carries it out "
-                        + (timedOut ? "did not answer within " + timeoutMillis + " ms" : "was lost") + "\r\n";
-                listener.replied(error.getBytes(StandardCharsets.US_ASCII), 0, error.length());
-            }
-        });
-    }
-
-    @Override
     public Loan borrow(long memberId, List<Loan.Wish> wishes, boolean waits, Consumer<Boolean> told) {
         return lentLocks.borrow(memberId, wishes, waits, told);
     }
@@ -408,12 +363,6 @@ public final class DataLoop implements TransportListener, Forwarding {
                     from.send(answer.bytes(), 0, answer.size());
                 },
                 sync);
-    }
-
-    /** Answers a command that was forwarded to this node. */
-    public void answerForward(ReplyPath to, long id, byte[] reply, int offset, int size) {
-        Calls.beginReply(answer, MessageType.FORWARD_REPLY, id).writeLong(node.clock().nowHlc()).writeRaw(reply, offset, size);
-        to.send(answer.bytes(), 0, answer.size());
     }
 
     /** Gives back what the loop holds. */

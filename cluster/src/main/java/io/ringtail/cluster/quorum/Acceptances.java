@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: the counts add up to the writes that are neither left to hints nor failed; {@code incomplete} of them
  * lack a replica.
  */
-public final class Acceptances {
+public final class Acceptances implements AcceptanceListener {
     /** A write that has more counts as one that has so many; no keyspace has as many replicas. */
     private static final int MAX = 16;
 
@@ -39,6 +39,7 @@ public final class Acceptances {
     private @Nullable Runnable whenReached;
 
     /** A write that nobody has accepted yet. */
+    @Override
     public void began() {
         if (isToldOf) {
             isToldOf = false;
@@ -54,6 +55,7 @@ public final class Acceptances {
      * A write that {@code from} had accepted is now accepted by {@code to}, which may be fewer when it has been sent
      * anew.
      */
+    @Override
     public void changed(int from, int to) {
         writesWith[Math.min(from, MAX)]--;
         writesWith[Math.min(to, MAX)]++;
@@ -65,22 +67,26 @@ public final class Acceptances {
     }
 
     /** A member is one of those who have accepted something. */
+    @Override
     public void acceptedBy(long memberId) {
         acceptors.add(memberId);
     }
 
     /** All replicas of a write have it, or something later. */
+    @Override
     public void completed() {
         incomplete--;
     }
 
     /** The client is told that a write has failed, which so many had accepted: nothing is said of it any more. */
+    @Override
     public void failed(int copies, boolean wasComplete) {
         writesWith[Math.min(copies, MAX)]--;
         incomplete -= wasComplete ? 0 : 1;
     }
 
     /** A hint is kept here for a member. */
+    @Override
     public void owedTo(long memberId) {
         owed.add(memberId);
     }
@@ -89,6 +95,7 @@ public final class Acceptances {
      * Nobody is asked any more to accept a write that some replicas lack: hints are to bring it there, unless one was
      * not kept.
      */
+    @Override
     public void leftToHints(int copies, int replicas, boolean hintLost) {
         writesWith[Math.min(copies, MAX)]--;
         incomplete--;

@@ -84,7 +84,7 @@ final class Clearing {
         /** The latest time that any member knew of before. */
         private long latest;
         private boolean repeated;
-        private @Nullable Acceptances acceptances;
+        private @Nullable AcceptanceListener acceptances;
         private int accepted;
 
         Attempt(Ring ring, int database, long hlc, WriteGroup group, int replyIndex) {
@@ -95,7 +95,7 @@ final class Clearing {
             this.replyIndex = replyIndex;
         }
 
-        void tell(@Nullable Acceptances of) {
+        void tell(@Nullable AcceptanceListener of) {
             acceptances = of;
             if (of != null) {
                 of.began();

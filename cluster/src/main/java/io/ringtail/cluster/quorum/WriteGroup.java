@@ -13,7 +13,7 @@ public final class WriteGroup {
     /** A write that failed, and the reply that has to say so. */
     public record Failure(int replyIndex, String error) {}
 
-    private final @Nullable Acceptances acceptances;
+    private final @Nullable AcceptanceListener acceptances;
     /** Where each step of the group's writes is to be noted; null, nearly always, is nowhere. */
     private @Nullable RequestTrace trace;
 
@@ -32,11 +32,11 @@ public final class WriteGroup {
     }
 
     /** @param acceptances told who accepts the writes, before and after the group has ended */
-    public WriteGroup(@Nullable Acceptances acceptances) {
+    public WriteGroup(@Nullable AcceptanceListener acceptances) {
         this.acceptances = acceptances;
     }
 
-    public @Nullable Acceptances acceptances() {
+    public @Nullable AcceptanceListener acceptances() {
         return acceptances;
     }
 

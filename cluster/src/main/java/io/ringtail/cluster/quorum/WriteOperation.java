@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One record on its way to its replicas. It is the state of the write, and reports to the client's {@link WriteGroup}
- * and {@link Acceptances}. It sends nothing. Taken from a {@link WritePool}; confined to the loop.
+ * and {@link AcceptanceListener}. It sends nothing. Taken from a {@link WritePool}; confined to the loop.
  *
  * <p>Invariants:
  *
@@ -53,7 +53,7 @@ final class WriteOperation {
     private int replyIndex;
     private @Nullable RequestTrace trace;
     /** Null when nobody will ask. */
-    private @Nullable Acceptances acceptances;
+    private @Nullable AcceptanceListener acceptances;
 
     private @Nullable ReadOperation repairOf;
     private int repairAttempt;

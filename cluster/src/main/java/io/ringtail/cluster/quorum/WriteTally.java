@@ -46,7 +46,7 @@ final class WriteTally {
     private boolean isHintLost;
     /** Hints of this attempt, in a sloppy keyspace, that are not durable yet. */
     private int unsafeHints;
-    /** Acceptances of this node as a stand-in whose hint is not durable: 0 or 1. */
+    /** AcceptanceListener of this node as a stand-in whose hint is not durable: 0 or 1. */
     private int unsafeStandIns;
 
     void require(Requirement requirement, int ofReplicas, @Nullable Datacenters names) {

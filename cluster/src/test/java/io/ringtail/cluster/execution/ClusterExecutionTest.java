@@ -15,7 +15,6 @@ import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -400,8 +399,8 @@ class ClusterExecutionTest {
     private void carryOutAt2() {
         begin(client);
         assertThat(execution.forwarder().primary(client, world.keyOf("k", 2))).isEqualTo(2);
-        execution.forwarder().forward(client, world.keyOf("k", 2), 2, ByteBuffer.allocate(0), (_, _, _) -> {});
-        world.node(1).forwarded.removeFirst().replied(":1\r\n".getBytes(StandardCharsets.UTF_8), 0, 4);
+        client.wroteAt(2, execution.forwarder().copiesOf(client, world.keyOf("k", 2)));
+        client.wroteElsewhere();
     }
 
     @Test

@@ -103,7 +103,7 @@ final class CarryingNode implements AutoCloseable {
                             },
                             StoreListener.NONE,
                             () -> new SelfReport(0, 0, 0, 0, 0, false)));
-            data = node.dataLoop(loop, transport, () -> {}, (from, id, acceptances, array, offset, size) -> {});
+            data = node.dataLoop(loop, transport, () -> {});
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -6,7 +6,6 @@ import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.RepairOptions;
 import io.ringtail.cluster.antientropy.RepairServer;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.ForwardListener;
 import io.ringtail.cluster.execution.Forwarding;
 import io.ringtail.cluster.execution.Loan;
 import io.ringtail.cluster.execution.LocalCoordinator;
@@ -49,7 +48,6 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -335,8 +333,6 @@ public final class QuorumWorld implements AutoCloseable {
         /** How far its wall clock is from the others'. */
         public long clockOffMillis;
 
-        /** Commands that were forwarded, to be answered by the test. */
-        public final List<ForwardListener> forwarded = new ArrayList<>();
 
         /**
          * Members asked who has what was written, {@code "2 copies"} or {@code "2 sync"}, to be answered by the test.
@@ -411,12 +407,6 @@ public final class QuorumWorld implements AutoCloseable {
             @Override
             public Loan borrow(long memberId, List<Loan.Wish> wishes, boolean waits, Consumer<Boolean> told) {
                 throw new UnsupportedOperationException("no scripts run here");
-            }
-
-            @Override
-            public boolean forward(
-                    long memberId, long client, ByteBuffer command, long extraMillis, ForwardListener listener) {
-                return forwarded.add(listener);
             }
 
             @Override

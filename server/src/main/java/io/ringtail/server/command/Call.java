@@ -14,9 +14,12 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestPreview;
 import io.ringtail.server.collection.OpenTrees;
+import io.ringtail.server.session.Caller;
+import io.ringtail.server.session.CurrentJob;
 import io.ringtail.server.session.Session;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +66,7 @@ public final class Call {
     private Request request = new Request();
     private ReplyWriter reply = new ReplyWriter();
     private int database;
-    private @Nullable Session session;
+    private @Nullable CurrentJob job;
     private long clockNanos;
     private long scriptBytes;
     private @Nullable NamedElements named;
@@ -88,18 +91,35 @@ public final class Call {
         return this;
     }
 
-    /** Says whose commands the next ones are. */
-    public void session(@Nullable Session session) {
-        this.session = session;
+    /** Says in which job the next commands run. */
+    public void job(@Nullable CurrentJob current) {
+        job = current;
     }
 
-    /** The client that sent the command. */
+    public CurrentJob job() {
+        return Objects.requireNonNull(job, "a command is run outside of a job");
+    }
+
+    public Caller caller() {
+        return job().caller();
+    }
+
+    /** The connection that sent the command. A command that runs elsewhere has none, and fails. */
     public Session session() {
-        Session current = session;
-        if (current == null) {
-            throw new IllegalStateException("a command is run without a client");
+        Session session = job().session();
+        if (session == null) {
+            throw new CommandException("ERR this command has to run at the node of its client");
         }
-        return current;
+        return session;
+    }
+
+    /** Has the commands that follow use another database: those of the script, the transaction or the connection. */
+    public void select(int selected) {
+        database = selected;
+        Session session = job().session();
+        if (session != null && !inScript()) {
+            session.database(selected);
+        }
     }
 
     /** The monotonic clock as it was when this was last asked for or set; a command's end is the next one's start. */

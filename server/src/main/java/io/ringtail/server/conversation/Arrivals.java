@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.RequestPreview;
+import io.ringtail.server.command.path.SharedSection;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 
@@ -21,24 +22,37 @@ final class Arrivals {
     /** So many bytes of replies end a turn, so that clients can read them while the next ones are made. */
     private static final int REPLY_BYTES = 16 << 10;
 
+    /** A connection with requests. */
+    interface Arrival {
+        /** Looks at the request that runs next. Returns the database of its key; -1 if there is none. */
+        int preview(RequestPreview into);
+
+        /** Returns the bytes of replies that wait for the turn's end. */
+        long serveArrived();
+
+        void failed(Throwable cause);
+    }
+
+    private final SharedSection section;
     private final EventLoop loop;
     private final Runnable endTurn;
     private final Execution data;
-    private final ArrayDeque<Conversation> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Arrival> waiting = new ArrayDeque<>();
     private final Key[] keys = new Key[Execution.PREFETCH_MAX];
     private final RequestPreview preview = new RequestPreview(1);
     private final Runnable serveAll = this::serveAll;
     private boolean isServing;
 
-    Arrivals(EventLoop loop, Execution data, Runnable endTurn) {
+    Arrivals(EventLoop loop, Execution data, SharedSection section, Runnable endTurn) {
+        this.section = section;
         this.loop = loop;
         this.endTurn = endTurn;
         this.data = data;
         Arrays.setAll(keys, _ -> new Key());
     }
 
-    /** Has {@link Conversation#serveArrived} called in this turn. */
-    void add(Conversation connection) {
+    /** Has {@link Arrival#serveArrived} called in this turn. */
+    void add(Arrival connection) {
         waiting.add(connection);
         if (waiting.size() == keys.length) {
             serveAll();
@@ -54,6 +68,7 @@ final class Arrivals {
             return;
         }
         isServing = true;
+        section.open();
         try {
             if (waiting.size() > 1) {
                 prefetch();
@@ -61,12 +76,13 @@ final class Arrivals {
             serveInOrder();
         } finally {
             isServing = false;
+            section.close();
         }
     }
 
     private void serveInOrder() {
         long replyBytes = 0;
-        for (Conversation next = waiting.poll(); next != null; next = waiting.poll()) {
+        for (Arrival next = waiting.poll(); next != null; next = waiting.poll()) {
             try {
                 replyBytes += next.serveArrived();
             } catch (RuntimeException | OutOfMemoryError e) {
@@ -82,9 +98,10 @@ final class Arrivals {
 
     private void prefetch() {
         int count = 0;
-        for (Conversation each : waiting) {
-            if (each.preview(preview) && preview.size(0) <= BYTES_MAX) {
-                keys[count++].set(each.session().database(), preview.array(), preview.offset(0), preview.size(0));
+        for (Arrival each : waiting) {
+            int database = each.preview(preview);
+            if (database >= 0 && preview.size(0) <= BYTES_MAX) {
+                keys[count++].set(database, preview.array(), preview.offset(0), preview.size(0));
             }
         }
         data.prefetch(keys, count);

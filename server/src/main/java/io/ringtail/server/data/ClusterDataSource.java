@@ -15,7 +15,6 @@ import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
-import io.ringtail.cluster.node.ForwardHandler;
 import io.ringtail.cluster.node.NodeOptions;
 import io.ringtail.cluster.quorum.QuorumOptions;
 import io.ringtail.cluster.register.TopologyFile;
@@ -233,9 +232,9 @@ public final class ClusterDataSource implements DataSource {
     }
 
     @Override
-    public LoopData openLoop(EventLoop loop, Runnable beginTurn, ForwardHandler forwarded) {
+    public LoopData openLoop(EventLoop loop, Runnable beginTurn) {
         LoopLinks links = network.addLoop(loop);
-        DataLoop data = node.dataLoop(links.loop(), links, beginTurn, forwarded);
+        DataLoop data = node.dataLoop(links.loop(), links, beginTurn);
         links.listener(data);
         links.turnStarter(beginTurn);
         ClusterLoopData loopData = new ClusterLoopData(data, links);

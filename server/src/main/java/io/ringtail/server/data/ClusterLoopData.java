@@ -2,7 +2,6 @@ package io.ringtail.server.data;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.node.DataLoop;
-import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.peer.LoopLinks;
 import org.jspecify.annotations.Nullable;
@@ -64,11 +63,6 @@ final class ClusterLoopData implements LoopData {
     void hintsDurableNoMore(String failure) {
         data.hintsDurableNoMore(failure);
         links.flush();
-    }
-
-    @Override
-    public void answerForwarded(ReplyPath to, long id, byte[] reply, int offset, int size) {
-        data.answerForward(to, id, reply, offset, size);
     }
 
     @Override

@@ -44,8 +44,13 @@ public final class EventLoopLoop implements Loop {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // nobody takes a timer back
     public void schedule(Runnable task, long delayMillis) {
+        schedule(eventLoop, task, delayMillis);
+    }
+
+    /** Likewise, for whoever has no more than the event loop. */
+    @SuppressWarnings("FutureReturnValueIgnored") // nobody takes a timer back
+    public static void schedule(EventLoop eventLoop, Runnable task, long delayMillis) {
         try {
             eventLoop.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {

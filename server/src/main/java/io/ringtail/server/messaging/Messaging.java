@@ -191,7 +191,7 @@ public final class Messaging {
     /** Has the reply to a command wait until the other nodes know what it has changed. */
     public void replyWhenAnnounced(Call call) {
         if (others != null && !others.node.isAlone() && !call.execution().mayBlock()) {
-            whenAnnounced(call.session().connection().holdOutput());
+            whenAnnounced(call.job().holdReply());
         }
     }
 
@@ -203,8 +203,8 @@ public final class Messaging {
     }
 
     /** Whether the client should wait before it publishes. On its loop. */
-    public boolean isCongested(Session client) {
-        return offices.get(client.loopIndex()).isCongested();
+    public boolean isCongested(int loopIndex) {
+        return offices.get(loopIndex).isCongested();
     }
 
     /** Whether a client of any node tracks keys. */

@@ -6,7 +6,6 @@ import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.Message;
 import io.ringtail.server.command.StagedMessages;
-import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Topic;
 import io.ringtail.server.session.Tracker;
 import java.util.HashSet;
@@ -39,29 +38,38 @@ public final class Outgoing {
     private List<Message> messages = List.of();
     private long backlogBytes;
 
-    private Outgoing(Messaging messaging, Session client, StagedMessages staged, @Nullable Publication publication) {
+    private Outgoing(
+            Messaging messaging,
+            int loopIndex,
+            @Nullable Tracker tracker,
+            StagedMessages staged,
+            @Nullable Publication publication) {
         this.messaging = messaging;
-        this.office = messaging.offices.get(client.loopIndex());
+        this.office = messaging.offices.get(loopIndex);
         this.staged = staged;
         this.publication = publication;
-        Tracker tracker = client.tracker();
         author = tracker != null && tracker.noLoop ? tracker : null;
     }
 
     /** To be called before the commit. May restart the command. Returns null if there is nothing to tell. */
     public static @Nullable Outgoing of(
-            Messaging messaging, Execution execution, Session client, StagedMessages staged, boolean writes) {
+            Messaging messaging,
+            Execution execution,
+            int loopIndex,
+            @Nullable Tracker tracker,
+            StagedMessages staged,
+            boolean writes) {
         boolean isReplicated = execution.isDistributed() && !execution.mayBlock();
         boolean invalidates = writes && isReplicated && messaging.isTracked();
         if (staged.count() == 0 && !invalidates) {
             return null;
         }
         if (!isReplicated) {
-            return new Outgoing(messaging, client, staged, null);
+            return new Outgoing(messaging, loopIndex, tracker, staged, null);
         }
         Publication publication = new Publication(execution);
-        Outgoing outgoing = new Outgoing(messaging, client, staged, publication);
-        boolean needsOrder = writes || !client.state().unsettled.mayPublish();
+        Outgoing outgoing = new Outgoing(messaging, loopIndex, tracker, staged, publication);
+        boolean needsOrder = writes || !execution.client().unsettled.mayPublish();
         if (needsOrder && staged.any(message -> messaging.receivers(message.topic()) > 0)) {
             publication.order(messaging.areAllUpgraded());
             if (messaging.audiences.hearsExpiries()) {

@@ -81,12 +81,12 @@ public final class MigrateCommand {
                 tls(services.configuration()), timeoutMillis == 0 ? USUAL_TIMEOUT_MILLIS : timeoutMillis);
         Deque<byte[]> keys = new ArrayDeque<>();
         findKeys(call.request(), index -> keys.add(call.key(index).userKey()));
-        if (!call.session().state().unsettled.isEmpty()) {
+        if (!call.execution().client().unsettled.isEmpty()) {
             throw Restart.Reason.BUSY.restart();
         }
         long clusterId = NodeIds.member(services).ring().topology().clusterId();
         MovedKeys.Order order = new MovedKeys.Order(call.request().copy(), target, greeting, copies, replaces);
-        call.session().connection().runParts(new MovedKeys(order, clusterId, call.database(), keys));
+        call.job().runInParts(new MovedKeys(order, clusterId, call.database(), keys));
         throw Restart.Reason.CALLBACK.restart();
     }
 

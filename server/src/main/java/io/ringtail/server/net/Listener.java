@@ -19,11 +19,11 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
-import io.ringtail.server.conversation.ClientMemory;
+import io.ringtail.server.pipeline.ClientMemory;
 import io.ringtail.server.conversation.EventLoopContext;
 import io.ringtail.server.conversation.Limits;
-import io.ringtail.server.conversation.OwnCommands;
-import io.ringtail.server.conversation.WorkerPool;
+import io.ringtail.server.pipeline.OwnCommands;
+import io.ringtail.server.pipeline.WorkerPool;
 import io.ringtail.server.loop.Addresses;
 import io.ringtail.server.loop.BusyPoll;
 import io.ringtail.server.loop.Sockets;
@@ -188,7 +188,7 @@ public final class Listener {
     }
 
     public OwnCommands ownCommands() {
-        return new OwnCommands(contexts.values().iterator().next());
+        return contexts.values().iterator().next().ownCommands();
     }
 
     /** Runs a short task on an event loop, again and again until the end. */

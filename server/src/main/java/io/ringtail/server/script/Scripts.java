@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** One server's scripts, function libraries and threads for them, as commands use them. Safe for concurrent use. */
@@ -154,11 +155,12 @@ public final class Scripts {
             return;
         }
         if (!call.execution().mayBlock()) {
-            Session client = call.session();
-            Runnable release = client.connection().holdOutput();
-            client.unannouncedScripts().incrementAndGet();
+            Session client = call.job().session();
+            AtomicInteger unannounced = client == null ? new AtomicInteger() : client.unannouncedScripts();
+            Runnable release = call.job().holdReply();
+            unannounced.incrementAndGet();
             others.announcer.whenTold(_ -> {
-                client.unannouncedScripts().decrementAndGet();
+                unannounced.decrementAndGet();
                 release.run();
             });
             return;

@@ -16,7 +16,7 @@ import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.config.SmallFile;
-import io.ringtail.server.session.ClientLine;
+import io.ringtail.server.session.Caller;
 import io.ringtail.server.session.Principal;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Sessions;
@@ -146,37 +146,37 @@ public final class Security {
 
     // ---- requests
 
-    /** Null if the session may run the request. Logs nothing. */
-    public static @Nullable Denial check(Session session, Command command, Request request) {
-        Account account = (Account) session.principal();
+    /** Null if the caller may run the request. Logs nothing. */
+    public static @Nullable Denial check(Caller caller, Command command, Request request) {
+        Account account = (Account) caller.principal();
         return account != null && account.isRestricted() ? account.user().check(command, request) : null;
     }
 
     /** The error for a client's request, which is logged; null if the request is allowed. */
     public @Nullable String refusal(Session session, Command command, Request request) {
         Transaction transaction = session.transaction();
-        Denial denial = check(session, command, request);
+        Denial denial = check(session.caller(), command, request);
         if (transaction != null && command.has(CommandFlag.RUNS_QUEUE)) {
             // The user may have changed since the commands were queued.
             for (int i = 0; denial == null && i < transaction.queue().size(); i++) {
                 Request queued = transaction.queue().get(i);
-                denial = check(session, table.require(queued), queued);
+                denial = check(session.caller(), table.require(queued), queued);
             }
         }
         if (denial != null) {
-            note(session, denial, transaction == null ? "toplevel" : "multi");
+            note(session.caller(), denial, transaction == null ? "toplevel" : "multi");
             return denial.error();
         }
         return command.has(CommandFlag.SCRIPT) && session.isRestricted() && hasOldMembers() ? UPGRADE_FIRST : null;
     }
 
     /** The same for a command that a script calls. */
-    public @Nullable String refusalInScript(Session session, Command command, Request request) {
-        Denial denial = check(session, command, request);
+    public @Nullable String refusalInScript(Caller caller, Command command, Request request) {
+        Denial denial = check(caller, command, request);
         if (denial == null) {
             return null;
         }
-        note(session, denial, "lua");
+        note(caller, denial, "lua");
         return denial.errorInScript();
     }
 
@@ -190,9 +190,9 @@ public final class Security {
         return denial.error();
     }
 
-    private void note(Session session, Denial denial, String context) {
-        log.add(new DenialLog.Refused(denial.noun(), context, denial.object(), session.userName()),
-                ClientLine.of(session));
+    private void note(Caller caller, Denial denial, String context) {
+        log.add(new DenialLog.Refused(denial.noun(), context, denial.object(), caller.userName()),
+                caller.line().get());
     }
 
     /** The user of a script that another node has sent. */

@@ -1,6 +1,5 @@
 package io.ringtail.server.session;
 
-import io.ringtail.protocol.Request;
 import java.util.function.BooleanSupplier;
 
 /** A session's socket, as far as commands may act on it. Safe for concurrent use. */
@@ -25,37 +24,8 @@ public interface Connection {
     /** Answers the current command with pushed messages in place of a reply. On the connection's loop. */
     default void answerByPush(byte[] encoded) {}
 
-    /**
-     * Keeps all that is not sent yet from being sent. On the connection's loop.
-     *
-     * @return lets it go, from any thread
-     */
-    default Runnable holdOutput() {
-        return () -> {};
-    }
-
     /** Looks again at a request that was postponed. */
     void resume();
-
-    /** What a command has waited for, of other nodes, is here: it is run again. On the connection's loop. */
-    void runAgain();
-
-    /** The same from any thread. */
-    void runAgainSoon();
-
-    /** The reply to a command that another node has carried out, valid until this returns. On the connection's loop. */
-    void answerForwarded(byte[] array, int offset, int size);
-
-    /**
-     * Has a request, which is copied already, run and traced: {@link #answerForwarded} brings the reply. On the
-     * connection's loop.
-     */
-    void trace(Request request);
-
-    /**
-     * Has a command carried out in parts: {@link #answerForwarded} brings the reply. On the connection's loop.
-     */
-    void runParts(Parts parts);
 
     /** Bytes of replies that are written and not sent. */
     long outputBytes();
@@ -72,11 +42,6 @@ public interface Connection {
     /** Gives that up, for others need memory: the request is answered with an error, or the connection is closed. */
     void giveWay(String error);
 
-    /** Whether a command may wait for elements: only one that a client has sent itself does. */
-    default boolean mayWait() {
-        return false;
-    }
-
-    /** Ends such a wait as its timeout would, or with an error. Called by any thread. */
+    /** Ends a wait for elements as its timeout would, or with an error. Called by any thread. */
     default void unblock(boolean withError) {}
 }

@@ -1,5 +1,6 @@
 package io.ringtail.server.session;
 
+import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.protocol.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -48,10 +49,14 @@ public interface Parts {
     /** The reply to the whole. */
     byte[] reply();
 
-    /** All parts are done. On the client's event loop. */
-    default void answer(Connection client) {
-        byte[] reply = reply();
-        client.answerForwarded(reply, 0, reply.length);
+    /** Whether the job runs again when all parts are done, in place of being answered by {@link #reply}. */
+    default boolean leavesWork() {
+        return false;
+    }
+
+    /** Where the steps of the parts are noted; null is nowhere. */
+    default @Nullable RequestTrace trace() {
+        return null;
     }
 
     static boolean isError(byte[] reply) {

@@ -32,12 +32,8 @@ public final class Session {
     private boolean noEvict;
     private boolean noTouch;
     private boolean closing;
-    private boolean wrote;
     private boolean postponed;
     private volatile boolean isBlocked;
-    private boolean isCounted = true;
-    private boolean isTrying;
-    private boolean announced;
     private long activeMillis;
     private long commandCount;
     private long receivedBytes;
@@ -46,11 +42,12 @@ public final class Session {
     private @Nullable Transaction transaction;
     private List<WatchedKey> watched = List.of();
     private final ClientState state = new ClientState();
-    private boolean isForwarded;
     private int loopIndex;
     private final AtomicInteger unannouncedScripts = new AtomicInteger();
     private @Nullable Subscriptions subscriptions;
     private @Nullable Tracker tracker;
+    /** Null when something of it has changed. */
+    private @Nullable Caller caller;
 
     public Session(long id, Connection connection, String peer, String local, boolean loopback, long nowMillis) {
         this.id = id;
@@ -71,13 +68,12 @@ public final class Session {
         return state;
     }
 
-    /** Whether another node has sent the command, because it is to be carried out here. */
-    public boolean isForwarded() {
-        return isForwarded;
-    }
-
-    public void forwarded() {
-        isForwarded = true;
+    /** What a job that begins now needs of this client. */
+    public Caller caller() {
+        if (caller == null) {
+            caller = new Caller(peer, name, principal, database, protocolVersion, noTouch, () -> ClientLine.of(this));
+        }
+        return caller;
     }
 
     public Connection connection() {
@@ -108,6 +104,7 @@ public final class Session {
 
     public void name(String newName) {
         name = newName;
+        caller = null;
     }
 
     public String libraryName() {
@@ -132,6 +129,7 @@ public final class Session {
 
     public void database(int selected) {
         database = selected;
+        caller = null;
     }
 
     public boolean isAuthenticated() {
@@ -142,13 +140,13 @@ public final class Session {
         authenticated = isSo;
     }
 
-    /** Null for what the server runs by itself, and for what was checked in the client's own session. */
     public @Nullable Principal principal() {
         return principal;
     }
 
     public void principal(@Nullable Principal user) {
         principal = user;
+        caller = null;
     }
 
     public boolean isRestricted() {
@@ -168,6 +166,7 @@ public final class Session {
 
     public void protocolVersion(int version) {
         protocolVersion = version;
+        caller = null;
     }
 
     public ReplyMode replyMode() {
@@ -176,6 +175,16 @@ public final class Session {
 
     public void replyMode(ReplyMode mode) {
         replyMode = mode;
+    }
+
+    /** A command is answered while replies are not on. Returns false: its reply is not sent. */
+    public boolean skipReply() {
+        replyMode = switch (replyMode) {
+            case SKIP_THIS -> ReplyMode.SKIP_NEXT;
+            case SKIP_NEXT -> ReplyMode.ON;
+            case ON, OFF -> replyMode;
+        };
+        return false;
     }
 
     public boolean isMonitor() {
@@ -241,6 +250,7 @@ public final class Session {
 
     public void noTouch(boolean isSo) {
         noTouch = isSo;
+        caller = null;
     }
 
     /** Whether the connection is to be closed once the replies written so far are sent. */
@@ -250,17 +260,6 @@ public final class Session {
 
     public void closeAfterReplies() {
         closing = true;
-    }
-
-    /**
-     * Whether a command has written data since this was last set to false: then a refused turn concerns this client.
-     */
-    public boolean wrote() {
-        return wrote;
-    }
-
-    public void wrote(boolean hasWritten) {
-        wrote = hasWritten;
     }
 
     /** Whether {@code CLIENT PAUSE} holds a request of this client back. */
@@ -278,15 +277,6 @@ public final class Session {
 
     public String lastCommand() {
         return lastCommand;
-    }
-
-    /** Whether the request that is run has been counted, and shown to those who monitor. */
-    public boolean isAnnounced() {
-        return announced;
-    }
-
-    public void announced(boolean isSo) {
-        announced = isSo;
     }
 
     /** Notes a command's start. */
@@ -318,6 +308,12 @@ public final class Session {
 
     public @Nullable Transaction transaction() {
         return transaction;
+    }
+
+    /** Of the commands that are queued. */
+    public long transactionBytes() {
+        Transaction open = transaction;
+        return open == null ? 0 : open.bytes();
     }
 
     public void beginTransaction() {
@@ -355,21 +351,4 @@ public final class Session {
         isBlocked = waits;
     }
 
-    /** Whether statistics count its commands. The repeated runs of a command that waits are not counted. */
-    public boolean isCounted() {
-        return isCounted;
-    }
-
-    public void counted(boolean counts) {
-        isCounted = counts;
-    }
-
-    /** Whether it runs one try or part of a command, which the slow log gets only when the whole is answered. */
-    public boolean isTrying() {
-        return isTrying;
-    }
-
-    public void trying(boolean isSo) {
-        isTrying = isSo;
-    }
 }

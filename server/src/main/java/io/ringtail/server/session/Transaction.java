@@ -3,7 +3,6 @@ package io.ringtail.server.session;
 import io.ringtail.protocol.Request;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The commands between {@code MULTI} and {@code EXEC}. Made by {@code MULTI}, filled by the dispatcher, run by
@@ -21,14 +20,27 @@ public final class Transaction {
     private long bytes;
     private boolean failed;
     private boolean writes;
-    private @Nullable Parts begun;
 
-    /** Adds a copy of {@code request}; false, and nothing added, when the transaction would be too large. */
-    public boolean add(Request request, boolean isWrite) {
+    /** Of requests that are kept already. They count as writes. */
+    public static Transaction of(List<Request> requests) {
+        Transaction made = new Transaction();
+        made.queue.addAll(requests);
+        made.writes = !requests.isEmpty();
+        requests.forEach(request -> made.bytes += bytesOf(request));
+        return made;
+    }
+
+    private static long bytesOf(Request request) {
         long size = 64;
         for (int i = 0; i < request.count(); i++) {
             size += request.size(i) + 8;
         }
+        return size;
+    }
+
+    /** Adds a copy of {@code request}; false, and nothing added, when the transaction would be too large. */
+    public boolean add(Request request, boolean isWrite) {
+        long size = bytesOf(request);
         if (bytes + size > MAX_BYTES || queue.size() == MAX_COMMANDS) {
             return false;
         }
@@ -53,15 +65,6 @@ public final class Transaction {
 
     public boolean failed() {
         return failed;
-    }
-
-    /** What {@code EXEC} has begun and has to go on with; null unless the transaction is run in several steps. */
-    public @Nullable Parts begun() {
-        return begun;
-    }
-
-    public void begun(Parts parts) {
-        begun = parts;
     }
 
     /** Whether one of the commands writes. */

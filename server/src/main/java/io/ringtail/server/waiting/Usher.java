@@ -15,8 +15,11 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.waiting.WaitingRoom.Guest;
 import io.ringtail.server.waiting.WaitingRoom.Ticket;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -88,6 +91,19 @@ public final class Usher implements Executor {
         }
     }
 
+    public boolean hasLines(int slot) {
+        return room.hasLines(slot);
+    }
+
+    /** A group that is running on this loop has just changed these keys. They may be overwritten meanwhile. */
+    public void serveAtOnce(List<Key> keys) {
+        keys.stream()
+                .map(key -> ByteBuffer.wrap(Arrays.copyOf(key.bytes(), key.size())))
+                .distinct()
+                .toList()
+                .forEach(key -> room.serveAtOnce(key, this));
+    }
+
     public void everySecond() {
         second++;
         places.forEach(Place::maybeRenew);
@@ -123,7 +139,17 @@ public final class Usher implements Executor {
             this.want = want;
             this.key = want.toKey();
             this.ticket = ticket;
-            this.guest = new Guest(told -> offerTo(waiter, told), Usher.this);
+            this.guest = new Guest(new Waiter() {
+                @Override
+                public void offer(Consumer<Boolean> told) {
+                    offerTo(waiter, told);
+                }
+
+                @Override
+                public boolean takeAtOnce() {
+                    return waiter.takeAtOnce();
+                }
+            }, Usher.this);
         }
 
         /** A primary that has waited too long for the answer has given the place away. */

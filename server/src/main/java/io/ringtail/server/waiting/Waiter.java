@@ -11,4 +11,12 @@ public interface Waiter {
      * @param told once: true if the waiter leaves the line, served or not; false if it has found nothing
      */
     void offer(Consumer<Boolean> told);
+
+    /**
+     * A group that is running on the waiter's event loop has just changed the key. Returns whether the waiter has taken
+     * something in that group, and leaves the line.
+     */
+    default boolean takeAtOnce() {
+        return false;
+    }
 }

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The lines of the clients that wait for keys whose primary this node is, wherever the clients are connected.
+ * The lines of the clients that wait for keys whose leader or primary this node is, wherever the clients are connected.
  *
  * <p>When a key changes, the first of its line gets an offer and runs its command again. If that takes something, the
  * next one gets an offer. The room hands out no elements, so nothing is lost with it or with a client.
@@ -60,6 +61,7 @@ public final class WaitingRoom implements KeyListener {
     private final AtomicIntegerArray linesOfSlot = new AtomicIntegerArray(HashSlot.COUNT);
 
     private final AtomicLong numbers = new AtomicLong();
+    private volatile int lineCount;
     private boolean listens;
 
     /** A store where nobody has ever waited pays nothing. */
@@ -77,7 +79,7 @@ public final class WaitingRoom implements KeyListener {
     /** Also makes an offer, because the key may have changed since the client looked. */
     synchronized void enter(Want want, Ticket ticket, Guest guest) {
         Line line = lines.computeIfAbsent(want.key(), _ -> new LinkedHashMap<>()).computeIfAbsent(want, _ -> {
-            linesOfSlot.incrementAndGet(want.toKey().slot());
+            countLine(want, 1);
             return new Line(want);
         });
         line.guests.put(ticket, guest);
@@ -98,10 +100,32 @@ public final class WaitingRoom implements KeyListener {
         Map<Want, Line> ofKey = lines.getOrDefault(want.key(), Map.of());
         Line line = ofKey.get(want);
         if (line != null && line.guests.remove(ticket) != null && line.guests.isEmpty()) {
-            linesOfSlot.decrementAndGet(want.toKey().slot());
+            countLine(want, -1);
             ofKey.remove(want);
             if (ofKey.isEmpty()) {
                 lines.remove(want.key());
+            }
+        }
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // the caller holds the monitor
+    private void countLine(Want want, int by) {
+        linesOfSlot.addAndGet(want.toKey().slot(), by);
+        lineCount += by;
+    }
+
+    public boolean isEmpty() {
+        return lineCount == 0;
+    }
+
+    /** Lets the first waiters of a key's lines {@linkplain Waiter#takeAtOnce take at once}, if they are on a loop. */
+    synchronized void serveAtOnce(ByteBuffer key, Executor loop) {
+        for (Line line : List.copyOf(lines.getOrDefault(key, Map.of()).values())) {
+            Map.Entry<Ticket, Guest> first = line.guests.firstEntry();
+            while (first != null && !line.isOffering && first.getValue().loop == loop
+                    && first.getValue().waiter.takeAtOnce()) {
+                remove(line.want, first.getKey());
+                first = line.guests.firstEntry();
             }
         }
     }

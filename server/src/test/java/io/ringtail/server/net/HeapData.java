@@ -3,7 +3,6 @@ package io.ringtail.server.net;
 import io.netty.channel.EventLoop;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryBudget;
-import io.ringtail.cluster.node.ForwardHandler;
 import io.ringtail.cluster.view.Commit;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Source;
@@ -87,7 +86,7 @@ final class HeapData implements DataSource {
     }
 
     @Override
-    public LoopData openLoop(EventLoop loop, Runnable beginTurn, ForwardHandler forwarded) {
+    public LoopData openLoop(EventLoop loop, Runnable beginTurn) {
         AtomicBoolean wrote = new AtomicBoolean();
         Execution execution = open(false, wrote);
         return new LoopData() {

@@ -4,12 +4,10 @@ import io.netty.channel.Channel;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
-import io.ringtail.cluster.node.ForwardHandler;
 import io.ringtail.cluster.replica.ReplicaScan;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.Calls;
-import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.Store;
 import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.command.service.Services;
@@ -91,8 +89,8 @@ final class NodeClients {
         }
     }
 
-    LoopData open(Runnable beginTurn, ForwardHandler forwarded) {
-        DataLoop data = node.dataLoop(loop, transport, beginTurn, forwarded);
+    LoopData open(Runnable beginTurn) {
+        DataLoop data = node.dataLoop(loop, transport, beginTurn);
         opened = data;
         return new LoopData() {
             @Override
@@ -126,11 +124,6 @@ final class NodeClients {
             @Override
             public void durable(long position) {
                 data.durable(position);
-            }
-
-            @Override
-            public void answerForwarded(ReplyPath to, long id, byte[] reply, int offset, int size) {
-                data.answerForward(to, id, reply, offset, size);
             }
 
             @Override

@@ -5,7 +5,6 @@ import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.node.ClusterNode;
-import io.ringtail.cluster.node.ForwardHandler;
 import io.ringtail.engine.Store;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataSource;
@@ -43,8 +42,8 @@ final class NodeData implements DataSource, ClusterView {
     }
 
     @Override
-    public LoopData openLoop(EventLoop loop, Runnable beginTurn, ForwardHandler forwarded) {
-        return Objects.requireNonNull(loops.get(loop)).open(beginTurn, forwarded);
+    public LoopData openLoop(EventLoop loop, Runnable beginTurn) {
+        return Objects.requireNonNull(loops.get(loop)).open(beginTurn);
     }
 
     @Override

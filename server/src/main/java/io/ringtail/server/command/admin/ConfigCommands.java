@@ -91,7 +91,7 @@ final class ConfigCommands {
 
     private String shown(Call call, Setting setting) {
         if (setting == Settings.CLUSTER_ENABLED) {
-            return services.maps().knowsClusters(call.session()) ? "yes" : "no";
+            return services.maps().knowsClusters(call.job().session()) ? "yes" : "no";
         }
         if (setting == Settings.MAXMEMORY) {
             return Long.toString(services.maxmemoryBytes());
@@ -130,7 +130,7 @@ final class ConfigCommands {
         Security security = services.security();
         boolean usesFiles = changes.keySet().stream().anyMatch(Security::governs);
         if (usesFiles && !call.execution().mayBlock()) {
-            if (call.session().transaction() != null) {
+            if (call.job().isInTransaction()) {
                 throw new CommandException("ERR secrets and TLS settings cannot be changed in a transaction");
             }
             throw Restart.Reason.WORKER.restart();
@@ -140,7 +140,7 @@ final class ConfigCommands {
             Eviction wanted = eviction.wanted(all);
             boolean changesCluster = all.containsKey(Settings.MAXMEMORY.name()) && !wanted.equals(services.eviction());
             if (changesCluster && !call.execution().mayBlock()) {
-                if (call.session().transaction() != null) {
+                if (call.job().isInTransaction()) {
                     throw new CommandException("ERR eviction cannot be changed in a transaction");
                 }
                 throw Restart.Reason.WORKER.restart();

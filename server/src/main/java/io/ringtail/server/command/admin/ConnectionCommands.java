@@ -75,7 +75,8 @@ final class ConnectionCommands {
         if (call.count() > 2) {
             throw new CommandException("ERR wrong number of arguments for 'ping' command");
         }
-        if (call.session().isSubscribed() && call.session().protocolVersion() == 2) {
+        Session session = call.job().session();
+        if (session != null && session.isSubscribed() && session.protocolVersion() == 2) {
             call.reply().arrayHeader(2);
             call.reply().bulk("pong");
             call.reply().bulk(call.count() == 2 ? call.bytes(1) : new byte[0]);
@@ -109,8 +110,7 @@ final class ConnectionCommands {
     }
 
     private void hello(Call call) {
-        Session session = call.session();
-        int version = session.protocolVersion();
+        int version = call.reply().protocolVersion();
         if (call.count() > 1) {
             long asked;
             try {
@@ -123,6 +123,13 @@ final class ConnectionCommands {
             }
             version = (int) asked;
         }
+        if (call.job().session() == null) {
+            // It only chooses the protocol for the rest of a transaction. Its client's node answers it.
+            call.reply().protocolVersion(version);
+            call.reply().ok();
+            return;
+        }
+        Session session = call.session();
         boolean authenticated = session.isAuthenticated();
         Principal user = session.principal();
         String name = null;
@@ -212,7 +219,7 @@ final class ConnectionCommands {
         if (index < 0 || index >= call.databaseCount()) {
             throw new CommandException("ERR DB index is out of range");
         }
-        call.session().database((int) index);
+        call.select((int) index);
         call.reply().ok();
     }
 }

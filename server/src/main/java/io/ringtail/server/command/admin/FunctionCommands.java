@@ -85,7 +85,7 @@ final class FunctionCommands {
 
     /** A client that knows clusters sends a change to every node. All but the first have it already. */
     private static boolean repeatsChanges(Call call) {
-        return call.execution().isDistributed() && call.session().state().answeredTokens() != null;
+        return call.execution().isDistributed() && call.execution().client().answeredTokens() != null;
     }
 
     private void addAll(Call call, List<byte[]> codes, Libraries.Policy policy) {

@@ -128,10 +128,11 @@ final class InfoCommand {
     private void server(Lines lines, Call call) {
         Metrics metrics = services.metrics();
         long uptime = metrics.uptimeSeconds();
-        String local = call.session().local();
+        Session session = call.job().session();
+        String local = session == null ? ":0" : session.local();
         lines.add("redis_version", ConnectionCommands.REDIS_VERSION)
                 .add("ringtail_version", version())
-                .add("redis_mode", services.maps().knowsClusters(call.session()) ? "cluster" : "standalone")
+                .add("redis_mode", services.maps().knowsClusters(call.job().session()) ? "cluster" : "standalone")
                 .add("os", System.getProperty("os.name") + " " + System.getProperty("os.version") + " "
                         + System.getProperty("os.arch"))
                 .add("arch_bits", 64)
@@ -351,7 +352,7 @@ final class InfoCommand {
     }
 
     private void cluster(Lines lines, Call call) {
-        lines.add("cluster_enabled", services.maps().knowsClusters(call.session()) ? 1 : 0);
+        lines.add("cluster_enabled", services.maps().knowsClusters(call.job().session()) ? 1 : 0);
         ClusterView view = services.data().cluster();
         if (view == null) {
             return;
@@ -554,7 +555,7 @@ final class InfoCommand {
     }
 
     private void keyspace(Lines lines, Call call) {
-        TokenRanges answered = call.session().state().answeredTokens();
+        TokenRanges answered = call.execution().client().answeredTokens();
         if (answered != null) {
             answeredKeyspace(lines, call, answered);
             return;

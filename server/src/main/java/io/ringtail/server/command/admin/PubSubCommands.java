@@ -161,7 +161,7 @@ final class PubSubCommands {
 
     /** A client that knows clusters asks every node, and adds up. */
     private boolean asksForAllNodes(Call call) {
-        return !services.maps().knowsClusters(call.session());
+        return !services.maps().knowsClusters(call.job().session());
     }
 
     private void channels(Call call, Topic.Kind kind) {

@@ -93,7 +93,7 @@ final class ScriptCommands {
     }
 
     private void exists(Call call) {
-        if (call.session().transaction() == null) {
+        if (!call.job().isInTransaction()) {
             scripts.awaitOthersCode();
         }
         call.reply().arrayHeader(call.count() - 2);
@@ -114,7 +114,7 @@ final class ScriptCommands {
     private void load(Call call) {
         int size = call.request().size(2);
         Scripts.checkCodeSize(size);
-        if (call.session().transaction() != null) {
+        if (call.job().isInTransaction()) {
             if (size > IN_TRANSACTION_BYTES) {
                 throw new CommandFailure("ERR MULTI loads scripts of up to " + IN_TRANSACTION_BYTES + " bytes");
             }

@@ -155,9 +155,9 @@ final class ServerCommands {
         long replicas = call.integer(1);
         long timeoutMillis = timeout(call, 2);
         // Nothing waits within a transaction or a script.
-        long patienceMillis = call.session().transaction() == null && !call.inScript() ? timeoutMillis : -1;
+        long patienceMillis = !call.job().isInTransaction() && !call.inScript() ? timeoutMillis : -1;
         call.reply().integer(
-                call.execution().awaitReplicas(replicas, patienceMillis, call.session().connection()::runAgain));
+                call.execution().awaitReplicas(replicas, patienceMillis, call.job()::resume));
     }
 
     private static long timeout(Call call, int index) {
@@ -187,8 +187,8 @@ final class ServerCommands {
                 .awaitSynced(
                         local == 1,
                         replicas,
-                        call.session().transaction() == null ? timeoutMillis : -1,
-                        call.session().connection()::runAgain);
+                        !call.job().isInTransaction() ? timeoutMillis : -1,
+                        call.job()::resume);
         call.reply().arrayHeader(2);
         call.reply().integer(synced.here() ? 1 : 0);
         call.reply().integer(synced.others());

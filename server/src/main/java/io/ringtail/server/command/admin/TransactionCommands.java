@@ -89,7 +89,10 @@ final class TransactionCommands {
     }
 
     private static void unwatch(Call call) {
-        call.session().unwatch();
+        Session session = call.job().session();
+        if (session != null) {
+            session.unwatch();
+        }
         call.reply().ok();
     }
 

@@ -17,7 +17,7 @@ public final class AnsweredKeys {
 
     /** Walks them, between two tokens; {@link io.ringtail.cluster.view.DataView#scan} otherwise. */
     public static PausingCursor scan(Call call, int database, long fromToken, long throughToken) {
-        TokenRanges answered = call.session().state().answeredTokens();
+        TokenRanges answered = call.execution().client().answeredTokens();
         return answered == null
                 ? call.data().scan(database, fromToken, throughToken)
                 : new RangesWalk(answered, fromToken, throughToken, (from, through) ->
@@ -26,12 +26,12 @@ public final class AnsweredKeys {
 
     /** Whether a key is one of them. */
     static boolean has(Call call, Key key) {
-        TokenRanges answered = call.session().state().answeredTokens();
+        TokenRanges answered = call.execution().client().answeredTokens();
         return answered == null || answered.contains(key.token());
     }
 
     static long count(Call call) {
-        if (call.session().state().answeredTokens() == null) {
+        if (call.execution().client().answeredTokens() == null) {
             return call.data().countKeys(call.database());
         }
         long count = 0;
@@ -46,7 +46,7 @@ public final class AnsweredKeys {
     /** A place at random among them. */
     static long randomToken(Call call) {
         long random = ThreadLocalRandom.current().nextLong();
-        TokenRanges answered = call.session().state().answeredTokens();
+        TokenRanges answered = call.execution().client().answeredTokens();
         return answered == null ? random : answered.pick(random);
     }
 }

@@ -190,7 +190,7 @@ final class ScanCommands {
     private static void keys(Call call) {
         GlobPattern pattern = new GlobPattern(call.bytes(1));
         KeyBatch batch = new KeyBatch();
-        if (call.session().transaction() != null) {
+        if (call.job().isInTransaction()) {
             call.data().eachKey(call.database(), pattern, key -> {
                 if (AnsweredKeys.has(call, key)) {
                     batch.add(key.bytes(), key.userKeyOffset(), key.userKeySize());

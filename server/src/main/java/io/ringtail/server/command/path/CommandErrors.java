@@ -23,7 +23,7 @@ public final class CommandErrors {
         return thrown instanceof CommandException && !(thrown instanceof CommandFailure);
     }
 
-    static String unknownCommand(Request request) {
+    public static String unknownCommand(Request request) {
         StringBuilder arguments = new StringBuilder();
         BitSet secrets = SecretArguments.of(request);
         for (int i = 1; i < request.count() && arguments.length() < MAX_ECHO_BYTES; i++) {
@@ -39,7 +39,7 @@ public final class CommandErrors {
                 + container.name().toUpperCase(Locale.ROOT) + " HELP.";
     }
 
-    static String wrongArity(Command command) {
+    public static String wrongArity(Command command) {
         return "ERR wrong number of arguments for '" + command.fullName() + "' command";
     }
 

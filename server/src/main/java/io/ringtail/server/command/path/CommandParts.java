@@ -230,7 +230,7 @@ final class CommandParts {
             for (int i = 3; i < request.count(); i++) {
                 if (request.size(i) == 2) {
                     i++;
-                    into = TransactionRun.database(request, i, database, databaseCount);
+                    into = Databases.named(request, i, database, databaseCount);
                 } else {
                     replaces = true;
                 }

@@ -5,24 +5,16 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.metrics.ErrorCounts;
 import io.ringtail.server.metrics.ErrorCounts.Access;
-import io.ringtail.server.session.Session;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts each error that a client gets once, at the client's node. An error that is written for the client's own
- * session counts at once. A command may also run in another session, here or on another node, and may be tried again
+ * Counts each error that a client gets once, at the client's node. An error that is written in the client's own
+ * pipeline counts at once. A job may also run without its session, here or on another node, and may be tried again
  * there. Its error counts when the reply reaches the client's connection.
  */
 public final class ErrorReplies {
     private ErrorReplies() {}
-
-    /** Counts an error that was written for {@code session}. */
-    static void written(ErrorCounts counts, Session session, @Nullable Command command, String error) {
-        if (session.id() != 0) {
-            counts.count(error, access(command));
-        }
-    }
 
     /** Counts the encoded reply at {@code offset} if it is an error, and the errors among the replies of an EXEC. */
     public static void delivered(ErrorCounts counts, @Nullable Command command, byte[] reply, int offset) {
@@ -52,7 +44,7 @@ public final class ErrorReplies {
         counts.count(new String(reply, offset + 1, size, StandardCharsets.ISO_8859_1), access);
     }
 
-    private static Access access(@Nullable Command command) {
+    static Access access(@Nullable Command command) {
         if (command == null) {
             return Access.NONE;
         }

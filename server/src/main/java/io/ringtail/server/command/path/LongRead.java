@@ -1,5 +1,6 @@
 package io.ringtail.server.command.path;
 
+import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Suspension;
@@ -9,8 +10,8 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.Job;
 import io.ringtail.server.script.ScriptThreads;
-import io.ringtail.server.session.Session;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,9 @@ final class LongRead implements ScriptThreads.Running {
     private final ReplyWriter reply = new ReplyWriter();
     private final long startNanos = System.nanoTime();
     /** Stands for the client on the other thread, because the client may go at any time. */
-    private final Session deputy;
+    private final Job deputy;
+
+    private final ClientState deputyState;
 
     private boolean isStarted;
     private byte[] result = {};
@@ -36,18 +39,15 @@ final class LongRead implements ScriptThreads.Running {
     private volatile @Nullable String abortion;
     private volatile boolean isAbandoned;
 
-    private LongRead(Services services, Call call, Command command, Suspension suspension) {
+    private LongRead(Services services, Call call, Job job, Command command, Suspension suspension) {
         this.services = services;
         this.command = command;
         this.suspension = suspension;
         threads = services.scripts().threads();
         request = call.request();
         reply.protocolVersion(call.reply().protocolVersion());
-        Session client = call.session();
-        deputy = new Session(0, client.connection(), client.peer(), client.local(), false, 0);
-        deputy.database(call.database());
-        deputy.state().readLevel(client.state().readLevel());
-        deputy.state().answeredTokens(client.state()::answeredTokens);
+        deputy = job.deputy(request, call.database());
+        deputyState = job.client().deputy();
         if (!threads.enter(this)) {
             throw Restart.Reason.BUSY.restart();
         }
@@ -55,14 +55,14 @@ final class LongRead implements ScriptThreads.Running {
     }
 
     /** In place of the handler of the command that has begun. Returns only when the reply is written. */
-    static void step(Services services, Call call, Command command) {
-        Suspension suspension = call.session().state().suspension();
+    static void step(Services services, Call call, Job job, Command command) {
+        Suspension suspension = job.client().suspension();
         if (suspension == null) {
-            call.session().state().attempt.scripts().isLong = true;
+            job.client().attempt.scripts().isLong = true;
             throw Restart.Reason.LONG_WORK.restart();
         }
         suspension
-                .part(LongRead.class, () -> new LongRead(services, call, command, suspension))
+                .part(LongRead.class, () -> new LongRead(services, call, job, command, suspension))
                 .step(call.reply());
     }
 
@@ -101,18 +101,18 @@ final class LongRead implements ScriptThreads.Running {
 
     private void read(Call call) {
         Execution execution = call.execution();
-        call.session(deputy);
+        call.job(deputy);
         call.messages(new StagedMessages());
         call.startClock();
         try {
-            boolean ignored = execution.begin(deputy.state());
+            boolean ignored = execution.begin(deputyState);
             execution.attach(suspension);
-            call.begin(command, request, reply, deputy.database()).run(command);
+            call.begin(command, request, reply, deputy.caller().database()).run(command);
             result = reply.takeBytes();
         } finally {
             reply.release();
             execution.detach();
-            call.session(null);
+            call.job(null);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ringtail.server.command.path;
 
+import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Suspension;
@@ -10,9 +11,9 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.Job;
 import io.ringtail.server.script.GivingWay;
 import io.ringtail.server.script.ScriptThreads;
-import io.ringtail.server.session.Session;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -43,7 +44,8 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
     private final long randomSeed;
 
     /** Stands for the client on the script's thread, because the client may go at any time. */
-    private final Session deputy;
+    private final Job deputy;
+    private final ClientState deputyState;
 
     private boolean isStarted;
     private @Nullable GivingWay givingWay;
@@ -58,16 +60,16 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
     private volatile @Nullable String abortion;
     private volatile boolean isAbandoned;
 
-    LongScript(Runner runner, Command command, Invocation invocation, Suspension suspension) {
-        super(runner, command, invocation, runner.call.request().copy());
+    LongScript(Runner runner, Job job, Command command, Invocation invocation, Suspension suspension) {
+        super(runner, job, command, invocation, runner.call.request().copy());
         this.suspension = suspension;
         threads = services.scripts().threads();
         messages = runner.call.messages();
         reply.protocolVersion(runner.call.reply().protocolVersion());
-        randomSeed = client.state().attempt.scripts().randomSeed
+        randomSeed = attempts.randomSeed
                 + suspension.part(AtomicLong.class, AtomicLong::new).incrementAndGet();
-        deputy = new Session(0, client.connection(), client.peer(), client.local(), false, 0);
-        deputy.state().readLevel(client.state().readLevel());
+        deputy = job.deputy(request, database());
+        deputyState = job.client().deputy();
         if (!threads.enter(this)) {
             throw Restart.Reason.BUSY.restart();
         }
@@ -142,7 +144,7 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
         Call call = null;
         try {
             call = runner().call;
-            call.session(deputy);
+            call.job(deputy);
             call.messages(messages);
             error = invocation.run(runner().scripts.interpreter(), services.scripts().cache(), request, this, reply);
             result = reply.takeBytes();
@@ -150,7 +152,7 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
             failure = e;
         }
         if (call != null) {
-            call.session(null);
+            call.job(null);
             call.messages(new StagedMessages());
         }
         threads.leave(this);
@@ -198,11 +200,11 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
         long afterHlc = -1;
         here.call.startClock();
         try {
-            boolean ignored = execution.begin(deputy.state());
+            boolean ignored = execution.begin(deputyState);
             execution.attach(suspension);
             if (command.has(CommandFlag.WRITE)) {
                 here.call.begin(command, called, here.scripts.replies, database());
-                Preparation.prepare(services.table(), here.call, command, null);
+                Preparation.prepare(here.call, command, null);
                 hasEntered = execution.enter();
                 afterHlc = tracker != null && tracker.noLoop ? services.messaging().tracking().writes(tracker) : -1;
                 execution.admit(false);

@@ -9,6 +9,7 @@ import io.ringtail.server.session.Sessions;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Tells every client that has asked for {@code MONITOR} of a command. Stateless. */
 final class MonitorFeed {
@@ -18,14 +19,19 @@ final class MonitorFeed {
     private MonitorFeed() {}
 
     /**
-     * Shows a request to those who monitor. Commands of administrators are not shown, as in Redis. What runs in a
-     * session that is no client's, whose id is 0, is shown where the client has sent it.
+     * Shows a request to those who monitor. Commands of administrators are not shown, as in Redis. A job without a
+     * session is shown where its client has sent it.
      */
-    static void send(Services services, Session session, Request request) {
-        Command command =
-                services.sessions().isMonitored() && session.id() != 0 ? services.table().resolve(request) : null;
+    static void send(Services services, @Nullable Session session, Request request) {
+        if (session != null) {
+            send(services, session, session.database(), request);
+        }
+    }
+
+    static void send(Services services, Session session, int database, Request request) {
+        Command command = services.sessions().isMonitored() ? services.table().resolve(request) : null;
         if (command != null && !command.has(CommandFlag.SKIP_MONITOR) && !command.has(CommandFlag.ADMIN)) {
-            send(services.sessions(), session.database(), session.peer(), request);
+            send(services.sessions(), database, session.peer(), request);
         }
     }
 

@@ -7,60 +7,111 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.NamedElements;
-import io.ringtail.server.session.Session;
-import io.ringtail.server.session.Transaction;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Queued;
 import io.ringtail.server.session.WatchedKey;
+import java.util.AbstractList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.RandomAccess;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The keys of a command or a transaction, and the slot whose lock it needs. It is made from the command table and the
- * request. Reused for every command of an event loop; confined to it.
- */
-final class Plan {
-    /** In place of a slot. */
-    static final int SEVERAL_SLOTS = -1;
+/** The keys of a job, by the command table and the request. Reused for every job of an event loop; confined to it. */
+final class Plan extends AbstractList<Key> implements RandomAccess {
+
     /** Elements that one command names: a record of each may be kept until it has ended. */
     private static final int ELEMENTS_MAX = 1 << 16;
+
     private static final int KEPT_KEYS_MAX = 1024;
 
-    private final CommandTable table;
     private final Call call;
     private Key[] keys = {};
     private int count;
 
-    Plan(CommandTable table, Call call) {
-        this.table = table;
+    Plan(Call call) {
         this.call = call;
     }
 
-    /** The first {@link #count} are valid. */
+    /** The first {@link #size} are valid. */
     Key[] keys() {
         return keys;
     }
 
-    List<Key> list() {
-        return Arrays.asList(keys).subList(0, count);
+    @Override
+    public Key get(int index) {
+        return keys[index];
     }
 
-    int count() {
+    @Override
+    public int size() {
         return count;
     }
 
-    Plan clear() {
+    Plan begin() {
         count = 0;
         keys = keys.length > KEPT_KEYS_MAX ? new Key[0] : keys;
         return this;
     }
 
+    /** The keys that a job names, watches, or has come upon. */
+    Plan keysOf(Job job) {
+        return of(job, false);
+    }
+
+    /** The same with the elements that it names of large collections. */
+    Plan recordsOf(Job job) {
+        return of(job, true);
+    }
+
+    private Plan of(Job job, boolean withElements) {
+        begin();
+        Queued queued = job.queued();
+        int database = job.caller().database();
+        if (queued == null) {
+            add(job.command(), job.request(), database, withElements);
+        } else {
+            for (WatchedKey watched : queued.watched()) {
+                nextKey().set(watched.database(), watched.key());
+            }
+            for (int i = 0; i < queued.count(); i++) {
+                database = Databases.after(queued.command(i), queued.request(i), database, call.databaseCount());
+                add(queued.command(i), queued.request(i), database, withElements);
+            }
+        }
+        if (!job.attempt().undeclaredKeys().isEmpty()) {
+            for (Key key : job.attempt().undeclaredKeys()) {
+                addKey(key.database(), key.bytes(), key.userKeyOffset(), key.userKeySize());
+            }
+        }
+        return this;
+    }
+
+    private void add(Command command, Request request, int database, boolean withElements) {
+        int first = count;
+        int end = addKeys(command, request, database).count;
+        NamedElements named = withElements ? command.elements() : null;
+        if (named == null) {
+            return;
+        }
+        if (named.count(request) > ELEMENTS_MAX) {
+            throw new CommandException("ERR at most " + ELEMENTS_MAX + " elements are named at a time in a cluster");
+        }
+        for (int i = first; i < end; i++) {
+            if (call.execution().fetcher().seemsLarge(keys[i])) {
+                named.checkBytes(keys[i], request);
+                named.forEach(keys[i], request, this::nextKey, _ -> {});
+            }
+        }
+    }
+
     /** Adds the keys that a request names. A key that is too long is left out: the handler refuses it. */
     Plan addKeys(Command command, Request request, int database) {
-        KeyPositions.forEach(command, request, index -> addKey(database, request, index));
+        if (hasOneKey(command)) {
+            addKey(database, request, command.firstKey());
+        } else {
+            KeyPositions.forEach(command, request, index -> addKey(database, request, index));
+        }
         return this;
     }
 
@@ -74,53 +125,6 @@ final class Plan {
         }
     }
 
-    /** Adds the keys that a request names, and the elements that it names of large collections. */
-    Plan addRecords(Command command, Request request, int database) {
-        int first = count;
-        int end = addKeys(command, request, database).count;
-        NamedElements named = command.elements();
-        if (named == null) {
-            return this;
-        }
-        if (named.count(request) > ELEMENTS_MAX) {
-            throw new CommandException("ERR at most " + ELEMENTS_MAX + " elements are named at a time in a cluster");
-        }
-        for (int i = first; i < end; i++) {
-            if (call.execution().fetcher().seemsLarge(keys[i])) {
-                named.checkBytes(keys[i], request);
-                named.forEach(keys[i], request, this::nextKey, _ -> {});
-            }
-        }
-        return this;
-    }
-
-    Plan addTransaction(Session session, Transaction transaction) {
-        for (WatchedKey watched : session.watched()) {
-            nextKey().set(watched.database(), watched.key());
-        }
-        int database = session.database();
-        for (Request queued : transaction.queue()) {
-            Command command = table.require(queued);
-            database = TransactionRun.databaseAfter(command, queued, database, call.databaseCount());
-            addRecords(command, queued, database);
-        }
-        return this;
-    }
-
-    /** Whether a command writes all keys of a database. */
-    static boolean clears(Command command) {
-        return command.has(CommandFlag.WRITE) && !KeyPositions.hasKeys(command);
-    }
-
-    boolean clears(Transaction transaction) {
-        return transaction.queue().stream().anyMatch(queued -> clears(table.require(queued)));
-    }
-
-    /** A long read counts as a script: it has the same needs. */
-    boolean hasScripts(Transaction transaction) {
-        return transaction.queue().stream().anyMatch(queued -> TransactionRun.maySuspend(table.require(queued)));
-    }
-
     private Key nextKey() {
         if (count == keys.length) {
             keys = Arrays.copyOf(keys, Math.max(16, 2 * count));
@@ -131,28 +135,27 @@ final class Plan {
         return keys[count++];
     }
 
-    /** The slot of all keys; {@link #SEVERAL_SLOTS} as well when there is no key. */
-    int slot() {
-        for (int i = 1; i < count; i++) {
-            if (keys[i].slot() != keys[0].slot()) {
-                return SEVERAL_SLOTS;
-            }
-        }
-        return count == 0 ? SEVERAL_SLOTS : keys[0].slot();
-    }
-
-    /** The first key that is as wanted; null when none is. */
-    @Nullable Key find(Predicate<Key> wanted) {
+    boolean any(Predicate<Key> wanted) {
         for (int i = 0; i < count; i++) {
             if (wanted.test(keys[i])) {
-                return keys[i];
+                return true;
             }
         }
-        return null;
+        return false;
     }
 
-    @Nullable Key withSiblings() {
-        return call.execution().anyKeepsSiblings() ? find(call.data()::keepsSiblings) : null;
+    static boolean hasOneKey(Command command) {
+        return command.firstKey() == 1 && command.lastKey() == 1 && command.keyFinder() == null;
+    }
+
+    /** Whether a job writes all keys of a database. */
+    static boolean clears(Job job) {
+        Queued queued = job.queued();
+        return queued == null ? clears(job.command()) : queued.any(Plan::clears);
+    }
+
+    static boolean clears(Command command) {
+        return command.has(CommandFlag.WRITE) && !KeyPositions.hasKeys(command);
     }
 
     /** Whether the table alone tells that a command reads one key and then writes it. */
@@ -163,24 +166,11 @@ final class Plan {
                 && command.firstKey() == command.lastKey();
     }
 
-    /** See {@link Attempt#wanted}; of a command that is placed before its handler has asked for anything. */
+    /** How much of large values a command needs that is placed before its handler has asked for anything. */
     static ValuePart wanted(Command command) {
         if (!readsThenWrites(command) || command.has(CommandFlag.CHANGES_COLLECTION)) {
             return ValuePart.ALL;
         }
         return command.has(CommandFlag.CHANGES_PART) ? ValuePart.WARM : ValuePart.NONE;
-    }
-
-    /** The key whose primary runs a command that needs a slot's lock; null when it would need several locks. */
-    @Nullable Key leadingKey(Command command) {
-        if (command.has(CommandFlag.LAST_KEY)) {
-            return keys[count - 1];
-        }
-        Key siblings = withSiblings();
-        // RENAME overwrites its second key unseen, unless that keeps siblings.
-        if (command.has(CommandFlag.FIRST_KEY) && (command.has(CommandFlag.KEYWISE) || siblings == null)) {
-            return keys[0];
-        }
-        return slot() == SEVERAL_SLOTS ? null : siblings == null ? keys[0] : siblings;
     }
 }

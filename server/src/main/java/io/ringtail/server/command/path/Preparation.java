@@ -8,12 +8,11 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.NamedElements;
 import io.ringtail.server.command.RandomElements;
-import io.ringtail.server.session.Transaction;
+import io.ringtail.server.job.Queued;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
@@ -24,19 +23,18 @@ import org.jspecify.annotations.Nullable;
 final class Preparation {
     private Preparation() {}
 
-    /** @param transaction that the command runs; null when it runs none */
-    static void prepare(CommandTable table, Call call, Command command, @Nullable Transaction transaction) {
+    /** @param queued the transaction that the command runs; null when it runs none */
+    static void prepare(Call call, Command command, @Nullable Queued queued) {
         call.execution().workAhead();
         try {
-            if (transaction == null) {
+            if (queued == null) {
                 prepare(call, command, call.request(), call.database());
                 return;
             }
             int database = call.database();
-            for (Request queued : transaction.queue()) {
-                Command each = table.require(queued);
-                database = TransactionRun.databaseAfter(each, queued, database, call.databaseCount());
-                prepare(call, each, queued, database);
+            for (int i = 0; i < queued.count(); i++) {
+                database = Databases.after(queued.command(i), queued.request(i), database, call.databaseCount());
+                prepare(call, queued.command(i), queued.request(i), database);
             }
         } catch (UncheckedIOException | QuorumException | OutOfMemoryError e) {
             // A command that needs what has failed meets that itself, and is answered so.

@@ -4,6 +4,7 @@ import io.ringtail.cluster.view.Restart;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.job.Job;
 import io.ringtail.server.script.QuickBudget;
 
 /**
@@ -16,8 +17,8 @@ final class QuickScript extends ScriptCalls {
     private final Runner runner;
     private final QuickBudget budget;
 
-    QuickScript(Runner runner, Command command, Invocation invocation, QuickBudget budget) {
-        super(runner, command, invocation, runner.call.request());
+    QuickScript(Runner runner, Job job, Command command, Invocation invocation, QuickBudget budget) {
+        super(runner, job, command, invocation, runner.call.request());
         this.runner = runner;
         this.budget = budget;
     }
@@ -42,6 +43,6 @@ final class QuickScript extends ScriptCalls {
 
     @Override
     public long randomSeed() {
-        return client.state().attempt.scripts().randomSeed + runner.scripts.runsInAttempt();
+        return attempts.randomSeed + runner.scripts.runsInAttempt();
     }
 }

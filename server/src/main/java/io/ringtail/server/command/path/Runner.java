@@ -1,6 +1,7 @@
 package io.ringtail.server.command.path;
 
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Suspension;
@@ -11,67 +12,67 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.Message;
 import io.ringtail.server.command.service.Services;
-import io.ringtail.server.command.service.UsedKeys;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Origin;
+import io.ringtail.server.job.Queued;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.messaging.Outgoing;
-import io.ringtail.server.metrics.ThreadMetrics;
-import io.ringtail.server.session.ReplyMode;
-import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
-import io.ringtail.server.session.Transaction;
 import java.io.UncheckedIOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one attempt at a command: runs its handler, commits what the handler has staged, and counts it. What the
- * handler throws becomes an error reply. One for each {@link Dispatcher}; confined to its thread.
+ * Runs the handlers of a job, commits what they have staged, and counts the job. What a handler throws becomes an error
+ * reply. One for each thread that runs jobs; confined to it.
  */
 final class Runner {
+
     /** A value that was read is let go of after the command when it has more bytes. */
     private static final int KEPT_VALUE_BYTES = 1 << 20;
-    private static final long UNREADABLE_LOG_INTERVAL_NANOS = 1_000_000_000L;
-    /** A slow log with a lower threshold gets each command timed by itself. */
-    private static final long QUICK_NANOS = 100_000;
 
+    private static final long UNREADABLE_LOG_INTERVAL_NANOS = 1_000_000_000L;
     private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
 
-    final ThreadMetrics threadMetrics;
-
     final Services services;
-    private final Messaging messaging;
     final Call call;
     final ScriptRuns scripts;
+    final Statistics statistics;
+    final SharedSection section;
+
+    private final Messaging messaging;
     private final Execution execution;
-    final UsedKeys usedKeys;
     private long lastUnreadableNanos = System.nanoTime() - UNREADABLE_LOG_INTERVAL_NANOS - 1;
+    /** The time that the followers of the current job have taken. */
+    private long followersNanos;
 
     Runner(Services services, Call call) {
         this.services = services;
         this.messaging = services.messaging();
         this.call = call;
-        this.usedKeys = new UsedKeys(services.metrics(), call);
-        call.uses(usedKeys);
         this.execution = call.execution();
-        this.threadMetrics = services.metrics().newThread(services.table().indexed().size());
+        this.statistics = new Statistics(services, call);
+        this.section = new SharedSection(execution);
         this.scripts = new ScriptRuns(this, call, services.scripts());
     }
 
-    /** Returns null when one reply was written; otherwise why the command has to start again, with nothing done. */
-    Restart.@Nullable Reason run(Command command, Session session, Request request, ReplyWriter reply) {
-        Suspension suspension = session.state().suspension();
+    /** Returns null when one reply was written; otherwise why the job has to start again, with nothing done. */
+    Restart.@Nullable Reason run(Job job, Origin countedAs, ReplyWriter reply, Followers followers) {
+        Suspension suspension = job.client().suspension();
         if (suspension != null && suspension.isAway()) {
             return Restart.Reason.SUSPENDED;
         }
-        Transaction transaction = TransactionRun.of(command, session);
+        Command command = job.command();
         int mark = reply.mark();
         long startNanos = call.clockNanos();
         String error = null;
-        call.session(session);
+        followersNanos = 0;
         try {
-            while (!attempt(command, transaction, request, reply)) {
+            while (!attempt(job, reply, followers)) {
                 reply.rollback(mark);
             }
         } catch (Restart e) {
@@ -85,7 +86,7 @@ final class Runner {
             // One huge allocation that failed leaves the heap as it was, and others may give theirs back.
             if (e instanceof OutOfMemoryError
                     && command.has(CommandFlag.READONLY)
-                    && session.state().attempt.retriesForMemory()) {
+                    && job.client().attempt.retriesForMemory()) {
                 return Restart.Reason.LATER;
             }
             error = errorOf(command, e);
@@ -93,125 +94,225 @@ final class Runner {
         } finally {
             releaseLargeValue();
         }
-        session.state().endSuspension();
+        job.client().endSuspension();
         call.startClock();
-        count(command, request, call.clockNanos() - startNanos, error);
-        if (transaction != null) {
-            session.endTransaction();
-            MonitorFeed.send(services, session, request);
+        count(job, countedAs, command, job.request(), call.clockNanos() - startNanos - followersNanos, error);
+        if (job.queued() != null) {
+            MonitorFeed.send(services, job.session(), job.request());
         }
         return null;
     }
 
     /** The next command may be long in coming, and others need the memory. */
-    void releaseLargeValue() {
+    private void releaseLargeValue() {
         if (call.record().tailSize() > KEPT_VALUE_BYTES) {
             byte[] ignored = call.record().clear().ownArray(0);
         }
     }
 
     /** Returns false when long work has to be done ahead of another attempt. */
-    private boolean attempt(Command command, @Nullable Transaction transaction, Request request, ReplyWriter reply) {
-        Session session = call.session();
-        call.begin(command, request, reply, session.database());
+    private boolean attempt(Job job, ReplyWriter reply, Followers followers) {
+        Command command = job.command();
+        begin(job, reply);
         call.messages().begin(messaging.eventFlags());
+        boolean writes = command.has(CommandFlag.WRITE) || job.queued() != null || command.has(CommandFlag.SCRIPT);
+        boolean isLocked = false;
         if (execution.isDistributed()) {
             execution.beginReading(command.usesNamedKeysOnly());
+            isLocked = job.client().isLocked();
         }
-        boolean writes = command.has(CommandFlag.WRITE) || transaction != null || command.has(CommandFlag.SCRIPT);
-        if (!writes && !command.has(CommandFlag.EXCLUSIVE) && !session.state().attempt.isOvertaken()) {
-            if (command.has(CommandFlag.READONLY)) {
-                execution.awaitExclusive();
-            }
-            call.run(command);
-            execution.endReading();
-            publish(Outgoing.of(messaging, execution, session, call.messages(), false));
+        if (!writes
+                && !isLocked
+                && !command.has(CommandFlag.EXCLUSIVE)
+                && !job.client().attempt.isOvertaken()) {
+            read(job, command);
             return true;
         }
-        boolean isPlain = writes && command.has(CommandFlag.READS_FIRST) && !execution.mayBlock()
-                && session.tracker() == null && !isListenedTo();
+        boolean isPlain = writes
+                && !isLocked
+                && command.has(CommandFlag.READS_FIRST)
+                && !execution.mayBlock()
+                && job.tracker() == null
+                && !isListenedTo();
         if (!isPlain) {
-            return attemptExclusive(command, transaction, writes);
+            return attemptExclusive(job, writes || isLocked, reply, followers);
         }
-        writePlainly(command);
-        session.wrote(true);
+        writePlainly(job, command);
         return true;
     }
 
+    private void begin(Job job, ReplyWriter reply) {
+        call.job(job);
+        call.begin(job.command(), job.request(), reply, job.caller().database());
+    }
+
+    private void read(Job job, Command command) {
+        if (command.has(CommandFlag.READONLY)) {
+            section.beginRead(command.has(CommandFlag.FAST));
+        } else {
+            section.leave();
+        }
+        call.run(command);
+        execution.endReading();
+        if (call.messages().count() > 0) {
+            publish(outgoing(job, false));
+        }
+    }
+
     /** What is left of {@link #attemptExclusive} for most writes of an event loop: small enough to be inlined. */
-    private void writePlainly(Command command) {
-        boolean hasEntered = execution.enter();
+    private void writePlainly(Job job, Command command) {
+        section.beginJob();
         try {
             execution.admit(true);
             command.handler().run(call);
             execution.commit();
+            job.wrote();
         } finally {
-            if (hasEntered && execution.exit()) {
-                call.session().wrote(true);
+            if (section.endJob()) {
+                job.wrote();
             }
         }
     }
 
-    private boolean attemptExclusive(Command command, @Nullable Transaction transaction, boolean writes) {
-        Session session = call.session();
-        TransactionRun queue = transaction == null ? null : new TransactionRun(services, this, call, transaction);
+    private boolean attemptExclusive(Job job, boolean writes, ReplyWriter reply, Followers followers) {
+        Command command = job.command();
+        Queued queued = job.queued();
+        TransactionRun transaction = queued == null ? null : new TransactionRun(this, job, queued);
         if (execution.worksAhead()) {
-            Preparation.prepare(services.table(), call, command, transaction);
+            Preparation.prepare(call, command, queued);
         }
-        boolean hasScripts = queue == null ? command.has(CommandFlag.SCRIPT) : queue.hasScripts();
-        boolean hasEntered = execution.enter();
-        Tracker tracker = session.tracker();
-        long afterHlc = tracker != null && tracker.noLoop && writes ? messaging.tracking().writes(tracker) : -1;
+        boolean hasScripts = transaction == null ? command.has(CommandFlag.SCRIPT) : transaction.hasScripts();
+        Tracker tracker = job.tracker();
+        if (tracker != null) {
+            // What a client tracks depends on the order in which the store hears of changes.
+            section.leave();
+        }
+        section.beginJob();
+        long afterHlc = tracker != null && tracker.noLoop && writes
+                ? messaging.tracking().writes(tracker)
+                : -1;
+        scripts.beginGroup();
         try {
             if (hasScripts) {
-                scripts.beginAttempt();
+                scripts.beginJob(job);
             }
             if (writes) {
                 execution.admit(command.has(CommandFlag.READS_FIRST) && !isListenedTo());
             }
-            if (queue == null) {
-                handle(command);
-            } else {
-                queue.stage();
+            stage(job, transaction);
+            if (followers != Followers.NONE) {
+                stage(followers);
+                begin(job, reply);
             }
-            execution.endReading();
-            Outgoing outgoing = Outgoing.of(messaging, execution, session, call.messages(), writes);
-            execution.commit();
-            execution.saveTrees();
-            publish(outgoing);
-            if (tracker != null && transaction != null) {
-                TrackedReads.committed(services, tracker, transaction);
-            }
+            commit(job, writes);
+            followers.committed();
         } catch (Restart e) {
             if (e.reason() == Restart.Reason.LONG_WORK) {
                 return false;
             }
             throw e;
         } finally {
-            if (hasScripts) {
-                scripts.endAttempt();
-            }
+            scripts.endGroup();
             if (tracker != null && afterHlc >= 0) {
                 messaging.tracking().wrote(tracker, afterHlc);
             }
-            if (hasEntered && execution.exit()) {
-                session.wrote(true);
+            if (section.endJob()) {
+                job.wrote();
             }
         }
-        if (command.has(CommandFlag.WRITE) || (transaction != null && transaction.writes())) {
+        if (command.has(CommandFlag.WRITE)
+                || (queued != null && queued.transaction().writes())) {
             // Even if it has changed nothing: its reply may tell of a write that the log has yet to take.
-            session.wrote(true);
+            job.wrote();
         }
-        if (queue != null) {
-            queue.finish();
+        if (transaction != null) {
+            transaction.finish();
         }
         return true;
     }
 
+    private void stage(Job job, @Nullable TransactionRun transaction) {
+        if (transaction == null) {
+            handle(job, job.command());
+        } else {
+            transaction.stage();
+        }
+        execution.endReading();
+    }
+
+    private void stage(Followers followers) {
+        execution.keepJob();
+        call.startClock();
+        long startNanos = call.clockNanos();
+        followers.stage();
+        followersNanos = call.clockNanos() - startNanos;
+    }
+
+    private void commit(Job job, boolean writes) {
+        Outgoing outgoing = outgoing(job, writes);
+        execution.commit();
+        Tracker tracker = job.tracker();
+        if (tracker != null) {
+            execution.saveTrees();
+        }
+        publish(outgoing);
+        Queued queued = job.queued();
+        if (tracker != null && queued != null) {
+            TrackedReads.committed(services, tracker, queued.transaction());
+        }
+    }
+
+    /**
+     * Stages a follower's changes on those of the jobs before it, and writes its reply. Returns false, with nothing
+     * done, if the job would have to wait, or would make the changes larger than {@code stagedBytesMax}.
+     */
+    boolean follow(Job job, ReplyWriter reply, long stagedBytesMax) {
+        Queued queued = job.queued();
+        int mark = reply.mark();
+        int published = call.messages().count();
+        long startNanos = call.clockNanos();
+        TransactionRun transaction = null;
+        String error = null;
+        boolean isKept = false;
+        try {
+            begin(job, reply);
+            transaction = queued == null ? null : new TransactionRun(this, job, queued);
+            if (job.hasScripts()) {
+                scripts.beginJob(job);
+            }
+            stage(job, transaction);
+            isKept = execution.stagedBytes() <= stagedBytesMax;
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            // Whatever else has happened, the job meets it again as the first of the next group.
+            error = CommandErrors.isAsInRedis(e) ? errorOf(job.command(), e) : null;
+        }
+        if (isKept || execution.has(Flaw.FAILED_JOB_KEPT)) {
+            execution.keepJob();
+        }
+        if (!isKept) {
+            drop(reply, mark, published);
+            if (error == null) {
+                return false;
+            }
+            reply.error(error);
+        } else if (transaction != null) {
+            transaction.finish();
+        }
+        call.startClock();
+        count(job, job.origin(), job.command(), job.request(), call.clockNanos() - startNanos, error);
+        return true;
+    }
+
+    private void drop(ReplyWriter reply, int mark, int published) {
+        execution.rollBackJob();
+        List<Message> ignored = call.messages().takeFrom(published);
+        reply.rollback(mark);
+    }
+
     /** Runs the handler of the command that has begun in the exclusive section. */
-    void handle(Command command) {
+    void handle(Job job, Command command) {
         if (command.has(CommandFlag.SCRIPT)) {
-            scripts.run(command);
+            scripts.run(job, command);
         } else {
             call.run(command);
         }
@@ -222,6 +323,10 @@ final class Runner {
         return call.messages().wantsEvents() || (execution.isDistributed() && messaging.isTracked());
     }
 
+    private @Nullable Outgoing outgoing(Job job, boolean writes) {
+        return Outgoing.of(messaging, execution, job.host().loopIndex(), job.tracker(), call.messages(), writes);
+    }
+
     private static void publish(@Nullable Outgoing outgoing) {
         if (outgoing != null) {
             outgoing.publish();
@@ -230,7 +335,7 @@ final class Runner {
 
     /** The error reply for what a handler has thrown. Logs what is not the client's own fault. */
     String errorOf(Command command, Throwable thrown) {
-        String client = call.session().peer();
+        String client = call.caller().peer();
         return switch (thrown) {
             case CommandException _, ScriptAbort _ -> String.valueOf(thrown.getMessage());
             case QuorumException e -> String.valueOf(e.getMessage());
@@ -255,73 +360,23 @@ final class Runner {
         };
     }
 
-    /** Counts a command that was answered, with an error or without. */
-    void count(Command command, Request request, long nanosHere, @Nullable String error) {
-        count(call.session(), command, request, nanosHere, error);
-    }
-
-    /** The same where the command may have run in a deputy's session, for {@code client}. */
-    void count(Session client, Command command, Request request, long nanosHere, @Nullable String error) {
+    /** Counts the job's command, or one of its transaction. */
+    void count(Job job, Origin countedAs, Command command, Request request, long nanosHere, @Nullable String error) {
         long nanos = command.has(CommandFlag.SCRIPT) ? nanosHere + scripts.takeElsewhereNanos() : nanosHere;
-        if (!call.session().isCounted()) {
-            return;
-        }
-        threadMetrics.called(command.index(), nanos);
-        usedKeys.note(command, request);
-        if (error != null) {
-            countError(client, command, error);
-            threadMetrics.failed(command.index());
-        }
-        if (!command.has(CommandFlag.SKIP_SLOWLOG) && !call.session().isTrying()) {
-            logIfSlow(call.session(), request, nanos);
-        }
-        services.latencyEvents().record(command.has(CommandFlag.FAST) ? "fast-command" : "command", nanos);
-    }
-
-    void logIfSlow(Session session, Request request, long nanos) {
-        if (services.slowLog().wants(nanos)) {
-            services.slowLog().add(nanos, SlowLogArguments.of(request), session.peer(), session.name());
+        statistics.count(countedAs, job.caller(), command, request, nanos, error != null);
+        if (error != null && job.session() != null) {
+            statistics.error(command, error);
         }
     }
 
-    /** Counts like commands that were answered since the clock was read. */
-    void countTogether(Command command, int count) {
-        long startNanos = call.clockNanos();
-        call.startClock();
-        long eachNanos = (call.clockNanos() - startNanos) / Math.max(1, count);
-        for (int i = 0; i < count && call.session().isCounted(); i++) {
-            threadMetrics.called(command.index(), eachNanos);
+    /** Answers a job that cannot be run. */
+    Job.State fail(Job job, @Nullable Command command, ReplyWriter reply, String error) {
+        job.client().endSuspension();
+        statistics.rejected(command);
+        if (job.session() != null) {
+            statistics.error(command, error);
         }
-    }
-
-    /** Whether somebody could tell that commands of a client were run together. */
-    boolean isWatched(Session session) {
-        return session.replyMode() != ReplyMode.ON
-                || session.tracker() != null
-                || isListenedTo()
-                || services.slowLog().wants(QUICK_NANOS)
-                || !services.sessions().monitors().isEmpty();
-    }
-
-    /** Answers a command that cannot be run. If it is {@code EXEC}, the transaction is over. */
-    Outcome fail(@Nullable Command command, Session session, ReplyWriter reply, String error) {
-        if (command != null && TransactionRun.of(command, session) != null) {
-            session.endTransaction();
-        }
-        session.state().endSuspension();
-        countRejected(session, command, error);
         reply.error(error);
-        return Outcome.ANSWERED;
-    }
-
-    void countRejected(Session client, @Nullable Command command, String error) {
-        if (command != null) {
-            threadMetrics.rejected(command.index());
-        }
-        countError(client, command, error);
-    }
-
-    void countError(Session client, @Nullable Command command, String error) {
-        ErrorReplies.written(services.metrics().errors, client, command, error);
+        return Job.State.ANSWERED;
     }
 }

@@ -10,9 +10,11 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.Message;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Origin;
 import io.ringtail.server.script.LoggingHost;
 import io.ringtail.server.security.Security;
-import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Caller;
 import io.ringtail.server.session.Tracker;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +33,11 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
 
     final Services services;
     final Invocation invocation;
-    final Session client;
+    final Caller caller;
+    final Origin origin;
+    final ScriptAttempts attempts;
+    /** Errors count at once only if the reply goes straight to a client. */
+    private final boolean countsErrors;
     final Request request;
     final @Nullable Tracker tracker;
 
@@ -43,13 +49,16 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
     private long writtenBytes;
     private @Nullable String lastError;
 
-    ScriptCalls(Runner runner, Command outer, Invocation invocation, Request request) {
+    ScriptCalls(Runner runner, Job job, Command outer, Invocation invocation, Request request) {
         this.services = runner.services;
         this.outer = outer;
         this.invocation = invocation;
         this.request = request;
-        client = runner.call.session();
-        tracker = client.tracker();
+        caller = job.caller();
+        origin = job.origin();
+        attempts = job.client().attempt.scripts();
+        countsErrors = job.session() != null;
+        tracker = job.tracker();
         database = runner.call.database();
     }
 
@@ -86,7 +95,7 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
         }
         return invocation.isReadOnly() && (command.has(CommandFlag.WRITE) || command.has(CommandFlag.PUBLISHES))
                 ? "ERR Write commands are not allowed from read-only scripts."
-                : services.security().refusalInScript(client, command, called);
+                : services.security().refusalInScript(caller, command, called);
     }
 
     @Override
@@ -97,7 +106,7 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
         }
         // Keys cannot be found among too few arguments.
         boolean isAllowed = command.takes(called.count())
-                ? Security.check(client, command, called) == null : !client.isRestricted();
+                ? Security.check(caller, command, called) == null : !caller.isRestricted();
         return isAllowed ? Permission.ALLOWED : Permission.DENIED;
     }
 
@@ -111,14 +120,11 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
      */
     byte[] stage(Runner here, Command command, Request called, int protocolVersion) {
         Call call = here.call;
-        Session session = call.session();
         ReplyWriter out = here.scripts.replies;
-        int selected = session.database();
         int published = call.messages().count();
         long startNanos = call.clockNanos();
         String error = null;
         out.protocolVersion(protocolVersion);
-        session.database(database);
         call.inScript(services.scripts().memoryBytes());
         try {
             if (command.has(CommandFlag.WRITE)) {
@@ -127,7 +133,7 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
             here.scripts.expectKeys(command, called, database);
             call.begin(command, called, out, database).run(command);
             call.execution().keep();
-            database = session.database();
+            database = call.database();
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             call.execution().rollBack();
             List<Message> ignored = call.messages().takeFrom(published);
@@ -139,7 +145,6 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
             out.error(error);
         } finally {
             call.inScript(0);
-            session.database(selected);
         }
         call.startClock();
         uncounted.add(new Called(command, called, database, call.clockNanos() - startNanos, error));
@@ -154,7 +159,6 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
         if (refusal != null) {
             throw new WriteRefusedException(refusal);
         }
-        ScriptAttempts attempts = client.state().attempt.scripts();
         attempts.writeKind = attempts.writeKind.and(kind);
         hasWritten = true;
     }
@@ -164,10 +168,14 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
         for (Called called : uncounted) {
             lastError = called.error;
             if (called.command != null && called.nanos >= 0) {
-                here.count(client, called.command, called.request, called.nanos, called.error);
+                here.statistics.count(
+                        origin, caller, called.command, called.request, called.nanos, called.error != null);
                 MonitorFeed.sendOfScript(services, called.database, called.request);
             } else {
-                here.countRejected(client, called.command, String.valueOf(called.error));
+                here.statistics.rejected(called.command);
+            }
+            if (called.error != null && countsErrors) {
+                here.statistics.error(called.command, called.error);
             }
         }
         uncounted.clear();
@@ -177,9 +185,9 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
     void ended(Runner here, @Nullable String error) {
         countCalls(here);
         if (error != null) {
-            here.threadMetrics.failed(outer.index());
-            if (lastError == null || !error.startsWith(lastError)) {
-                here.countError(client, null, error);
+            here.statistics.metrics().failed(outer.index());
+            if (countsErrors && (lastError == null || !error.startsWith(lastError))) {
+                here.statistics.error(null, error);
             }
         }
     }

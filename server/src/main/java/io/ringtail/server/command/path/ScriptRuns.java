@@ -12,6 +12,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.StagedMessages;
+import io.ringtail.server.job.Job;
 import io.ringtail.server.script.QuickBudget;
 import io.ringtail.server.script.Scripts;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ final class ScriptRuns {
         this.call = call;
         this.scripts = scripts;
         quickBudget = scripts.newQuickBudget();
-        plan = new Plan(runner.services.table(), call);
+        plan = new Plan(call);
         ownMessages = call.messages();
         replies = new ReplyWriter(new BufferMemory() {
             private long heldBytes;
@@ -68,13 +69,17 @@ final class ScriptRuns {
         return interpreter;
     }
 
-    /** An attempt at a script, or at a transaction with scripts, has entered the exclusive section. */
-    void beginAttempt() {
+    /** A job, and any that follow it, have entered the exclusive section. */
+    void beginGroup() {
+        runsInAttempt = 0;
+    }
+
+    /** One of these jobs has scripts. */
+    void beginJob(Job job) {
         call.execution().guardKeys();
         beganNanos = call.clockNanos();
         quickBudget.begin(beganNanos);
-        runsInAttempt = 0;
-        Suspension suspension = call.session().state().suspension();
+        Suspension suspension = job.client().suspension();
         if (suspension != null) {
             call.messages(suspension.part(StagedMessages.class, () -> {
                 StagedMessages kept = new StagedMessages();
@@ -84,14 +89,14 @@ final class ScriptRuns {
         }
     }
 
-    void endAttempt() {
+    void endGroup() {
         call.messages(ownMessages);
     }
 
     /** Has the keys of a command fetched together, so that its handler does not start again for each. */
     void expectKeys(Command command, Request called, int database) {
-        if (call.execution().isDistributed() && plan.clear().addKeys(command, called, database).count() > 1) {
-            call.data().expect(plan.keys(), plan.count());
+        if (call.execution().isDistributed() && plan.begin().addKeys(command, called, database).size() > 1) {
+            call.data().expect(plan.keys(), plan.size());
         }
     }
 
@@ -116,16 +121,16 @@ final class ScriptRuns {
     }
 
     /** In place of the handler of a {@link CommandFlag#SCRIPT}. */
-    void run(Command command) {
-        Suspension suspension = call.session().state().suspension();
+    void run(Job job, Command command) {
+        Suspension suspension = job.client().suspension();
         runsInAttempt++;
         ScriptCalls script = suspension == null
-                ? new QuickScript(runner, command, invocation(command), quickBudget)
+                ? new QuickScript(runner, job, command, invocation(command), quickBudget)
                 : suspension.part(
-                        LongScript.class, () -> new LongScript(runner, command, invocation(command), suspension));
+                        LongScript.class, () -> new LongScript(runner, job, command, invocation(command), suspension));
         try {
             switch (script) {
-                case QuickScript quick -> runQuickly(quick);
+                case QuickScript quick -> runQuickly(job, quick);
                 case LongScript slow -> {
                     slow.step(runner);
                     announce(slow);
@@ -146,7 +151,7 @@ final class ScriptRuns {
         }
     }
 
-    private void runQuickly(QuickScript quick) {
+    private void runQuickly(Job job, QuickScript quick) {
         try {
             if (!scripts.isWarm() || quickBudget.isSpent(call.clockNanos())) {
                 throw Restart.Reason.WORKER.restart();
@@ -154,7 +159,7 @@ final class ScriptRuns {
             String error = quick.invocation.run(interpreter(), scripts.cache(), quick.request, quick, call.reply());
             quick.ended(runner, error);
         } catch (Restart e) {
-            ScriptAttempts attempts = call.session().state().attempt.scripts();
+            ScriptAttempts attempts = job.client().attempt.scripts();
             attempts.isLong = e.reason() == Restart.Reason.WORKER
                     || (e.reason() == Restart.Reason.FETCH && ++attempts.fetches > FETCHES_MAX);
             throw e.reason() == Restart.Reason.WORKER ? Restart.Reason.LONG_WORK.restart() : e;

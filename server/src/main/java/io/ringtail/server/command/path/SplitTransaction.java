@@ -5,15 +5,15 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.CommandTable;
-import io.ringtail.server.session.Connection;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Queued;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
-import io.ringtail.server.session.Transaction;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>So the commands on data go first, as a transaction of their own. If that is committed, the others run here in
  * their order, on the event loop or on a worker as each needs. {@code EXEC} is run again for each of these steps.
  *
- * <p>Kept in the client's {@link Transaction}; confined to the thread that runs the client's command.
+ * <p>Kept in its job; confined to the thread that runs the job.
  */
 final class SplitTransaction implements Parts {
     private final List<Request> queue;
@@ -35,9 +35,9 @@ final class SplitTransaction implements Parts {
 
     private Iterator<byte[]> answers = List.<byte[]>of().iterator();
 
-    private SplitTransaction(CommandTable table, Session session, Transaction transaction) {
-        queue = transaction.queue();
-        commands = queue.stream().map(table::require).toList();
+    private SplitTransaction(Queued queued, int database) {
+        queue = queued.transaction().queue();
+        commands = IntStream.range(0, queued.count()).mapToObj(queued::command).toList();
         List<Request> requests = new ArrayList<>();
         for (int i = 0; i < queue.size(); i++) {
             if (isHello(commands.get(i))) {
@@ -46,37 +46,29 @@ final class SplitTransaction implements Parts {
                 requests.add(queue.get(i));
             }
         }
-        onData = new Part(session.database(), true, requests, List.copyOf(session.watched()));
+        onData = new Part(database, true, requests, List.copyOf(queued.watched()));
     }
 
-    /** Of a session that has sent {@code EXEC}. A session with the id 0 runs a part, or runs for another node. */
-    static boolean isNeeded(CommandTable table, Session session) {
-        Transaction transaction = session.transaction();
-        if (transaction == null || transaction.failed() || session.id() == 0) {
-            return false;
-        }
-        for (Request queued : transaction.queue()) {
-            if (runsHere(table.require(queued))) {
-                return true;
-            }
-        }
-        return false;
+    static boolean isNeeded(Job job) {
+        Queued queued = job.queued();
+        return queued != null
+                && job.session() != null
+                && !queued.transaction().failed()
+                && queued.any(SplitTransaction::runsHere);
     }
 
-    static Outcome begin(CommandTable table, Session session) {
-        if (!session.state().unsettled.isEmpty()) {
-            return Outcome.BEHIND;
+    static Job.State begin(Job job) {
+        if (!job.client().unsettled.isEmpty()) {
+            return Job.State.BEHIND;
         }
-        Transaction transaction = Objects.requireNonNull(session.transaction());
-        SplitTransaction split = new SplitTransaction(table, session, transaction);
-        transaction.begun(split);
-        session.connection().runParts(split);
-        return Outcome.AWAITED;
+        job.runInParts(new SplitTransaction(
+                Objects.requireNonNull(job.queued()), job.caller().database()));
+        return Job.State.IN_PARTS;
     }
 
     /** Whether a queued command has to run at the client's node, in the client's session. */
     private static boolean runsHere(Command command) {
-        return isHello(command) || TransactionRun.isDeferred(command);
+        return isHello(command) || Queued.isDeferred(command);
     }
 
     /** {@code HELLO} runs twice, because it also chooses the protocol for the replies behind it. */
@@ -105,20 +97,17 @@ final class SplitTransaction implements Parts {
     }
 
     @Override
-    public void answer(Connection client) {
+    public boolean leavesWork() {
         List<byte[]> each = Parts.isError(reply()) ? null : TransactionParts.elements(reply());
-        if (each == null) {
-            Parts.super.answer(client);
-        } else {
-            answers = each.iterator();
-            client.runAgain();
-        }
+        answers = each == null ? answers : each.iterator();
+        return each != null;
     }
 
     // ---- the others
 
     /** Goes on as far as this thread can. When all commands have run, it answers and ends the transaction. */
-    Outcome finish(Runner runner, Session session, ReplyWriter reply) {
+    Job.State finish(Runner runner, Job job, ReplyWriter reply) {
+        Session session = Objects.requireNonNull(job.session());
         boolean isOnWorker = runner.call.execution().mayBlock();
         while (replies.size() < queue.size()) {
             Command command = commands.get(replies.size());
@@ -126,37 +115,37 @@ final class SplitTransaction implements Parts {
             if (!runsHere(command)) {
                 replies.add(answers.next());
                 int count = runner.call.databaseCount();
-                session.database(TransactionRun.databaseAfter(command, request, session.database(), count));
+                session.database(Databases.after(command, request, session.database(), count));
             } else if (command.has(CommandFlag.WORKER) != isOnWorker) {
                 // A postponed command goes back to the event loop.
-                return isOnWorker ? Outcome.POSTPONED : Outcome.NEEDS_WORKER;
+                return isOnWorker ? Job.State.POSTPONED : Job.State.FOR_WORKER;
             } else {
-                replies.add(run(runner, command, session, request));
+                replies.add(run(runner, job.step(command, request, session.database())));
             }
             MonitorFeed.send(runner.services, session, request);
         }
-        session.endTransaction();
-        MonitorFeed.send(runner.services, session, Dispatcher.EXEC);
+        MonitorFeed.send(runner.services, session, Job.EXEC);
         reply.protocolVersion(session.protocolVersion());
         reply.arrayHeader(replies.size());
         replies.forEach(each -> reply.raw(each, 0, each.length));
-        return Outcome.ANSWERED;
+        return Job.State.ANSWERED;
     }
 
-    private byte[] run(Runner runner, Command command, Session session, Request request) {
+    private byte[] run(Runner runner, Job step) {
+        Command command = step.command();
         if (isHello(command)) {
             byte[] ignored = answers.next();
         }
         ReplyWriter out = new ReplyWriter();
-        out.protocolVersion(session.protocolVersion());
+        out.protocolVersion(step.caller().protocolVersion());
         try {
-            boolean ignored = runner.call.execution().begin(session.state());
+            boolean ignored = runner.call.execution().begin(step.client());
         } catch (QuorumException e) {
             // This node has left its cluster since the commit.
             out.error(String.valueOf(e.getMessage()));
             return out.takeBytes();
         }
-        if (runner.run(command, session, request, out) != null) {
+        if (runner.run(step, step.origin(), out, Followers.NONE) != null) {
             out.error("TRYAGAIN " + command.fullName() + " cannot wait in a transaction; the other commands were run");
         }
         return out.takeBytes();

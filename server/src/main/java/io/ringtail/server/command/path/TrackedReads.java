@@ -6,6 +6,8 @@ import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Queued;
 import io.ringtail.server.messaging.Tracking;
 import io.ringtail.server.session.Topic;
 import io.ringtail.server.session.Tracker;
@@ -18,12 +20,14 @@ final class TrackedReads {
     private TrackedReads() {}
 
     /** Once for each command, before it reads anything. */
-    static void begin(Services services, Tracker tracker, Command command, Request request, boolean isDistributed) {
+    static void begin(Services services, Tracker tracker, Job job, boolean isDistributed) {
+        Command command = job.command();
         tracker.holdsBack = true;
         if (command.name().equals("multi") || command.fullName().startsWith("client|")) {
             return;
         }
-        Transaction transaction = TransactionRun.of(command, tracker.session);
+        Queued queued = job.queued();
+        Transaction transaction = queued == null ? null : queued.transaction();
         tracker.remembers = switch (tracker.mode) {
             case READS -> true;
             case OPTIN -> tracker.excepts || (transaction != null && optsIn(services.table(), transaction));
@@ -43,7 +47,7 @@ final class TrackedReads {
                 }
             });
         } else if (reads(command, isDistributed)) {
-            tracking.remember(tracker, command, request);
+            tracking.remember(tracker, command, job.request());
         }
     }
 

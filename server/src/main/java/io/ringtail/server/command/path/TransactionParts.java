@@ -7,9 +7,9 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.job.Queued;
+import io.ringtail.server.session.Caller;
 import io.ringtail.server.session.Parts;
-import io.ringtail.server.session.Session;
-import io.ringtail.server.session.Transaction;
 import io.ringtail.server.session.WatchedKey;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -39,14 +39,14 @@ final class TransactionParts implements Parts {
             "-ERR a watched key has changed, when commands on keys of other slots had been carried out: this transaction is done in part\r\n");
 
     /** Commands of one slot and database, or one that is carried out alone, and where their replies go. */
-    private static final class Group {
+    private static final class Share {
         final int database;
         final boolean isAlone;
         final List<Request> requests = new ArrayList<>();
         final List<Integer> places = new ArrayList<>();
         List<WatchedKey> watched = List.of();
 
-        Group(int database, boolean isAlone) {
+        Share(int database, boolean isAlone) {
             this.database = database;
             this.isAlone = isAlone;
         }
@@ -68,7 +68,7 @@ final class TransactionParts implements Parts {
     private final int protocolVersion;
     private final byte[][] replies;
     /** What is carried out at one time, one after the other. */
-    private final List<List<Group>> stages = new ArrayList<>();
+    private final List<List<Share>> stages = new ArrayList<>();
 
     private boolean hasLooked;
     private boolean hasChanged;
@@ -81,25 +81,26 @@ final class TransactionParts implements Parts {
         this.replies = new byte[count][];
     }
 
-    static TransactionParts of(CommandTable table, Session session, Transaction transaction, int databaseCount) {
-        List<Request> queue = transaction.queue();
-        TransactionParts parts = new TransactionParts(List.copyOf(session.watched()), session.protocolVersion(), queue.size());
-        parts.plan(table, queue, session.database(), databaseCount);
+    static TransactionParts of(CommandTable table, Caller caller, Queued queued, int databaseCount) {
+        List<Request> queue = queued.transaction().queue();
+        TransactionParts parts =
+                new TransactionParts(List.copyOf(queued.watched()), caller.protocolVersion(), queue.size());
+        parts.plan(table, queue, caller.database(), databaseCount);
         return parts;
     }
 
     private void plan(CommandTable table, List<Request> queue, int firstDatabase, int databaseCount) {
         int database = firstDatabase;
-        Map<Place, Group> open = new LinkedHashMap<>();
+        Map<Place, Share> open = new LinkedHashMap<>();
         Set<Integer> changed = new HashSet<>();
         for (int i = 0; i < queue.size(); i++) {
             Request request = queue.get(i);
             Command command = table.require(request);
-            database = TransactionRun.databaseAfter(command, request, database, databaseCount);
+            database = Databases.after(command, request, database, databaseCount);
             Set<Integer> slots = slots(command, request, database);
             if (isAlone(command, request, slots)) {
                 close(open, changed);
-                Group alone = new Group(database, true);
+                Share alone = new Share(database, true);
                 alone.add(request, i);
                 stages.add(List.of(alone));
                 if (command.has(CommandFlag.WRITE)) {
@@ -107,7 +108,7 @@ final class TransactionParts implements Parts {
                 }
             } else {
                 Place place = new Place(slots.isEmpty() ? -1 : slots.iterator().next(), database);
-                open.computeIfAbsent(place, of -> new Group(of.database, false)).add(request, i);
+                open.computeIfAbsent(place, of -> new Share(of.database, false)).add(request, i);
             }
         }
         close(open, changed);
@@ -119,7 +120,7 @@ final class TransactionParts implements Parts {
             return true;
         }
         return slots.isEmpty()
-                ? command.has(CommandFlag.WRITE) || TransactionRun.maySuspend(command)
+                ? command.has(CommandFlag.WRITE) || Queued.maySuspend(command)
                 : slots.size() > 1 || Preparation.elementsWanted(command, request) > 1;
     }
 
@@ -139,8 +140,8 @@ final class TransactionParts implements Parts {
      *
      * @param changed slots that the transaction has changed by then
      */
-    private void close(Map<Place, Group> open, Set<Integer> changed) {
-        List<Group> others = new ArrayList<>();
+    private void close(Map<Place, Share> open, Set<Integer> changed) {
+        List<Share> others = new ArrayList<>();
         open.forEach((place, group) -> {
             if (changed.add(place.slot)) {
                 group.watched = watchedIn(place.slot);
@@ -190,13 +191,13 @@ final class TransactionParts implements Parts {
             reply = join();
             return List.of();
         }
-        return stages.get(next++).stream().map(Group::part).toList();
+        return stages.get(next++).stream().map(Share::part).toList();
     }
 
     /** Puts replies into their places; false when it is over before the end. */
-    private boolean take(List<Group> stage, List<byte[]> answers) {
+    private boolean take(List<Share> stage, List<byte[]> answers) {
         for (int i = 0; i < stage.size(); i++) {
-            Group group = stage.get(i);
+            Share group = stage.get(i);
             byte[] answer = answers.get(i);
             List<byte[]> each = group.isAlone ? List.of(answer) : Parts.isError(answer) ? null : elements(answer);
             if (each == null && !Parts.isError(answer)) {

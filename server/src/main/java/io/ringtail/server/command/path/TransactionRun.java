@@ -3,6 +3,7 @@ package io.ringtail.server.command.path;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Suspension;
@@ -13,19 +14,15 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.Message;
-import io.ringtail.server.command.Numbers;
-import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Queued;
 import io.ringtail.server.session.Session;
-import io.ringtail.server.session.Transaction;
 import io.ringtail.server.session.WatchedKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Made by {@link Runner}; confined to its thread.
  */
 final class TransactionRun {
-    /** Commands without data that run in their turn: they have no effect, or later commands depend on it. */
-    private static final Set<String> IN_TURN = Set.of("select", "hello", "ping", "echo", "script|load");
     private static final byte[] NOTHING = {};
 
     /**
@@ -50,30 +45,34 @@ final class TransactionRun {
      * @param reply is kept if the transaction has deferred commands
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Step(int database, int protocol, long nanos, @Nullable String error, byte[] reply) {}
+    private record Step(
+            int database,
+            int protocol,
+            long nanos,
+            @Nullable String error,
+            byte[] reply) {}
 
     /** How far it has come. A suspended transaction goes on from there. */
     private static final class Progress {
         final List<Step> steps = new ArrayList<>();
-        Command[] commands = {};
         boolean defers;
         boolean hasScripts;
         boolean needsWorker;
         /** The index of the last command that may write, if another one comes before it; otherwise -1. */
         int lastOfSeveralWrites = -1;
+
         boolean hasBegun;
         int database;
         int protocol;
         long keptBytes;
     }
 
-    private final Services services;
     private final Runner runner;
     private final Call call;
-    private final Session session;
+    private final Job job;
+    private final ClientState client;
     private final ReplyWriter reply;
-    private final List<Request> queue;
-    private final Command[] commands;
+    private final Queued queued;
     private final Progress progress;
     private final List<Step> steps;
 
@@ -81,37 +80,38 @@ final class TransactionRun {
     private final boolean defers;
     /** Whether a command has missed a record. The others still run, so that all missing records are fetched at once. */
     private boolean misses;
+    /** Of the next command. */
+    private int database;
 
-    TransactionRun(Services services, Runner runner, Call call, Transaction transaction) {
-        if (transaction.failed()) {
+    TransactionRun(Runner runner, Job job, Queued queued) {
+        if (queued.transaction().failed()) {
             throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
         }
-        this.services = services;
         this.runner = runner;
-        this.call = call;
-        session = call.session();
+        this.job = job;
+        this.queued = queued;
+        call = runner.call;
+        client = job.client();
         reply = call.reply();
-        queue = transaction.queue();
-        Suspension suspension = session.state().suspension();
-        Supplier<Progress> first = () -> plan(services.table(), transaction.queue(), call.execution().isDistributed());
-        progress = suspension == null ? first.get() : suspension.part(Progress.class, first);
-        commands = progress.commands;
+        Suspension suspension = client.suspension();
+        boolean isDistributed = call.execution().isDistributed();
+        progress = suspension == null
+                ? plan(queued, isDistributed)
+                : suspension.part(Progress.class, () -> plan(queued, isDistributed));
         steps = progress.steps;
-        defers = progress.defers || session.state().attempt.isLong();
+        defers = progress.defers || client.attempt.isLong();
         if (progress.needsWorker && !call.execution().mayBlock()) {
             throw Restart.Reason.WORKER.restart();
         }
     }
 
-    private static Progress plan(CommandTable table, List<Request> queue, boolean isDistributed) {
+    private static Progress plan(Queued queued, boolean isDistributed) {
         Progress planned = new Progress();
         int writes = 0;
-        planned.commands = new Command[queue.size()];
-        for (int i = 0; i < queue.size(); i++) {
-            Command command = table.require(queue.get(i));
-            planned.commands[i] = command;
-            planned.defers |= isDeferred(command);
-            planned.hasScripts |= isDistributed ? maySuspend(command) : command.has(CommandFlag.SCRIPT);
+        for (int i = 0; i < queued.count(); i++) {
+            Command command = queued.command(i);
+            planned.defers |= Queued.isDeferred(command);
+            planned.hasScripts |= isDistributed ? Queued.maySuspend(command) : command.has(CommandFlag.SCRIPT);
             planned.needsWorker |= command.has(CommandFlag.WORKER) && !isDistributed;
             if (command.has(CommandFlag.WRITE) && ++writes > 1) {
                 planned.lastOfSeveralWrites = i;
@@ -124,85 +124,50 @@ final class TransactionRun {
         return progress.hasScripts;
     }
 
-    /** The transaction that a command runs; null unless it is {@code EXEC} behind {@code MULTI}. */
-    static @Nullable Transaction of(Command command, Session session) {
-        return command.has(CommandFlag.RUNS_QUEUE) ? session.transaction() : null;
-    }
-
-    /** The database that is selected after a queued command. */
-    static int databaseAfter(Command command, Request request, int before, int databaseCount) {
-        return command.name().equals("select") ? database(request, 1, before, databaseCount) : before;
-    }
-
-    /** The database that an argument names; {@code otherwise} when it names none. */
-    static int database(Request request, int argument, int otherwise, int databaseCount) {
-        try {
-            long index = Numbers.parseLong(request.array(), request.offset(argument), request.size(argument));
-            return index < 0 || index >= databaseCount ? otherwise : (int) index;
-        } catch (CommandException e) {
-            return otherwise;
-        }
-    }
-
-    /** Whether a command of a cluster's transaction may go on at another thread: a script, or a {@link LongRead}. */
-    static boolean maySuspend(Command command) {
-        return command.has(CommandFlag.SCRIPT) || isLongRead(command);
-    }
-
-    static boolean isLongRead(Command command) {
-        return command.has(CommandFlag.WORKER) && command.has(CommandFlag.READONLY);
-    }
-
-    /** Whether a command uses no data, and so runs behind the commit. */
-    static boolean isDeferred(Command command) {
-        return !command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WRITE)
-                && !command.has(CommandFlag.PUBLISHES)
-                && !IN_TURN.contains(command.fullName());
-    }
-
     /** Runs the commands on data, unless a watched key has changed. */
     void stage() {
-        Suspension suspension = session.state().suspension();
+        Suspension suspension = client.suspension();
         if (suspension != null) {
             Progress ignored = suspension.part(Progress.class, () -> progress);
         }
-        for (WatchedKey watched : progress.hasBegun ? List.<WatchedKey>of() : session.watched()) {
+        for (WatchedKey watched : progress.hasBegun ? List.<WatchedKey>of() : queued.watched()) {
             if (!watched.isUnchanged(call.data(), call.record())) {
                 reply.nullArray();
                 return;
             }
         }
-        int database = session.database();
+        int firstDatabase = job.caller().database();
         int protocol = reply.protocolVersion();
+        database = firstDatabase;
         ReplyWriter out = defers ? new ReplyWriter() : reply;
         if (progress.hasBegun) {
             select(progress.database, progress.protocol);
         }
         out.protocolVersion(reply.protocolVersion());
-        reply.arrayHeader(commands.length);
+        reply.arrayHeader(queued.count());
         try {
-            for (int i = steps.size(); i < commands.length; i++) {
+            for (int i = steps.size(); i < queued.count(); i++) {
                 call.execution().holdsChanges(i <= progress.lastOfSeveralWrites);
-                steps.add(stage(commands[i], queue.get(i), out));
+                steps.add(stage(queued.command(i), queued.request(i), out));
             }
             if (misses) {
                 throw Restart.Reason.FETCH.restart();
             }
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             progress.hasBegun = true;
-            progress.database = session.database();
+            progress.database = database;
             progress.protocol = out.protocolVersion();
-            select(database, protocol);
+            select(firstDatabase, protocol);
             throw e;
         }
         reply.protocolVersion(out.protocolVersion());
     }
 
     private Step stage(Command command, Request request, ReplyWriter out) {
-        int database = session.database();
+        int before = database;
         int protocol = out.protocolVersion();
-        if (isDeferred(command)) {
-            return new Step(database, protocol, 0, null, NOTHING);
+        if (Queued.isDeferred(command)) {
+            return new Step(before, protocol, 0, null, NOTHING);
         }
         int mark = out.mark();
         int published = call.messages().count();
@@ -210,11 +175,12 @@ final class TransactionRun {
         String error = null;
         try {
             call.begin(command, request, out, database);
-            if (isLongRead(command) && call.execution().isDistributed()) {
-                LongRead.step(services, call, command);
+            if (Queued.isLongRead(command) && call.execution().isDistributed()) {
+                LongRead.step(runner.services, call, job, command);
             } else {
-                runner.handle(command);
+                runner.handle(job, command);
             }
+            database = command.name().equals("select") ? call.database() : database;
             call.execution().keep();
         } catch (ScriptAbort e) {
             throw e;
@@ -222,9 +188,9 @@ final class TransactionRun {
             if (!command.has(CommandFlag.SCRIPT)) {
                 List<Message> ignored = call.messages().takeFrom(published);
             }
-            if (session.state().awaitsElements()) {
+            if (client.awaitsElements()) {
                 // They may be too many for an event loop. As a part of its own, the command can go to a worker.
-                boolean mayPart = !session.state().attempt.isLed;
+                boolean mayPart = !client.attempt.isLed;
                 throw mayPart && Preparation.elementsWanted(command, request) > 1 ? Restart.Reason.PARTS.restart() : e;
             }
             if (e.reason() != Restart.Reason.FETCH || progress.hasScripts) {
@@ -246,13 +212,13 @@ final class TransactionRun {
         }
         call.startClock();
         byte[] kept = (defers && !misses) ? take(out) : NOTHING;
-        return new Step(database, protocol, call.clockNanos() - startNanos, error, kept);
+        return new Step(before, protocol, call.clockNanos() - startNanos, error, kept);
     }
 
     private byte[] take(ReplyWriter out) {
         ByteBuf bytes = Objects.requireNonNull(out.drain(UnpooledByteBufAllocator.DEFAULT));
         try {
-            MemoryBudget memory = services.data().memory();
+            MemoryBudget memory = runner.services.data().memory();
             long wanted = progress.keptBytes + bytes.readableBytes();
             if (!memory.hasRoomFor(wanted)) {
                 if (!call.execution().hasCommitted()) {
@@ -269,29 +235,44 @@ final class TransactionRun {
 
     /** Does what follows the commit. */
     void finish() {
-        int database = session.database();
+        int lastDatabase = database;
         int protocol = reply.protocolVersion();
         try {
             for (int i = 0; i < steps.size(); i++) {
                 Step step = steps.get(i);
+                Command command = queued.command(i);
                 select(step.database, step.protocol);
-                if (!isDeferred(commands[i])) {
+                if (Queued.isDeferred(command)) {
+                    runDeferred(job.step(command, queued.request(i), step.database));
+                } else {
                     reply.raw(step.reply, 0, step.reply.length);
-                    runner.count(commands[i], queue.get(i), step.nanos, step.error);
-                } else if (runner.run(commands[i], session, queue.get(i), reply) != null) {
-                    throw new IllegalStateException(commands[i].fullName() + " cannot be run in a transaction");
+                    call.begin(command, queued.request(i), reply, step.database);
+                    runner.count(job, job.origin(), command, queued.request(i), step.nanos, step.error);
                 }
-                session.database(i + 1 < steps.size() ? steps.get(i + 1).database : database);
-                MonitorFeed.send(services, session, queue.get(i));
+                Session session = job.session();
+                if (session != null) {
+                    int after = i + 1 < steps.size() ? steps.get(i + 1).database : lastDatabase;
+                    MonitorFeed.send(runner.services, session, after, queued.request(i));
+                }
             }
         } finally {
-            select(database, protocol);
+            select(lastDatabase, protocol);
         }
     }
 
-    private void select(int database, int protocol) {
-        session.database(database);
-        session.protocolVersion(protocol);
+    private void runDeferred(Job step) {
+        if (runner.run(step, step.origin(), reply, Followers.NONE) != null) {
+            throw new IllegalStateException(step.command().fullName() + " cannot be run in a transaction");
+        }
+    }
+
+    private void select(int selected, int protocol) {
+        database = selected;
         reply.protocolVersion(protocol);
+        Session session = job.session();
+        if (session != null && (session.database() != selected || session.protocolVersion() != protocol)) {
+            session.database(selected);
+            session.protocolVersion(protocol);
+        }
     }
 }

@@ -7,7 +7,8 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
-import io.ringtail.server.session.Transaction;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Queued;
 import java.util.List;
 import java.util.Objects;
 
@@ -16,12 +17,10 @@ import java.util.Objects;
  * that copy here count as adding. Immutable.
  */
 final class WriteKinds {
-    private final CommandTable table;
     /** By the index of a command. */
     private final WriteKind[] kinds;
 
     WriteKinds(CommandTable table) {
-        this.table = table;
         List<Command> all = table.indexed();
         kinds = new WriteKind[all.size()];
         all.forEach(command -> kinds[command.index()] = classify(command));
@@ -40,17 +39,25 @@ final class WriteKinds {
         };
     }
 
-    WriteKind of(Command command) {
+    private WriteKind of(Command command) {
         return command.index() < kinds.length ? kinds[command.index()] : classify(command);
     }
 
-    WriteKind of(Transaction transaction) {
+    WriteKind of(Job job) {
+        Queued queued = job.queued();
+        if (queued == null) {
+            return of(job.command());
+        }
         WriteKind all = WriteKind.URGENT;
-        List<Request> queue = transaction.queue();
-        for (int i = 0; i < queue.size() && all != WriteKind.ADDS; i++) {
-            all = all.and(of(table.require(queue.get(i))));
+        for (int i = 0; i < queued.count() && all != WriteKind.ADDS; i++) {
+            all = all.and(of(queued.command(i)));
         }
         return all;
+    }
+
+    static long bytesOf(Job job) {
+        Queued queued = job.queued();
+        return queued == null ? bytesOf(job.request()) : queued.transaction().bytes();
     }
 
     /** @param hasWritten whether the script has called a writing command before this one */

@@ -40,8 +40,8 @@ public final class ClusterMaps {
     }
 
     /** Whether a client is to behave as for a cluster: it has come by the port that only such clients use. */
-    public boolean knowsClusters(Session session) {
-        return ownPort != 0 && data.cluster() != null && session.local().endsWith(":" + ownPort);
+    public boolean knowsClusters(@Nullable Session session) {
+        return session != null && ownPort != 0 && data.cluster() != null && session.local().endsWith(":" + ownPort);
     }
 
     /**

@@ -3,7 +3,6 @@ package io.ringtail.server.command.service;
 import io.netty.channel.EventLoop;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryBudget;
-import io.ringtail.cluster.node.ForwardHandler;
 import io.ringtail.engine.record.WriteKind;
 import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.metrics.Metrics;
@@ -48,9 +47,8 @@ public interface DataSource extends AutoCloseable {
      * What one event loop has of the data. Called once for each, before anything else of the loop's.
      *
      * @param beginTurn called when there is something for the end of a turn, so that there will be one
-     * @param forwarded carries out what other nodes send
      */
-    LoopData openLoop(EventLoop loop, Runnable beginTurn, ForwardHandler forwarded);
+    LoopData openLoop(EventLoop loop, Runnable beginTurn);
 
     /**
      * Takes up the node's place among others. Called once, before clients are served.

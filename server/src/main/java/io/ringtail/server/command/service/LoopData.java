@@ -2,7 +2,6 @@ package io.ringtail.server.command.service;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.node.DataLoop;
-import io.ringtail.cluster.transport.ReplyPath;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +36,6 @@ public interface LoopData {
 
     /** The log will not become durable any more. */
     default void durableNoMore(String failure) {}
-
-    /** Answers a command that another node has forwarded. */
-    default void answerForwarded(ReplyPath to, long id, byte[] reply, int offset, int size) {
-        throw new IllegalStateException("there are no other nodes");
-    }
 
     /** Closes the execution and gives back what else the loop holds. */
     default void close() {

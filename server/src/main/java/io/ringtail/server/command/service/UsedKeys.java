@@ -82,7 +82,7 @@ public final class UsedKeys implements KeyUses {
 
     private boolean touches(Command command) {
         String name = command.fullName();
-        return call.session().noTouch()
+        return call.caller().noTouch()
                 ? name.equals("touch")
                 : !LOOKING.contains(name) && !name.startsWith("object|") && !name.startsWith("memory|")
                         && !name.startsWith("debug|");
@@ -97,7 +97,7 @@ public final class UsedKeys implements KeyUses {
             touched.touch(hash(array, offset, size), call.clockNanos());
         }
         if (toSample-- > 0) {
-            metrics.hotKeys.add(call.session().database(), hash(array, offset, size), array, offset, size, weight);
+            metrics.hotKeys.add(call.database(), hash(array, offset, size), array, offset, size, weight);
         }
     }
 }

@@ -1,0 +1,132 @@
+package io.ringtail.cluster.route;
+
+import static io.ringtail.cluster.route.Trait.CLEARS;
+import static io.ringtail.cluster.route.Trait.CONTENDED;
+import static io.ringtail.cluster.route.Trait.EXCLUDES_WRITERS;
+import static io.ringtail.cluster.route.Trait.FIRST_KEY;
+import static io.ringtail.cluster.route.Trait.KEYWISE;
+import static io.ringtail.cluster.route.Trait.LAST_KEY;
+import static io.ringtail.cluster.route.Trait.NEEDS_LOCKS;
+import static io.ringtail.cluster.route.Trait.NEEDS_PARTS;
+import static io.ringtail.cluster.route.Trait.NEEDS_REPLICA;
+import static io.ringtail.cluster.route.Trait.QUEUED;
+import static io.ringtail.cluster.route.Trait.READ;
+import static io.ringtail.cluster.route.Trait.SCRIPT;
+import static io.ringtail.cluster.route.Trait.STAYS;
+import static io.ringtail.cluster.route.Trait.TRANSACTION;
+import static io.ringtail.cluster.route.Trait.UNDECLARED_KEYS;
+
+import io.ringtail.engine.record.Key;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Chooses the {@link Route} of a job. Pure.
+ *
+ * <p>A job is led if one of its keys is strict. With one lock it goes to the leader. With several it borrows them, at a
+ * replica of its first key. A job that is not led goes to the primary of its slot, or runs in parts.
+ */
+public final class Router {
+
+    private static final int NONE = -1;
+
+    private Router() {}
+
+    public static Route route(List<Key> keys, Set<Trait> traits, Places places) {
+        if (!traits.contains(EXCLUDES_WRITERS)) {
+            return Route.QUORUM_READ;
+        }
+        return isLed(keys, traits, places) ? routeLed(keys, traits, places) : routeUnled(keys, traits, places);
+    }
+
+    private static boolean isLed(List<Key> keys, Set<Trait> traits, Places places) {
+        for (int i = 0; i < keys.size(); i++) {
+            if (places.isLed(keys.get(i), !traits.contains(READ))) {
+                return true;
+            }
+        }
+        return traits.contains(CLEARS) && places.isClearingLed();
+    }
+
+    private static Route routeLed(List<Key> keys, Set<Trait> traits, Places places) {
+        if (traits.contains(CLEARS) || traits.contains(STAYS)) {
+            return new Route.UnderLocks(true);
+        }
+        Key first = keys.getFirst();
+        if (!haveOneLock(keys, places)) {
+            if (traits.contains(QUEUED)) {
+                return new Route.UnderLocks(true);
+            }
+            if (!traits.contains(CONTENDED) && places.isReplicaOf(first)) {
+                return new Route.AtOwner(Places.SELF, 0, first.slot(), true);
+            }
+        }
+        long leader = places.leader(first);
+        return leader == Places.NOBODY ? Route.NO_LEADER : new Route.AtOwner(leader, 0, first.slot(), true);
+    }
+
+    private static Route routeUnled(List<Key> keys, Set<Trait> traits, Places places) {
+        boolean isQueued = traits.contains(QUEUED);
+        if (traits.contains(NEEDS_PARTS) || (traits.contains(CLEARS) && traits.contains(TRANSACTION) && !isQueued)) {
+            return Route.IN_PARTS;
+        }
+        int siblings = firstWithSiblings(keys, places);
+        boolean needsLock = !traits.contains(KEYWISE)
+                || traits.contains(NEEDS_REPLICA)
+                || traits.contains(NEEDS_LOCKS)
+                || siblings != NONE;
+        if (keys.isEmpty() || !needsLock) {
+            return Route.QUORUM_READ;
+        }
+        boolean borrows = traits.contains(UNDECLARED_KEYS) || (traits.contains(SCRIPT) && !haveOneSlot(keys));
+        if (borrows && isQueued) {
+            return new Route.UnderLocks(false);
+        }
+        int leading = borrows ? 0 : leadingKey(keys, traits, siblings);
+        if (leading == NONE) {
+            return Route.IN_PARTS;
+        }
+        Key key = keys.get(leading);
+        long primary = isQueued ? Places.SELF : places.primary(key, traits.contains(NEEDS_REPLICA));
+        return new Route.AtOwner(primary, leading, key.slot(), false);
+    }
+
+    /** The key whose lock is enough for the job; {@link #NONE} if it needs several. */
+    private static int leadingKey(List<Key> keys, Set<Trait> traits, int siblings) {
+        if (traits.contains(LAST_KEY)) {
+            return keys.size() - 1;
+        }
+        // RENAME overwrites its second key unseen, unless that key keeps siblings.
+        if (traits.contains(FIRST_KEY) && (traits.contains(KEYWISE) || siblings == NONE)) {
+            return 0;
+        }
+        return haveOneSlot(keys) ? Math.max(0, siblings) : NONE;
+    }
+
+    private static int firstWithSiblings(List<Key> keys, Places places) {
+        for (int i = 0; i < keys.size(); i++) {
+            if (places.keepsSiblings(keys.get(i))) {
+                return i;
+            }
+        }
+        return NONE;
+    }
+
+    private static boolean haveOneLock(List<Key> keys, Places places) {
+        for (int i = 1; i < keys.size(); i++) {
+            if (!places.shareLock(keys.getFirst(), keys.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    public static boolean haveOneSlot(List<Key> keys) {
+        for (int i = 1; i < keys.size(); i++) {
+            if (keys.get(i).slot() != keys.getFirst().slot()) {
+                return false;
+            }
+        }
+        return !keys.isEmpty();
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Decides where a job runs. The package is pure, and uses only {@code engine.record}. Start at {@link
+ * io.ringtail.cluster.route.Router}.
+ */
+@NullMarked
+package io.ringtail.cluster.route;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,344 @@
+package io.ringtail.server.command.path;
+
+import io.ringtail.cluster.execution.Attempt;
+import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.Fetcher;
+import io.ringtail.cluster.execution.Unsettled;
+import io.ringtail.cluster.leader.Leaders;
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.route.Places;
+import io.ringtail.cluster.route.Route;
+import io.ringtail.cluster.route.Router;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.engine.record.ValuePart;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.job.Destination;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Job.State;
+import io.ringtail.server.job.Origin;
+import io.ringtail.server.job.Queued;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Tracker;
+import java.util.Objects;
+
+/**
+ * Takes a job as far as it gets without waiting: it runs the job, and when a run ends with a {@link Restart}, it gets
+ * what was missing or finds the job's route. Pipelines and the queues of slots drive their jobs alike.
+ *
+ * <p>On a node alone every job runs at once. So do reads and blind writes of one key in a cluster. Any other job is
+ * routed first. One for each thread that runs jobs; confined to it.
+ */
+final class JobDriver {
+
+    private static final String RING_CHANGES =
+            "CLUSTERDOWN the cluster is letting nodes in and its partitions change owners, try again";
+
+    private final Execution execution;
+    private final Runner runner;
+    private final JobRoutes routes;
+    private final Plan plan;
+    private final PartsCutter cutter;
+
+    JobDriver(Runner runner, JobRoutes routes) {
+        this.execution = runner.call.execution();
+        this.runner = runner;
+        this.routes = routes;
+        this.plan = routes.plan;
+        this.cutter = new PartsCutter(runner.services.table(), runner.call);
+    }
+
+    /** Runs a job that needs no route: on a node alone, or on a worker. */
+    State runHere(Job job, Origin countedAs, ReplyWriter reply) {
+        Restart.Reason reason = runner.run(job, countedAs, reply, Followers.NONE);
+        return reason == null ? State.ANSWERED : await(reason, job, reply);
+    }
+
+    private State await(Restart.Reason reason, Job job, ReplyWriter reply) {
+        if (reason == Restart.Reason.BUSY || reason == Restart.Reason.LATER) {
+            job.client().endSuspension();
+        }
+        return switch (reason) {
+            case WORKER -> State.FOR_WORKER;
+            case BUSY -> State.POSTPONED;
+            case SUSPENDED -> leave(job);
+            case CALLBACK -> job.parts() == null ? State.WAITING : State.IN_PARTS;
+            case LATER ->
+                job.attempt().retries() ? State.POSTPONED : runner.fail(job, job.command(), reply, RING_CHANGES);
+            case FETCH, LOCK, PARTS, ORDER, LONG_WORK ->
+                throw new IllegalStateException(job.command().fullName() + ": " + reason);
+        };
+    }
+
+    /** Starts the thread that a suspended job waits for. A worker leaves that to the job's loop. */
+    private State leave(Job job) {
+        if (execution.mayBlock()) {
+            return State.POSTPONED;
+        }
+        Objects.requireNonNull(job.client().suspension()).leave(job.host()::resumeSoon);
+        return State.WAITING;
+    }
+
+    /**
+     * Runs a job on an event loop of a cluster.
+     *
+     * @param followers {@link Followers#NONE} unless the job is the first in a slot's queue
+     */
+    State run(Job job, ReplyWriter reply, Followers followers) {
+        try {
+            State state = job.attempt().isPlaced() ? State.READY : begin(job, followers);
+            while (state == State.READY) {
+                state = attempt(job, reply, followers);
+            }
+            return state;
+        } catch (QuorumException | CommandException e) {
+            execution.fetcher().release(job.client());
+            return runner.fail(job, job.command(), reply, String.valueOf(e.getMessage()));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            execution.fetcher().release(job.client());
+            throw e;
+        }
+    }
+
+    /** Notes what the table tells of a job. Returns false if the job has to be postponed. */
+    private boolean describe(Job job) {
+        Attempt attempt = job.attempt();
+        attempt.writes = job.command().has(CommandFlag.WRITE) || job.queued() != null || attempt.needsLocks;
+        Tracker tracker = job.tracker();
+        attempt.writesHere = tracker != null && tracker.noLoop;
+        if (!job.hasScripts()) {
+            return true;
+        }
+        runner.services.messaging().checkAllUpgraded("a script");
+        attempt.writes = true;
+        attempt.needsReplica = true;
+        attempt.extraMillis = runner.services.scripts().timeLimitMillis();
+        Session session = job.session();
+        return session == null || session.unannouncedScripts().get() == 0;
+    }
+
+    /** Routes a job as far as the table tells. */
+    private State begin(Job job, Followers followers) {
+        Attempt attempt = job.attempt();
+        Command command = job.command();
+        if (!describe(job)) {
+            return State.POSTPONED;
+        }
+        attempt.showsReads &= command.has(CommandFlag.READONLY) && !command.has(CommandFlag.NO_MULTI);
+        if (!attempt.writes && attempt.isOvertaken()) {
+            keepWritersOut(job);
+        }
+        Unsettled unsettled = job.client().unsettled;
+        if (attempt.isHeard && !unsettled.mayPublish()) {
+            return State.BEHIND;
+        }
+        Queued queued = job.queued();
+        if (!attempt.writes || (queued != null && queued.transaction().failed())) {
+            // Until they have ended, no store shows a clearing, and nobody counts the copies of a write.
+            boolean needsAll = command.firstKey() == 0 && command.name().startsWith("wait");
+            return (needsAll ? unsettled.hasWrites() : unsettled.hasBarrier()) ? State.BEHIND : State.READY;
+        }
+        // A clearing and a write may each be repeated with a later time, so one has to end before the other begins.
+        if (unsettled.hasBarrier() || (Plan.clears(command) && unsettled.hasWrites())) {
+            return State.BEHIND;
+        }
+        attempt.wanted = attempt.needsReplica ? ValuePart.ALL : Plan.wanted(command);
+        if (queued != null
+                || attempt.needsReplica
+                || attempt.needsLocks
+                || attempt.needsParts
+                || Plan.readsThenWrites(command)) {
+            return place(job, followers);
+        }
+        // It must not change what an earlier read has shown and may have to show again.
+        boolean overtakesRead = unsettled.hasReads() && (plan.keysOf(job).isEmpty() || plan.any(unsettled::hasRead));
+        return overtakesRead ? State.BEHIND : State.READY;
+    }
+
+    /** A read keeps writers out as a write does: under its locks. */
+    private void keepWritersOut(Job job) {
+        Attempt attempt = job.attempt();
+        Places places = execution.forwarder().placesOf(job.client());
+        attempt.writes = Router.haveOneSlot(plan.keysOf(job)) || plan.any(key -> places.isLed(key, false));
+        attempt.needsReplica = true;
+        attempt.showsReads = false;
+        execution.fetcher().release(job.client());
+    }
+
+    private State attempt(Job job, ReplyWriter reply, Followers followers) {
+        ClientState client = job.client();
+        Attempt attempt = job.attempt();
+        Fetcher fetcher = execution.fetcher();
+        if (client.lacksLocks()) {
+            boolean isFirst = !attempt.hasLackedLocks;
+            fetcher.release(client);
+            return isFirst ? place(job, followers) : awaitLeader(client);
+        }
+        if (attempt.isPlaced() && job.queued() != null) {
+            fetcher.checkAllRead(client);
+        }
+        int shownBefore = client.unsettled.shownInTurn();
+        Restart.Reason reason = runner.run(job, job.origin(), reply, followers);
+        if (reason == null) {
+            if (attempt.isPlaced() && attempt.writes) {
+                execution.confirm();
+                fetcher.release(client);
+            } else if (attempt.isPlaced()) {
+                fetcher.leave(client);
+            }
+            return State.ANSWERED;
+        }
+        if (reason == Restart.Reason.SUSPENDED) {
+            return leave(job);
+        }
+        client.unsettled.unshow(shownBefore);
+        if (reason == Restart.Reason.FETCH && attempt.isPlaced()) {
+            return fetcher.fetchMissing(client) ? State.READY : State.WAITING;
+        }
+        fetcher.release(client);
+        return switch (reason) {
+            case FETCH -> place(job, followers);
+            case LOCK -> attempt.writes ? placeAtReplica(job, followers) : begin(job, followers);
+            case ORDER -> begin(job, followers);
+            case PARTS -> inParts(job, followers);
+            case WORKER, CALLBACK, LATER, LONG_WORK, BUSY, SUSPENDED -> await(reason, job, reply);
+        };
+    }
+
+    private State placeAtReplica(Job job, Followers followers) {
+        Attempt attempt = job.attempt();
+        if (attempt.needsReplica && plan.keysOf(job).isEmpty()) {
+            throw new IllegalStateException(job.command().fullName() + " changes a collection and names no key");
+        }
+        attempt.needsReplica = true;
+        attempt.wanted = ValuePart.ALL;
+        return place(job, followers);
+    }
+
+    /** Brings the records of a job here, or finds the queue that it has to go to. */
+    private State place(Job job, Followers followers) {
+        ClientState client = job.client();
+        boolean isQueued = followers != Followers.NONE;
+        execution.fetcher().release(client);
+        job.attempt().needsReplica |= job.command().has(CommandFlag.CHANGES_COLLECTION);
+        Route route = routes.route(job, client, isQueued);
+        if (overtakesUnsettled(job)) {
+            return State.BEHIND;
+        }
+        return switch (route) {
+            case Route.QuorumRead _ -> fetch(job, -1, false);
+            case Route.UnderLocks(boolean isLed) -> borrowLocks(job, isLed);
+            case Route.InParts _ -> inParts(job, followers);
+            case Route.AtOwner(long memberId, int _, int slot, boolean isLed)
+            when isQueued && memberId == Places.SELF -> fetch(job, slot, isLed);
+            case Route.AtOwner _, Route.NoLeader _ ->
+                isQueued || leavesFor(job, route) ? State.FOR_OWNER : State.BEHIND;
+        };
+    }
+
+    /** Whether a job of the plan's keys conflicts with reads or writes that its pipeline has made by itself. */
+    private boolean overtakesUnsettled(Job job) {
+        Unsettled unsettled = job.client().unsettled;
+        return !unsettled.isEmpty()
+                && (Plan.clears(job) || plan.any(key -> unsettled.hasWrite(key) || unsettled.hasRead(key)));
+    }
+
+    /** Gives a job its destination, unless reads or writes of its pipeline have to end first. */
+    private boolean leavesFor(Job job, Route route) {
+        Unsettled unsettled = job.client().unsettled;
+        Destination destination = routes.destination(job, job.client(), route);
+        if (destination == null) {
+            return false;
+        }
+        // Without a leader, an earlier write may be given a later version than what the job writes.
+        if (!unsettled.isEmpty() && (routes.followsAll(job) || (!destination.isLed() && unsettled.hasWrites()))) {
+            return false;
+        }
+        if (destination.isLed()) {
+            execution.forwarder().countOwnCommand();
+        }
+        job.destination(destination);
+        return true;
+    }
+
+    /** See {@link io.ringtail.server.job.Desk#queueAt}. */
+    boolean queueAt(Job job, int slot, boolean needsLeader) {
+        Attempt attempt = job.attempt();
+        ClientState client = job.client();
+        boolean leaves = false;
+        attempt.needsLocks = true;
+        try {
+            if (describe(job) && !client.unsettled.hasBarrier()) {
+                Route route = routes.route(job, client, false);
+                leaves = route instanceof Route.AtOwner owner
+                        && owner.slot() == slot
+                        && (owner.isLed() || !needsLeader)
+                        && !overtakesUnsettled(job)
+                        && leavesFor(job, route);
+            }
+        } catch (QuorumException | CommandException e) {
+            // The job meets this again when its turn has come.
+            leaves = false;
+        }
+        attempt.needsLocks = leaves;
+        if (leaves) {
+            // What was read ahead may not show what the job writes.
+            execution.fetcher().release(client);
+        }
+        return leaves;
+    }
+
+    /** Whether a job may join the group of a job that has its locks. */
+    boolean mayFollow(Job job, Job first) {
+        try {
+            boolean ignored = describe(job);
+            // Each key of a led job is checked against the locks when the job comes to it.
+            return switch (routes.route(job, first.client(), true)) {
+                case Route.AtOwner owner ->
+                    owner.isLed() == first.attempt().isLed
+                            && (owner.isLed() || first.client().holdsLock(owner.slot()));
+                case Route.UnderLocks(boolean isLed) -> isLed && first.attempt().isLed && !Plan.clears(job);
+                case Route.QuorumRead _, Route.InParts _, Route.NoLeader _ -> false;
+            };
+        } catch (QuorumException | CommandException e) {
+            return false;
+        }
+    }
+
+    private State inParts(Job job, Followers followers) {
+        return followers == Followers.NONE ? cutter.begin(job) : State.IN_PARTS;
+    }
+
+    private State awaitLeader(ClientState client) {
+        if (!execution.forwarder().isPatient(client)) {
+            throw new QuorumException(Leaders.NONE);
+        }
+        return State.POSTPONED;
+    }
+
+    private State borrowLocks(Job job, boolean isLed) {
+        planRecords(job, isLed);
+        if (isLed && job.session() != null) {
+            execution.forwarder().countOwnCommand();
+        }
+        execution.fetcher().fetchLocked(job.client(), plan.keys(), plan.size(), job.host()::resume);
+        return State.WAITING;
+    }
+
+    /** @param slot to be locked; negative for none */
+    private State fetch(Job job, int slot, boolean isLed) {
+        planRecords(job, isLed);
+        boolean isHere = execution.fetcher().fetch(job.client(), plan.keys(), plan.size(), slot, job.host()::resume);
+        return isHere ? State.READY : State.WAITING;
+    }
+
+    private void planRecords(Job job, boolean isLed) {
+        plan.recordsOf(job);
+        if (isLed) {
+            execution.lead(plan, Plan.clears(job), !job.isRead());
+        }
+    }
+}

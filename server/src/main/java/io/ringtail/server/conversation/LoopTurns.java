@@ -1,0 +1,367 @@
+package io.ringtail.server.conversation;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadEventLoop;
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.node.DataLoop;
+import io.ringtail.cluster.view.WriteRefusedException;
+import io.ringtail.server.command.path.CommandErrors;
+import io.ringtail.server.command.path.Dispatcher;
+import io.ringtail.server.command.service.DataSource;
+import io.ringtail.server.command.service.LoopData;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.loop.BusyPoll;
+import io.ringtail.server.loop.EventLoopLoop;
+import io.ringtail.server.messaging.PostOffice;
+import io.ringtail.server.pipeline.HeldTurn;
+import io.ringtail.server.pipeline.TurnMember;
+import io.ringtail.server.pipeline.Turns;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The turns of one event loop.
+ *
+ * <p>A turn is one iteration of the loop: the requests of every connection that had something to say are run, then
+ * {@link #endTurn} hands what they wrote to the log in one piece, and then each of those connections gets its replies
+ * in one write. So with a thousand clients the log is appended to once and not a thousand times, and no client is told
+ * of a write that the log has not taken.
+ *
+ * <p>A turn that has served several clients and has only little for other nodes takes further iterations while
+ * these bring more clients. They wait for nothing: a message costs the nodes much more than a request in it, and while
+ * the first requests were run others came.
+ *
+ * <p>When the log wants the turn synced first, its replies wait in a queue in turn order, and every later turn waits
+ * behind it (so no reply overtakes another, and nobody reads what may yet be lost in a power cut); requests are read
+ * and run meanwhile, up to {@value #MAX_HELD_TURNS} turns ahead.
+ *
+ * <p>Confined to the event loop, except {@link #durable}.
+ */
+final class LoopTurns implements Turns {
+    /** Turns whose replies wait for the disk before connections are no longer read. */
+    private static final int MAX_HELD_TURNS = 1024;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LoopTurns.class);
+
+    /** So many batches and groups are worth their messages. */
+    private static final int FEW_STEPS = 64;
+
+    /** Iterations of one turn. */
+    private static final int ITERATIONS_MAX = 6;
+    /**
+     * Connections that a turn writes to only for their pushed messages. The others follow in the next turns. So many
+     * subscribers hold up no request, and what is published meanwhile goes out in the same system calls.
+     */
+    private static final int PUSHED_PER_TURN = 32;
+
+    final LoopData data;
+    final Dispatcher dispatcher;
+    final PostOffice post;
+    final byte[] pushScratch = new byte[16 << 10];
+
+    private final EventLoop loop;
+    private final Services services;
+    private final Execution execution;
+    private final ArrayDeque<Runnable> beforeEnd = new ArrayDeque<>();
+    private final List<TurnMember> ready = new ArrayList<>();
+    private final Runnable endIteration = this::endIteration;
+    private final Runnable takeAnotherIteration = this::takeAnotherIteration;
+    private final Runnable releaseHeld = this::releaseHeld;
+    private final Runnable refuseHeld = this::refuseHeld;
+    private final AtomicBoolean releaseAsked = new AtomicBoolean();
+    private final ArrayDeque<HeldTurn> held = new ArrayDeque<>();
+    private volatile long durablePosition;
+    private volatile boolean durableNoMore;
+
+    private List<TurnMember> answered = new ArrayList<>();
+    private List<TurnMember> answeredBefore = new ArrayList<>();
+    private final List<TurnMember> stalled = new ArrayList<>();
+    private final Map<Object, LongConsumer> secondListeners = new LinkedHashMap<>();
+    private final ArrayDeque<Runnable> pushedTo = new ArrayDeque<>();
+    private final AtomicLong busyNanos;
+    private @Nullable BusyPoll poll;
+    private boolean inTurn;
+    private int iterations;
+    private int clientsGathered;
+    private long turnMillis;
+    private long turnNanos;
+    private long neededPosition;
+
+    LoopTurns(EventLoop loop, Services services) {
+        this.loop = loop;
+        this.services = services;
+        data = services.data().openLoop(loop, this::beginTurn);
+        execution = data.execution();
+        post = services.messaging().openLoop(loop, this::beginTurn, data.links());
+        busyNanos = services.metrics().newLoop();
+        dispatcher = new Dispatcher(services, execution);
+    }
+
+    @Override
+    public int loopIndex() {
+        return post.index();
+    }
+
+    @Override
+    public void execute(Runnable step) {
+        EventLoopLoop.execute(loop, step);
+    }
+
+    @Override
+    public void schedule(Runnable step, long delayMillis) {
+        EventLoopLoop.schedule(loop, step, delayMillis);
+    }
+
+    @Override
+    public long nanoTime() {
+        DataLoop links = data.links();
+        return links == null ? System.nanoTime() : links.loop().nanoTime();
+    }
+
+    /** To be called before the loop serves. */
+    void polls(BusyPoll ofLoop) {
+        poll = ofLoop;
+    }
+
+    @Override
+    public void beginTurn() {
+        if (!inTurn) {
+            inTurn = true;
+            turnMillis = services.data().wallMillis();
+            turnNanos = System.nanoTime();
+            ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(endIteration);
+        }
+    }
+
+    private void endIteration() {
+        if (!inTurn) {
+            // Its arrivals have ended the turn already.
+            return;
+        }
+        boolean hasGrown = answered.size() > Math.max(1, clientsGathered);
+        if (++iterations < ITERATIONS_MAX && hasGrown && hasFewRequests() && !loop.isShuttingDown()) {
+            clientsGathered = answered.size();
+            // A task of its own: what is to run after an iteration is run at once when asked for there.
+            loop.execute(takeAnotherIteration);
+        } else {
+            iterations = 0;
+            clientsGathered = 0;
+            endTurn();
+        }
+    }
+
+    private boolean hasFewRequests() {
+        return data.hasFewRequests() || (!beforeEnd.isEmpty() && beforeEnd.size() < FEW_STEPS);
+    }
+
+    private void takeAnotherIteration() {
+        ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(endIteration);
+    }
+
+    /** The wall clock at the turn's begin. */
+    long turnMillis() {
+        return turnMillis;
+    }
+
+    @Override
+    public void beforeTurnEnds(Runnable step) {
+        beginTurn();
+        beforeEnd.add(step);
+    }
+
+    @Override
+    public void atTurnEndSendReady(TurnMember member) {
+        beginTurn();
+        ready.add(member);
+    }
+
+    @Override
+    public void atTurnEnd(TurnMember member) {
+        beginTurn();
+        answered.add(member);
+    }
+
+    /** Runs a step that sends pushed messages, in this turn or soon after. */
+    void sendPushedSoon(Runnable send) {
+        beginTurn();
+        pushedTo.add(send);
+    }
+
+    @Override
+    public void needDurable(long position) {
+        neededPosition = Math.max(neededPosition, position);
+    }
+
+    void endTurn() {
+        dispatcher.section().leave();
+        for (Runnable step = beforeEnd.poll(); step != null; step = beforeEnd.poll()) {
+            try {
+                step.run();
+            } catch (RuntimeException | OutOfMemoryError e) {
+                // The turn has to end for everybody else.
+                LOG.error("jobs could not be sent or run", e);
+            }
+        }
+        post.endTurn();
+        for (int i = 0; i < PUSHED_PER_TURN && !pushedTo.isEmpty(); i++) {
+            pushedTo.remove().run();
+        }
+        if (!pushedTo.isEmpty()) {
+            EventLoopLoop.execute(loop, this::beginTurn);
+        }
+        inTurn = false;
+        long position = neededPosition;
+        neededPosition = 0;
+        // On their way to other nodes while this one's log is written.
+        data.sendRequests();
+        String refusal = null;
+        try {
+            position = Math.max(position, execution.endTurn());
+        } catch (WriteRefusedException e) {
+            refusal = CommandErrors.writeRefused(e);
+        }
+        List<TurnMember> ended = answered;
+        answered = answeredBefore;
+        answeredBefore = ended;
+        if (refusal != null) {
+            for (int i = 0; i < ended.size(); i++) {
+                ended.get(i).refuse(refusal);
+            }
+        }
+        boolean hold = position > durablePosition || !held.isEmpty();
+        HeldTurn turn = hold ? new HeldTurn(Math.max(position, held.isEmpty() ? 0 : held.getLast().position)) : null;
+        if (turn != null) {
+            held.add(turn);
+        }
+        boolean stall = held.size() > MAX_HELD_TURNS || execution.isCongested();
+        for (int i = 0; i < ended.size(); i++) {
+            TurnMember member = ended.get(i);
+            try {
+                member.endTurn(turn);
+            } catch (RuntimeException | OutOfMemoryError e) {
+                member.failed(e);
+            }
+            if (stall && member.stall()) {
+                stalled.add(member);
+            }
+        }
+        int clients = ended.size();
+        ended.clear();
+        sendReady();
+        data.endTurn(position, refusal);
+        long took = System.nanoTime() - turnNanos;
+        services.latencyEvents().record("eventloop", took);
+        busyNanos.setRelease(busyNanos.getPlain() + took);
+        if (poll != null) {
+            // A turn that waits for other nodes or for the disk leaves the core to them.
+            poll.served(hold || execution.isDistributed() ? 0 : clients, turnNanos, took);
+        }
+        // The log may have become durable between the question above and the answer's being queued.
+        if (turn != null && turn.position <= durablePosition) {
+            releaseHeld();
+        }
+        if (turn != null && durableNoMore) {
+            refuseHeld();
+        }
+        if (!stall) {
+            resumeStalled();
+        }
+    }
+
+    private void sendReady() {
+        for (int i = 0; i < ready.size(); i++) {
+            TurnMember member = ready.get(i);
+            try {
+                member.sendReady();
+            } catch (RuntimeException | OutOfMemoryError e) {
+                member.failed(e);
+            }
+        }
+        ready.clear();
+    }
+
+    /**
+     * The log is durable up to and including {@code position}, or {@link DataSource#DURABLE_NO_MORE}. Safe for
+     * concurrent use.
+     */
+    void durable(long position) {
+        if (position == DataSource.DURABLE_NO_MORE) {
+            durableNoMore = true;
+            EventLoopLoop.execute(loop, refuseHeld);
+        } else if (position > durablePosition) {
+            durablePosition = position;
+            if (releaseAsked.compareAndSet(false, true)) {
+                EventLoopLoop.execute(loop, releaseHeld);
+            }
+        }
+    }
+
+    private void releaseHeld() {
+        releaseAsked.set(false);
+        long position = durablePosition;
+        @Nullable HeldTurn turn;
+        while ((turn = held.peek()) != null && turn.position <= position) {
+            held.poll();
+            turn.release();
+        }
+        data.durable(position);
+        sendReady();
+        resumeStalled();
+    }
+
+    /** Answers with errors what waited for a disk that has failed. */
+    private void refuseHeld() {
+        releaseHeld();
+        String error = String.valueOf(services.data().writeRefusal());
+        @Nullable HeldTurn turn;
+        while ((turn = held.poll()) != null) {
+            turn.refuse(error);
+        }
+        data.durableNoMore(error);
+        sendReady();
+        resumeStalled();
+    }
+
+    private void resumeStalled() {
+        if (!stalled.isEmpty() && held.size() < MAX_HELD_TURNS / 2 && !execution.isCongested()) {
+            List<TurnMember> resumed = List.copyOf(stalled);
+            stalled.clear();
+            for (TurnMember member : resumed) {
+                member.unstall();
+            }
+        }
+    }
+
+    /** Has a listener told the wall clock once a second, until its owner is {@linkplain #forget forgotten}. */
+    void everySecond(Object owner, LongConsumer listener) {
+        secondListeners.put(owner, listener);
+    }
+
+    void forget(Object owner) {
+        secondListeners.remove(owner);
+    }
+
+    void everySecond() {
+        long now = services.data().wallMillis();
+        List.copyOf(secondListeners.values()).forEach(listener -> listener.accept(now));
+    }
+
+    /** Sends or drops what waits and gives back what the loop holds; on the loop, after its last connection closed. */
+    void close() {
+        @Nullable HeldTurn turn;
+        while ((turn = held.poll()) != null) {
+            turn.release();
+        }
+        sendReady();
+        data.close();
+    }
+}

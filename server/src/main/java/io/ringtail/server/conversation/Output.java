@@ -1,0 +1,142 @@
+package io.ringtail.server.conversation;
+
+import io.netty.buffer.ByteBuf;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.pipeline.HeldTurn;
+import io.ringtail.server.pipeline.Pipeline;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Tracker;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is on its way to one client: the replies of its pipeline and pushed messages, in one order. Confined to the
+ * event loop, except {@link #countedBytes}.
+ */
+final class Output {
+
+    private final LoopShare loop;
+    private final Wire wire;
+    private final Session session;
+    private final Pipeline pipeline;
+    private final PushedMessages pushed = new PushedMessages();
+    private volatile long countedBytes;
+
+    Output(LoopShare loop, Wire wire, Session session, Pipeline pipeline) {
+        this.loop = loop;
+        this.wire = wire;
+        this.session = session;
+        this.pipeline = pipeline;
+    }
+
+    long limitBytes() {
+        if (session.isSubscribed()) {
+            return loop.limits().ofSubscribers().hardBytes();
+        }
+        return session.isAuthenticated()
+                ? loop.limits().outputBytes()
+                : Math.min(Limits.UNAUTHENTICATED_OUTPUT_BYTES, loop.limits().outputBytes());
+    }
+
+    /** Without the replies of this turn. */
+    private long unsentBytes() {
+        return pushed.bytes() + pipeline.heldBytes() + wire.pendingBytes();
+    }
+
+    long allBytes() {
+        return pipeline.turnBytes() + unsentBytes();
+    }
+
+    boolean isOverLimit() {
+        return allBytes() > limitBytes();
+    }
+
+    /** Returns the bytes that are not sent, and has other threads see that number. */
+    long count() {
+        long bytes = unsentBytes();
+        countedBytes = bytes;
+        return bytes;
+    }
+
+    long countedBytes() {
+        return countedBytes;
+    }
+
+    // ---- replies
+
+    /** Sends the turn's replies and pushed messages, or has them wait. */
+    void endTurn(@Nullable HeldTurn turn) {
+        ByteBuf replies = pipeline.endTurn(turn, wire.allocator());
+        if (replies != null) {
+            wire.send(counted(replies));
+        }
+        if (pushed.bytes() > 0 && !holdsPushesBack()) {
+            if (turn == null && pipeline.holdsNothing()) {
+                wire.send(counted(takePushed()));
+            } else {
+                pipeline.hold(takePushed(), turn);
+            }
+        }
+    }
+
+    /** Sends the held replies that can go; whether there were any. */
+    boolean sendReady() {
+        ByteBuf last = null;
+        for (ByteBuf ready = take(); ready != null; ready = take()) {
+            if (last != null) {
+                wire.write(last);
+            }
+            last = counted(ready);
+        }
+        if (last != null) {
+            wire.send(last);
+        }
+        return last != null;
+    }
+
+    private @Nullable ByteBuf take() {
+        return pipeline.takeReady(wire.allocator());
+    }
+
+    private ByteBuf counted(ByteBuf sent) {
+        session.sent(sent.readableBytes());
+        loop.dispatcher().statistics().metrics().sent(sent.readableBytes());
+        return sent;
+    }
+
+    // ---- pushed messages
+
+    void push(byte[] encoded) {
+        pushed.add(encoded);
+    }
+
+    long pushedBytes() {
+        return pushed.bytes();
+    }
+
+    private ByteBuf takePushed() {
+        return pushed.take(wire.allocator(), loop.turns().pushScratch);
+    }
+
+    private boolean holdsPushesBack() {
+        Tracker tracker = session.tracker();
+        boolean isReading = tracker != null && tracker.holdsBack && !pipeline.isFree();
+        // A job that waits for all held output would wait for ever behind a stream of messages.
+        return isReading || pipeline.state() == Job.State.BEHIND;
+    }
+
+    /** Puts pushed messages ahead of the next replies: after RESET or HELLO the client could not read them. */
+    void holdPushesFirst() {
+        if (pushed.bytes() > 0 && pipeline.hasNothingInTurn() && !isOverLimit()) {
+            pipeline.hold(takePushed(), null);
+        }
+    }
+
+    boolean isSlowSubscriber(long nowMillis) {
+        return session.isSubscribed() && pushed.isSlowFor(loop.limits().ofSubscribers(), countedBytes, nowMillis);
+    }
+
+    void drop() {
+        pushed.drop();
+        countedBytes = 0;
+    }
+}

@@ -1,0 +1,57 @@
+package io.ringtail.server.job;
+
+import java.util.Arrays;
+
+/**
+ * What a job may touch, as far as the order of its pipeline depends on it. Reused for every job of an event loop;
+ * confined to it.
+ */
+public final class Footprint {
+
+    private static final int KEPT_SLOTS = 1024;
+
+    public enum Reach {
+        /** It neither sees nor changes what other jobs do, as {@code PING}. */
+        NOTHING,
+        /** It uses the slots of its keys. */
+        SLOTS,
+        /** It may use any key, or subscribers hear of it, or it is about the server. */
+        EVERYTHING
+    }
+
+    private Reach reach = Reach.NOTHING;
+    private boolean mayQueue;
+    private int[] slots = new int[4];
+    private int count;
+
+    /** @param queues whether the job may run in the group of its first slot, behind earlier jobs */
+    public Footprint begin(Reach its, boolean queues) {
+        reach = its;
+        mayQueue = queues;
+        slots = slots.length > KEPT_SLOTS ? new int[4] : slots;
+        count = 0;
+        return this;
+    }
+
+    public Footprint add(int slot) {
+        slots = count < slots.length ? slots : Arrays.copyOf(slots, 2 * count);
+        slots[count++] = slot;
+        return this;
+    }
+
+    public Reach reach() {
+        return reach;
+    }
+
+    public boolean mayQueue() {
+        return mayQueue && count > 0;
+    }
+
+    public int slotCount() {
+        return count;
+    }
+
+    public int slot(int index) {
+        return slots[index];
+    }
+}

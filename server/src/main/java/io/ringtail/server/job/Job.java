@@ -1,0 +1,363 @@
+package io.ringtail.server.job;
+
+import io.ringtail.cluster.execution.Attempt;
+import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.session.Caller;
+import io.ringtail.server.session.CurrentJob;
+import io.ringtail.server.session.Parts;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Tracker;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One command or transaction from its arrival to its reply.
+ *
+ * <p>A job begins in a pipeline. It is answered there, or it {@linkplain #leavePipeline leaves} for the queue of a
+ * slot, on this node or another. A pipeline uses one object for all jobs that it answers itself, so these allocate
+ * nothing. Confined to the job's event loop, or to the worker that runs it.
+ */
+public final class Job implements CurrentJob {
+
+    public static final Request EXEC = Request.of("EXEC".getBytes(StandardCharsets.US_ASCII));
+
+    private static final byte[] NO_REPLY = {};
+
+    /** What a job waits for. No state but the last has written a reply or changed anything. */
+    public enum State {
+        /** Nothing: it can run. */
+        READY,
+        /** All earlier replies of its pipeline have to go out. */
+        BEHIND,
+        /** Records, locks, replicas or a script's thread; they {@linkplain #resume resume} it. */
+        WAITING,
+        /** A moment has to pass, or {@code CLIENT PAUSE} has to end. */
+        POSTPONED,
+        /** It needs a thread that may wait for the disk. */
+        FOR_WORKER,
+        ON_WORKER,
+        /** It runs in a group at its {@linkplain #destination destination}. */
+        FOR_OWNER,
+        /** Its {@linkplain #parts parts} run in its place. */
+        IN_PARTS,
+        /** It has found no elements, and its client waits for some. */
+        BLOCKED,
+        /** The same, but it has not looked yet. */
+        BLOCKED_UNTRIED,
+        ANSWERED
+    }
+
+    /** The pipeline or the slot's queue that runs a job. */
+    public interface Host {
+        /** Has the records and locks of the job. */
+        ClientState client();
+
+        /** Which of the event loops it is on. */
+        int loopIndex();
+
+        void resume();
+
+        /** {@link #resume} from any thread. */
+        void resumeSoon();
+
+        /** See {@link CurrentJob#holdReply}. */
+        Runnable holdReply(Job job);
+    }
+
+    private final Attempt attempt = new Attempt();
+    private final Origin origin;
+
+    private State state = State.ANSWERED;
+    private @Nullable Host host;
+    private @Nullable Session session;
+    private Caller caller;
+    private Request request;
+    private @Nullable Command command;
+    private @Nullable Queued queued;
+    private boolean isOfTransaction;
+    private boolean isAnnounced;
+    private boolean hasWritten;
+    private BooleanSupplier isCancelled = () -> false;
+    private @Nullable Parts parts;
+    private @Nullable Destination destination;
+    private byte[] replyArray = NO_REPLY;
+    private int replyOffset;
+    private int replySize;
+
+    private Job(Origin origin, Caller caller, Request request) {
+        this.origin = origin;
+        this.caller = caller;
+        this.request = request;
+    }
+
+    /** The object for the jobs of a client; {@link #begin} makes it the next one. */
+    public static Job of(Session session) {
+        Job job = new Job(Origin.CLIENT, session.caller(), EXEC);
+        job.session = session;
+        return job;
+    }
+
+    /**
+     * A job without a session. Permissions are not checked for it, other than those of the commands in its scripts.
+     *
+     * @param request is kept; {@link #EXEC} if the job is a transaction
+     */
+    public static Job of(Origin origin, Caller caller, Command command, Request request, @Nullable Queued queued) {
+        Job job = new Job(origin, caller, request);
+        job.state = State.READY;
+        job.isAnnounced = true;
+        job.names(command, queued);
+        return job;
+    }
+
+    /** The client's next request. It may still lie in the decoder's buffer. */
+    public void begin(Request next) {
+        state = State.READY;
+        caller = Objects.requireNonNull(session).caller();
+        request = next;
+        command = null;
+        queued = null;
+        isAnnounced = false;
+        hasWritten = false;
+        parts = null;
+    }
+
+    /** The same command as a new job, without a session. */
+    public Job again() {
+        Job again = of(origin, caller, command(), request, queued);
+        again.isCancelled = isCancelled;
+        return again;
+    }
+
+    /** A command of this transaction that runs by itself, behind the commit. */
+    public Job step(Command stepCommand, Request stepRequest, int database) {
+        Job step = of(
+                origin,
+                session == null ? caller.inDatabase(database) : session.caller(),
+                stepCommand,
+                stepRequest,
+                null);
+        step.session = session;
+        step.host = host;
+        step.isOfTransaction = true;
+        return step;
+    }
+
+    /** Stands for this job on another thread, which may go on when the job has ended. */
+    public Job deputy(Request running, int database) {
+        Job deputy = of(origin, caller.inDatabase(database), command(), running, null);
+        deputy.isOfTransaction = queued != null;
+        return deputy;
+    }
+
+    public Origin origin() {
+        return origin;
+    }
+
+    @Override
+    public Caller caller() {
+        return caller;
+    }
+
+    @Override
+    public @Nullable Session session() {
+        return session;
+    }
+
+    /** Null unless the job runs in the pipeline of a client that tracks keys. */
+    public @Nullable Tracker tracker() {
+        return session == null ? null : session.tracker();
+    }
+
+    public Request request() {
+        return request;
+    }
+
+    /** The request has been copied out of the decoder's buffer. */
+    public void keep(Request copy) {
+        request = copy;
+    }
+
+    /** What its runs have found out. */
+    public Attempt attempt() {
+        return attempt;
+    }
+
+    // ---- what it is
+
+    public boolean isLookedUp() {
+        return command != null;
+    }
+
+    /** @param transaction null unless the command is {@code EXEC} behind {@code MULTI} */
+    public void names(Command found, @Nullable Queued transaction) {
+        command = found;
+        queued = transaction;
+    }
+
+    public Command command() {
+        return Objects.requireNonNull(command);
+    }
+
+    /** Null unless the job is a transaction. */
+    public @Nullable Queued queued() {
+        return queued;
+    }
+
+    @Override
+    public boolean isInTransaction() {
+        return queued != null || isOfTransaction;
+    }
+
+    /** Whether it may touch keys that it does not name, and may go on at another thread. */
+    public boolean hasScripts() {
+        return queued == null ? command().has(CommandFlag.SCRIPT) : queued.any(Queued::maySuspend);
+    }
+
+    /** Whether it is one command that only reads the keys that it names. */
+    public boolean isRead() {
+        return queued == null
+                && command().has(CommandFlag.READONLY)
+                && !command().has(CommandFlag.SCRIPT);
+    }
+
+    /** Whether it is a read that goes to a slot's queue only to follow other jobs, and could as well run elsewhere. */
+    public boolean isBriefRead() {
+        return isRead() && !attempt.isOvertaken();
+    }
+
+    /** About what the job takes of the heap while it waits. */
+    public long bytes() {
+        int last = request.count() - 1;
+        return queued == null
+                ? 256L + request.offset(last) + request.size(last) - request.offset(0)
+                : 256L + queued.transaction().bytes();
+    }
+
+    // ---- on its way
+
+    public State state() {
+        return state;
+    }
+
+    public void moveTo(State next) {
+        state = next;
+    }
+
+    /** Whether it has passed its checks and found its place in its pipeline's order, and monitors have seen it. */
+    public boolean isAnnounced() {
+        return isAnnounced;
+    }
+
+    public void announced() {
+        isAnnounced = true;
+    }
+
+    /** Whether its reply tells of a write that the log of this turn has yet to take. */
+    public boolean hasWritten() {
+        return hasWritten;
+    }
+
+    public void wrote() {
+        hasWritten = true;
+    }
+
+    /**
+     * Says how to tell that nobody wants the job any more. It finds nothing then, unless it has run or left this node.
+     */
+    public void cancelIf(BooleanSupplier isUnwanted) {
+        isCancelled = isUnwanted;
+    }
+
+    public boolean isCancelled() {
+        return isCancelled.getAsBoolean();
+    }
+
+    public void runsAt(Host where) {
+        host = where;
+    }
+
+    public Host host() {
+        return Objects.requireNonNull(host);
+    }
+
+    public ClientState client() {
+        return host().client();
+    }
+
+    @Override
+    public void resume() {
+        host().resume();
+    }
+
+    @Override
+    public Runnable holdReply() {
+        return host().holdReply(this);
+    }
+
+    @Override
+    public void runInParts(Parts its) {
+        parts = its;
+    }
+
+    public @Nullable Parts parts() {
+        return parts;
+    }
+
+    /** Null if the job has not been routed, or if its route may be out of date. */
+    public @Nullable Destination destination() {
+        return destination;
+    }
+
+    public void destination(@Nullable Destination routed) {
+        destination = routed;
+    }
+
+    /** From now on the job is the same wherever it runs: it knows no session. */
+    public void leavePipeline() {
+        session = null;
+        state = State.FOR_OWNER;
+    }
+
+    // ---- the reply of a job that has left its pipeline
+
+    /** The array is kept, and may hold the replies of other jobs. */
+    public void answer(byte[] array, int offset, int size) {
+        replyArray = array;
+        replyOffset = offset;
+        replySize = size;
+    }
+
+    public void answer(byte[] reply) {
+        answer(reply, 0, reply.length);
+    }
+
+    public void answerError(String error) {
+        answer(errorReply(error));
+    }
+
+    public static byte[] errorReply(String error) {
+        return ("-" + error.replace('\r', ' ').replace('\n', ' ') + "\r\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    public void answerNothing() {
+        answer((caller.protocolVersion() == 3 ? "_\r\n" : "*-1\r\n").getBytes(StandardCharsets.US_ASCII));
+    }
+
+    public byte[] replyArray() {
+        return replyArray;
+    }
+
+    public int replyOffset() {
+        return replyOffset;
+    }
+
+    public int replySize() {
+        return replySize;
+    }
+}
