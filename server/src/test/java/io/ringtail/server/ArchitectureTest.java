@@ -170,7 +170,8 @@ class ArchitectureTest {
                             "cluster.execution", "cluster.scan", "cluster.view", "cluster.memory", "cluster.message",
                             "cluster.quorum", "cluster.topology", "server.command", "server.command.service",
                             "server.config", "lua", "server.messaging", "server.metrics", "server.script",
-                            "server.security", "server.session", "server.job", "cluster.route", "cluster.flaw")),
+                            "server.security", "server.session", "server.job", "cluster.route", "cluster.flaw",
+                            "cluster.node", "cluster.ring")),
             Map.entry("cluster.route", List.of("engine.record")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
