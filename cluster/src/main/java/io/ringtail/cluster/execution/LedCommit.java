@@ -8,6 +8,7 @@ import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.leader.Shard;
 import io.ringtail.cluster.leader.Shards;
 import io.ringtail.cluster.leader.Submission;
+import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.cluster.quorum.WriteGroup;
@@ -337,7 +338,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
             if (borrowed != null) {
                 borrowed.end(true);
             }
-            group.failed(replyIndex, Leaders.UNCONFIRMED);
+            group.failed(replyIndex, Failure.UNCONFIRMED);
         }
 
         void takeLocks(Fetched from) {
@@ -352,7 +353,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
         }
 
         @Override
-        public void ended(Fate fate, String error) {
+        public void ended(Fate fate, @Nullable Failure failure) {
             if (publication != null) {
                 publication.isVoid = fate == Fate.VOID && !hasWritten;
             }
@@ -361,10 +362,10 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
             } else {
                 release(fate);
             }
-            if (fate.isDone()) {
+            if (failure == null) {
                 group.ended();
             } else {
-                group.failed(replyIndex, hasWritten ? Submission.LOST : error);
+                group.failed(replyIndex, hasWritten ? Failure.LEADER_LOST : failure);
             }
         }
 

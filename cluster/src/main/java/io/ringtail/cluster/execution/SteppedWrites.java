@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
@@ -95,11 +96,11 @@ final class SteppedWrites {
             return;
         }
         WriteGroup group = waiting.beginStep();
-        WriteGroup.Failure refusal = send(writes, group);
+        WriteGroup.FailedWrite refusal = send(writes, group);
         // Not from within the code that counts the answers of replicas.
         Runnable ended = () -> peers.loop().execute(() -> {
             peers.quorums().beginTurn();
-            WriteGroup.Failure failure = group.failures().isEmpty() ? refusal : group.failures().getFirst();
+            WriteGroup.FailedWrite failure = group.failures().isEmpty() ? refusal : group.failures().getFirst();
             if (failure == null) {
                 next.run();
             }
@@ -113,7 +114,7 @@ final class SteppedWrites {
     }
 
     /** Returns why not all of them were begun; null if all were. */
-    private WriteGroup.@Nullable Failure send(List<Write> writes, WriteGroup group) {
+    private WriteGroup.@Nullable FailedWrite send(List<Write> writes, WriteGroup group) {
         Quorums quorums = peers.quorums();
         ReentrantLock exclusive = execution.node.exclusive();
         exclusive.lock();
@@ -129,7 +130,7 @@ final class SteppedWrites {
             }
             return null;
         } catch (QuorumException | WriteRefusedException e) {
-            return new WriteGroup.Failure(replyIndex, String.valueOf(e.getMessage()));
+            return new WriteGroup.FailedWrite(replyIndex, Failure.of(e));
         } finally {
             exclusive.unlock();
             writes.clear();

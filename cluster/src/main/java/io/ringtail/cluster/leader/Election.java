@@ -1,6 +1,7 @@
 package io.ringtail.cluster.leader;
 
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.WriteKind;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes this node the leader of some shards, in one term.
@@ -88,7 +90,7 @@ final class Election {
     private void finish(Poll.Told open, Set<Shard> promised) {
         List<Shard> touched = open.entry().shards(shards);
         WriteGroup nobody = new WriteGroup();
-        Consumer<String> done = error -> finished(error.isEmpty() ? List.of() : touched);
+        Consumer<@Nullable Failure> done = failure -> finished(failure == null ? List.of() : touched);
         unfinished++;
         if (open.isCommitted()) {
             new Storing(at, open.entry(), ConsistencyLevel.QUORUM, WriteKind.URGENT, nobody, done).begin();
@@ -105,8 +107,8 @@ final class Election {
                 }
 
                 @Override
-                public void ended(Fate fate, String error) {
-                    done.accept(error);
+                public void ended(Fate fate, @Nullable Failure failure) {
+                    done.accept(failure);
                 }
             });
         }

@@ -1,6 +1,8 @@
 package io.ringtail.cluster.leader;
 
+import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.WriteGroup;
+import org.jspecify.annotations.Nullable;
 
 /** The holder of an entry's locks. It is told once how the entry has ended, on its loop, and then lets go of them. */
 public interface EntryListener {
@@ -23,8 +25,8 @@ public interface EntryListener {
     /** Has the client's trace, and counts acceptances for {@code WAIT}. */
     WriteGroup group();
 
-    /** The error is a reply, and empty if the entry is done. */
-    void ended(Fate fate, String error);
+    /** The failure is null if the entry is done. */
+    void ended(Fate fate, @Nullable Failure failure);
 
     /** Before {@link #ended}: too many replicas have full disks, and another leader would fare no better. */
     default void lacksRoom() {}

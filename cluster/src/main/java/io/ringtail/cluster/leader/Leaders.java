@@ -29,14 +29,6 @@ import org.jspecify.annotations.Nullable;
 /** One event loop's way to leaders, and its part in leading. It only wires. Confined to the loop. */
 public final class Leaders {
 
-    /** The reply to a command that has met the end of a term. A node that has forwarded it tries again. */
-    public static final String MOVED = "NOREPLICAS the leader of this key has changed; nothing was written";
-
-    /** Ends a group whose reads other replicas have not confirmed. Its queue runs the group again. */
-    public static final String UNCONFIRMED = "NOREPLICAS replicas differ; nothing was written";
-
-    public static final String NONE = "NOREPLICAS this key has no leader that can be reached; nothing was written";
-
     /** Counts the acceptances of what is written for a client of another node. */
     public interface OtherClients {
         Acceptances of(long memberId, long clientName);

@@ -5,6 +5,7 @@ import io.ringtail.cluster.leader.EntryListener.Fate;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
@@ -102,7 +103,7 @@ final class Proposal {
         try {
             body = draft.toByteArray();
         } catch (OutOfMemoryError e) {
-            at.later(0, () -> end(Fate.VOID, "OOM there is no memory for this command now"));
+            at.later(0, () -> end(Fate.VOID, Failure.NO_MEMORY));
             return;
         }
         body[0] = hasChanges() ? LogEntry.HOLD : LogEntry.CHECK;
@@ -125,7 +126,9 @@ final class Proposal {
         private boolean isOver;
         private boolean isWorthAnother;
         private boolean hasMetFullDisk;
-        private String reason = "too few replicas have answered";
+        /** The last verdict that was not an acceptance. */
+        private @Nullable Verdict refusal;
+
         private @Nullable ThirdReplica third;
 
         void acceptHere() {
@@ -221,7 +224,7 @@ final class Proposal {
                 accepted.add(memberId);
                 return;
             }
-            reason = verdict.reason;
+            refusal = verdict;
             hasMetFullDisk |= verdict == Verdict.UNWRITABLE;
             // The next round is not quick, and tells the kind.
             isWorthAnother |= verdict == Verdict.OTHER_EPOCH
@@ -257,7 +260,7 @@ final class Proposal {
                 if (hasMetFullDisk && !councils.stream().allMatch(node::othersHaveRoom)) {
                     listeners.forEach(EntryListener::lacksRoom);
                 }
-                giveUp(reason);
+                giveUp(refusal);
             }
         }
 
@@ -272,7 +275,7 @@ final class Proposal {
                 at.afterLog(failure -> forget(failure == null ? holders : List.of()));
             }
             if (isQuick || !hasChanges()) {
-                end(Fate.APPLIED, "");
+                end(Fate.APPLIED, null);
             } else {
                 store();
             }
@@ -302,9 +305,9 @@ final class Proposal {
         unstored = entries.size();
         for (int i = 0; i < entries.size(); i++) {
             EntryListener listener = listeners.get(i);
-            new Storing(at, entries.get(i), level, kind, listener.group(), error -> {
-                stored(error.isEmpty());
-                listener.ended(error.isEmpty() ? Fate.STORED : Fate.UNKNOWN, error);
+            new Storing(at, entries.get(i), level, kind, listener.group(), failure -> {
+                stored(failure == null);
+                listener.ended(failure == null ? Fate.STORED : Fate.UNKNOWN, failure);
             }).begin();
         }
     }
@@ -330,13 +333,13 @@ final class Proposal {
     }
 
     /** A proposal is taken back only if no other node can have heard of it. */
-    private void giveUp(String reason) {
-        if (reason.equals(Verdict.CLOCK.reason)) {
+    private void giveUp(@Nullable Verdict refusal) {
+        if (refusal == Verdict.CLOCK) {
             node.refusedHlc = LogEntry.longAt(body, LogEntry.NEWEST_OFFSET);
         }
-        String unknown = "TIMEOUT the outcome of this write is unknown: " + reason;
-        String undone = reason.equals(Verdict.DEPOSED.reason)
-                ? Leaders.MOVED : "NOREPLICAS " + reason + "; nothing was written";
+        String reason = refusal == null ? "too few replicas have answered" : refusal.reason;
+        Failure unknown = new Failure.Unknown(reason);
+        Failure undone = refusal == Verdict.DEPOSED ? Failure.MOVED : new Failure.Refused(reason);
         node.locked(() -> {
             boolean isVoid = held == null || (holders.isEmpty() && !held.wasTold);
             leaveToNextLeader();
@@ -351,12 +354,12 @@ final class Proposal {
         });
     }
 
-    private void end(Fate fate, String error) {
+    private void end(Fate fate, @Nullable Failure failure) {
         at.memory.add(-body.length);
         at.pendingEntries -= listeners.size();
         at.proposer.stragglers.ended(listeners.size());
         for (int i = 0; i < listeners.size(); i++) {
-            listeners.get(i).ended(fate, error);
+            listeners.get(i).ended(fate, failure);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ringtail.cluster.leader;
 
+import io.ringtail.cluster.quorum.Failure;
+import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.ReadListener;
 import io.ringtail.cluster.quorum.WriteGroup;
@@ -28,20 +30,20 @@ final class Storing {
     private final @Nullable ConsistencyLevel level;
     private final WriteKind kind;
     private final WriteGroup client;
-    private final Consumer<String> ended;
+    private final Consumer<@Nullable Failure> ended;
     private final ChangeCursor change = new ChangeCursor();
 
     /** Keys whose patches could not be sent as such. */
     private final List<Key> writtenWhole = new ArrayList<>();
 
-    /** @param ended is told an error reply, or an empty text; not from within {@link #begin} */
+    /** @param ended is told an unknown outcome, or null if all changes are stored; not from within {@link #begin} */
     Storing(
             Leaders at,
             LogEntry entry,
             @Nullable ConsistencyLevel level,
             WriteKind kind,
             WriteGroup client,
-            Consumer<String> ended) {
+            Consumer<@Nullable Failure> ended) {
         this.kind = kind;
         this.at = at;
         this.entry = entry;
@@ -56,13 +58,13 @@ final class Storing {
         batch.began();
         batch.whenDone(() -> at.later(0, () -> {
             if (!batch.failures().isEmpty()) {
-                String error = batch.failures().getFirst().error();
-                ended.accept(
-                        error.startsWith("TIMEOUT") ? error : "TIMEOUT the outcome of this write is unknown: " + error);
+                // The entry is committed, so the next leader may still store it.
+                Failure cause = batch.failures().getFirst().failure();
+                ended.accept(cause.isOutcomeUnknown() ? cause : new Failure.Unknown(FailureTexts.of(cause)));
             } else if (change.remainingBytes() > 0) {
                 begin();
             } else {
-                ended.accept("");
+                ended.accept(null);
             }
         }));
         attempt(batch, () -> {
@@ -78,7 +80,7 @@ final class Storing {
         try {
             at.node.locked(step);
         } catch (QuorumException | UncheckedIOException | OutOfMemoryError e) {
-            batch.failed(0, String.valueOf(e.getMessage()));
+            batch.failed(0, Failure.of(e));
             return;
         }
         batch.ended();
@@ -115,7 +117,7 @@ final class Storing {
             @Override
             public void read(Record found, @Nullable String failure) {
                 if (failure != null) {
-                    batch.failed(0, failure);
+                    batch.failed(0, FailureTexts.parse(failure));
                 } else {
                     attempt(batch, () -> at.quorums.writeComputed(key, changed(key, found), levelOf(key), batch, 0));
                 }
@@ -129,7 +131,7 @@ final class Storing {
         try {
             at.quorums.read(key, ConsistencyLevel.QUORUM, listener);
         } catch (QuorumException e) {
-            batch.failed(0, String.valueOf(e.getMessage()));
+            batch.failed(0, Failure.of(e));
         }
     }
 

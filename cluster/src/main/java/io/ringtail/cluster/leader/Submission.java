@@ -4,6 +4,8 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.quorum.Failure;
+import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.ReadListener;
 import io.ringtail.cluster.quorum.RequestTrace;
@@ -39,7 +41,6 @@ public final class Submission {
     public static final int RECORD_BYTES_MAX = 256 << 10;
 
     private static final long RETRY_MILLIS = 5;
-    public static final String LOST = "TIMEOUT the outcome of this write is unknown: its leader was lost";
     private static final BlindWrite.State[] STATES = BlindWrite.State.values();
 
     /** What {@code WAIT} has to know. */
@@ -97,7 +98,7 @@ public final class Submission {
             Set<BlindWrite> unread = new HashSet<>(all);
             read(all, true, (write, _) -> unread.remove(write), () -> {
                 Part failed = new Part(0);
-                failed.error = "NOREPLICAS too few replicas have answered; nothing was written";
+                failed.failure = new Failure.Refused("too few replicas have answered");
                 all.stream().filter(unread::contains).forEach(failed::end);
                 send(all.stream().filter(write -> !unread.contains(write)).toList());
             });
@@ -151,7 +152,7 @@ public final class Submission {
         /** The leader's versions are later. */
         private final long sentHlc = node.clock.nowHlc();
 
-        private String error = "";
+        private @Nullable Failure failure;
 
         Part(long leaderId) {
             this.leaderId = leaderId;
@@ -165,7 +166,7 @@ public final class Submission {
             if (leaderId == node.selfId) {
                 new SubmittedWrites(at, writes, level, group, this::answered).goOn(false);
             } else if (leaderId == 0 || !at.speaksWith(leaderId) || !sendAway()) {
-                answered("");
+                answered(null);
             }
         }
 
@@ -193,18 +194,18 @@ public final class Submission {
             if (hlc > node.clock.nowHlc()) {
                 node.clock.observe(hlc);
             }
-            answered(told);
+            answered(told.isEmpty() ? null : FailureTexts.parse(told));
         }
 
         @Override
         public void failed(long memberId, boolean timedOut) {
             boolean repeats = node.has(Flaw.UNKNOWN_WRITE_REPEATED);
             writes.forEach(write -> write.state = repeats ? BlindWrite.State.UNDONE : BlindWrite.State.UNKNOWN);
-            answered("");
+            answered(null);
         }
 
-        private void answered(String told) {
-            error = told;
+        private void answered(@Nullable Failure told) {
+            failure = told;
             int done = 0;
             for (int i = 0; i < writes.size(); i++) {
                 done += writes.get(i).state == BlindWrite.State.DONE ? 1 : 0;
@@ -238,7 +239,7 @@ public final class Submission {
         }
 
         private void retry() {
-            boolean isRefused = !error.isEmpty() && !error.startsWith("TIMEOUT");
+            boolean isRefused = failure != null && !failure.isOutcomeUnknown();
             boolean goesOn = !isRefused && node.isActive && !at.isPast(deadlineNanos);
             endAllBut(write -> goesOn && canSucceed(write));
             List<BlindWrite> unknown =
@@ -283,11 +284,13 @@ public final class Submission {
 
         private void end(BlindWrite write) {
             at.memory.add(-write.memoryBytes());
-            boolean isOfUnknown = error.startsWith("TIMEOUT");
+            // The leader tells one failure for all writes. It may not fit this write's state.
+            Failure ifUndone = failure != null && !failure.isOutcomeUnknown() ? failure : Failure.NO_LEADER;
+            Failure ifUnknown = failure != null && failure.isOutcomeUnknown() ? failure : Failure.LEADER_LOST;
             switch (write.state) {
                 case DONE -> group.ended();
-                case UNDONE -> group.failed(write.replyIndex, isOfUnknown || error.isEmpty() ? Leaders.NONE : error);
-                case UNKNOWN -> group.failed(write.replyIndex, isOfUnknown ? error : LOST);
+                case UNDONE -> group.failed(write.replyIndex, ifUndone);
+                case UNKNOWN -> group.failed(write.replyIndex, ifUnknown);
             }
         }
     }

@@ -5,6 +5,8 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.quorum.Failure;
+import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.topology.ConsistencyLevel;
@@ -29,16 +31,16 @@ final class SubmittedWrites {
     private final List<BlindWrite> writes;
     private final @Nullable ConsistencyLevel level;
     private final WriteGroup client;
-    private final Consumer<String> answer;
+    private final Consumer<@Nullable Failure> answer;
     private final Runnable granted = this::granted;
     private int next;
     private int open = 1;
-    private String failure = "";
+    private @Nullable Failure failure;
 
-    /** @param answer is told the last error, or an empty text, when each write has its state */
+    /** @param answer is told the last failure, or null, when each write has its state */
     SubmittedWrites(
             Leaders at, List<BlindWrite> writes, @Nullable ConsistencyLevel level, WriteGroup client,
-            Consumer<String> answer) {
+            Consumer<@Nullable Failure> answer) {
         this.at = at;
         this.node = at.node;
         this.writes = writes;
@@ -60,16 +62,16 @@ final class SubmittedWrites {
             writes.add(write);
         }
         NodeClock clock = at.node.clock;
-        Consumer<String> answer = error -> {
+        Consumer<@Nullable Failure> answer = failure -> {
             MessageWriter out = Calls.beginReply(at.message, MessageType.SUBMIT_REPLY, id);
-            out.writeLong(clock.nowHlc()).writeText(error);
+            out.writeLong(clock.nowHlc()).writeText(failure == null ? "" : FailureTexts.of(failure));
             writes.forEach(write -> out.writeByte(write.state.ordinal()));
             from.send(out.bytes(), 0, out.size());
         };
         if (hlc > clock.nowHlc() && !at.node.has(Flaw.CLOCK_NOT_TOLD)) {
             clock.observe(hlc);
             if (hlc > clock.nowHlc()) {
-                answer.accept("NOREPLICAS " + Verdict.CLOCK.reason + "; nothing was written");
+                answer.accept(new Failure.Refused(Verdict.CLOCK.reason));
                 return;
             }
         }
@@ -115,7 +117,7 @@ final class SubmittedWrites {
             int slot = write.slot;
             SlotLocks.Grant grant = hasLock ? SlotLocks.Grant.NOW : node.locks.acquire(slot, true, at.loop, granted);
             if (grant != SlotLocks.Grant.NOW) {
-                failure = grant == SlotLocks.Grant.REFUSED ? SlotLocks.TOO_MANY : failure;
+                failure = grant == SlotLocks.Grant.REFUSED ? new Failure.Other(SlotLocks.TOO_MANY) : failure;
                 return grant == SlotLocks.Grant.LATER;
             }
             Shards.Table table = shards.table(at.key);
@@ -169,13 +171,13 @@ final class SubmittedWrites {
         }
 
         @Override
-        public void ended(Fate fate, String error) {
+        public void ended(Fate fate, @Nullable Failure cause) {
             write.state = switch (fate) {
                 case APPLIED, STORED -> BlindWrite.State.DONE;
                 case VOID -> BlindWrite.State.UNDONE;
                 case UNKNOWN -> BlindWrite.State.UNKNOWN;
             };
-            failure = fate == Fate.UNKNOWN || isHopeless ? error : failure;
+            failure = fate == Fate.UNKNOWN || isHopeless ? cause : failure;
             node.release(shardId, write.term, write.slot, fate);
             endOne();
         }

@@ -266,8 +266,8 @@ final class Clearing {
                 if (acceptances != null) {
                     acceptances.failed(accepted, false);
                 }
-                group.failed(replyIndex, "TIMEOUT the outcome is unknown: " + missing.size() + " of "
-                        + ring.topology().members().size() + " members have not cleared the database");
+                group.failed(replyIndex, new Failure.TimedOut("the outcome is unknown: " + missing.size() + " of "
+                        + ring.topology().members().size() + " members have not cleared the database"));
             }
         }
     }

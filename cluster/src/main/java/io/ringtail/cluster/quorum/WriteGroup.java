@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteGroup {
     /** A write that failed, and the reply that has to say so. */
-    public record Failure(int replyIndex, String error) {}
+    public record FailedWrite(int replyIndex, Failure failure) {
+        public String error() {
+            return FailureTexts.of(failure);
+        }
+    }
 
     private final @Nullable AcceptanceListener acceptances;
     /** Where each step of the group's writes is to be noted; null, nearly always, is nowhere. */
@@ -24,7 +28,7 @@ public final class WriteGroup {
     private @Nullable List<Runnable> beforeDone;
     private @Nullable Runnable whenDone;
     private @Nullable Runnable alsoWhenDone;
-    private @Nullable List<Failure> failures;
+    private @Nullable List<FailedWrite> failures;
 
     /** Of a client that will not ask how many replicas have its writes. */
     public WriteGroup() {
@@ -83,12 +87,12 @@ public final class WriteGroup {
         return isCommitted;
     }
 
-    /** @param failure of the step; null if it went well */
-    public void endStep(@Nullable Failure failure) {
-        if (failure == null) {
+    /** @param write the write of the step that failed; null if the step went well */
+    public void endStep(@Nullable FailedWrite write) {
+        if (write == null) {
             ended();
         } else {
-            failed(failure.replyIndex, failure.error);
+            failed(write.replyIndex, write.failure);
         }
     }
 
@@ -129,13 +133,13 @@ public final class WriteGroup {
         }
     }
 
-    public void failed(int replyIndex, String error) {
-        List<Failure> known = failures;
+    public void failed(int replyIndex, Failure failure) {
+        List<FailedWrite> known = failures;
         if (known == null) {
             known = new ArrayList<>();
             failures = known;
         }
-        known.add(new Failure(replyIndex, error));
+        known.add(new FailedWrite(replyIndex, failure));
         ended();
     }
 
@@ -168,8 +172,8 @@ public final class WriteGroup {
     }
 
     /** Those that failed. */
-    public List<Failure> failures() {
-        List<Failure> known = failures;
+    public List<FailedWrite> failures() {
+        List<FailedWrite> known = failures;
         return known == null ? List.of() : known;
     }
 }

@@ -281,17 +281,17 @@ final class WriteOperation {
             acceptances.failed(tally.accepted(), tally.accepted() == tally.replicas());
             acceptances = null;
         }
-        told.failed(replyIndex, error());
+        told.failed(replyIndex, failure());
     }
 
-    private String error() {
+    private Failure failure() {
         String why = reason == null ? "" : ": " + reason;
         if (tally.needed() > 0 && tally.replicas() == 0) {
-            return "NOREPLICAS this key has no replicas yet" + why;
+            return new Failure.NoReplicas("this key has no replicas yet" + why);
         }
         String counts = tally.needed() == 0 ? "it was not sent to its replicas in time" : tally.counts();
         // Even a write that no replica has accepted may appear later: a hint or this node's own store may have it.
-        return "TIMEOUT the outcome of this write is unknown: " + counts + why;
+        return new Failure.Unknown(counts + why);
     }
 
     /** Reports the last counts when no target is left to answer, and hands the operation to {@code recycler}. */

@@ -256,7 +256,7 @@ final class BlockedJob implements Delegates.Blocked {
     private void groupEnded(int source, JobBatch batch) {
         Job job = batch.jobs.getFirst();
         byte[] reply = Arrays.copyOfRange(job.replyArray(), job.replyOffset(), job.replyOffset() + job.replySize());
-        if (batch.answeredCount() > 0 && !isRefusedForNow(reply)) {
+        if (batch.answeredCount() > 0 && ReplyKind.of(reply) != ReplyKind.REFUSED_FOR_NOW) {
             end(reply);
         } else if (!isOver) {
             // The client has lost its place in the line, and gets it back.
@@ -266,16 +266,12 @@ final class BlockedJob implements Delegates.Blocked {
         }
     }
 
-    /** Whether a reply says that nothing was taken, for a reason that will pass. */
-    private static boolean isRefusedForNow(byte[] reply) {
-        return begins(reply, "-NOREPLICAS") || begins(reply, "-CLUSTERDOWN");
-    }
-
     private void answered(int source, byte[] reply) {
-        boolean isWrongType = begins(reply, "-WRONGTYPE") && !readsAsGroup();
+        ReplyKind kind = ReplyKind.of(reply);
+        boolean isWrongType = kind == ReplyKind.WRONG_TYPE && !readsAsGroup();
         if (isOver) {
             end(reply);
-        } else if (isRefusedForNow(reply)) {
+        } else if (kind == ReplyKind.REFUSED_FOR_NOW) {
             places.get(source).renewSoon();
             foundNothing();
         } else if (isWrongType && taking.form() == Taking.Form.MOVE) {

@@ -14,7 +14,6 @@ final class ForwardReplies {
     private static final byte[] IN_PARTS = ascii("-INPARTS this command has to be carried out in parts\r\n");
     private static final byte[] TOO_LONG =
             ascii("-ERR this command has to wait for the disk of a node that cannot\r\n");
-    private static final byte[] UNKNOWN_OUTCOME = ascii("-TIMEOUT ");
 
     private ForwardReplies() {}
 
@@ -36,9 +35,5 @@ final class ForwardReplies {
             return JobBatch.Rest.MOVED;
         }
         return Arrays.equals(reply, IN_PARTS) ? JobBatch.Rest.IN_PARTS : JobBatch.Rest.NONE;
-    }
-
-    static boolean isOutcomeKnown(byte[] reply) {
-        return Arrays.mismatch(reply, UNKNOWN_OUTCOME) != UNKNOWN_OUTCOME.length;
     }
 }

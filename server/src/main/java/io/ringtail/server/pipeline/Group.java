@@ -1,6 +1,8 @@
 package io.ringtail.server.pipeline;
 
 import io.ringtail.cluster.quorum.AcceptanceListener;
+import io.ringtail.cluster.quorum.Failure;
+import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.job.Job;
 import java.util.ArrayList;
@@ -11,7 +13,8 @@ import java.util.List;
  * of a {@link SlotQueue}; confined to its event loop.
  *
  * <p>Invariant: a group has one fate. If its changes fail, each of its jobs gets that error, also a job that has only
- * read or has failed by itself: it has seen changes that may be void.
+ * read or has failed by itself: it has seen changes that may be void. Without a leader the changes are written
+ * record by record, and some may have been written when one fails. Then the outcome of every job is unknown.
  */
 final class Group {
 
@@ -20,9 +23,13 @@ final class Group {
 
     private static final byte[] NO_REPLIES = {};
 
+    private static final Failure PARTLY_WRITTEN =
+            new Failure.Unknown("it was written together with other commands, and one of the writes has failed");
+
     private final List<Member> members = new ArrayList<>();
     private byte[] replies = NO_REPLIES;
     private boolean isOneError;
+    private boolean isEntry;
 
     void clear() {
         members.clear();
@@ -36,6 +43,15 @@ final class Group {
     /** The job's reply is the last in the writer. */
     void add(Job job, JobBatch batch, ReplyWriter writer) {
         members.add(new Member(job, batch, writer.size()));
+    }
+
+    /** Says whether the changes take effect whole, as one entry of a leader, or record by record. */
+    void commitsAsEntry(boolean isSo) {
+        isEntry = isSo;
+    }
+
+    private boolean mayBePartlyWritten() {
+        return !isEntry && members.size() > 1;
     }
 
     /** Those who count the copies of the group's writes. */
@@ -57,7 +73,7 @@ final class Group {
 
     void answer() {
         if (isOneError) {
-            fail(replies);
+            fail(mayBePartlyWritten() ? errorReply(PARTLY_WRITTEN) : replies);
             return;
         }
         int start = 0;
@@ -70,8 +86,12 @@ final class Group {
     }
 
     /** Gives all jobs the same error. */
-    void fail(String error) {
-        fail(Job.errorReply(error));
+    void fail(Failure failure) {
+        fail(errorReply(mayBePartlyWritten() && !failure.isOutcomeUnknown() ? PARTLY_WRITTEN : failure));
+    }
+
+    private static byte[] errorReply(Failure failure) {
+        return Job.errorReply(FailureTexts.of(failure));
     }
 
     private void fail(byte[] error) {

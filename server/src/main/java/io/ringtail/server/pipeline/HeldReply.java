@@ -194,7 +194,7 @@ final class HeldReply implements HeldTurn.Waiter {
             // Whatever else is heard of them.
             shown.group().repeated();
         }
-        List<WriteGroup.Failure> failures = writes == null ? List.of() : writes.failures();
+        List<WriteGroup.FailedWrite> failures = writes == null ? List.of() : writes.failures();
         if (refusal == null && replaced == null && failures.isEmpty()) {
             return;
         }
@@ -215,10 +215,10 @@ final class HeldReply implements HeldTurn.Waiter {
         return errors;
     }
 
-    private ByteBuf replace(List<WriteGroup.Failure> failures, ByteBufAllocator allocator) {
+    private ByteBuf replace(List<WriteGroup.FailedWrite> failures, ByteBufAllocator allocator) {
         @Nullable ByteBuf[] others = replaced == null ? new ByteBuf[replyCount] : replaced;
         BitSet failed = new BitSet();
-        for (WriteGroup.Failure failure : failures) {
+        for (WriteGroup.FailedWrite failure : failures) {
             if (failure.replyIndex() >= 0 && failure.replyIndex() < replyCount) {
                 others[failure.replyIndex()] = Unpooled.wrappedBuffer(Job.errorReply(failure.error()));
                 failed.set(failure.replyIndex());

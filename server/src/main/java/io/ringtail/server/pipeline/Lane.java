@@ -1,7 +1,8 @@
 package io.ringtail.server.pipeline;
 
 import io.ringtail.cluster.execution.ClientState;
-import io.ringtail.cluster.leader.Leaders;
+import io.ringtail.cluster.quorum.Failure;
+import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Job;
@@ -151,7 +152,7 @@ final class Lane {
         } else if (nowNanos - dueNanos < 0) {
             sendLater();
         } else {
-            first.answerError(Leaders.NONE);
+            first.answerError(FailureTexts.of(Failure.NO_LEADER));
             answerFirst();
             goOn();
         }

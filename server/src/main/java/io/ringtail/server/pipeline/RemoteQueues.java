@@ -113,7 +113,7 @@ final class RemoteQueues {
                 throw new MalformedMessageException(type + " with " + body.length + " bytes answers jobs");
             } else if (ForwardReplies.restOf(body) == JobBatch.Rest.NONE) {
                 batch.next().answer(body);
-                end(1, ForwardReplies.isOutcomeKnown(body), JobBatch.Rest.NONE);
+                end(1, ReplyKind.of(body) != ReplyKind.UNKNOWN_OUTCOME, JobBatch.Rest.NONE);
             } else {
                 end(0, false, ForwardReplies.restOf(body));
             }

@@ -3,7 +3,7 @@ package io.ringtail.server.pipeline;
 import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.leader.Leaders;
+import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Taking;
@@ -231,6 +231,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         group.add(job, itsBatch, around.out.writer);
         stage = Stage.STAGING;
         if (client.isLocked() && client.trace() == null && isGroupable(job)) {
+            group.commitsAsEntry(job.attempt().isLed);
             startNanos = around.turns.nanoTime();
             serveWaitingClients(job);
             addFollowers(itsBatch);
@@ -366,24 +367,36 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         }
     }
 
+    private @Nullable Failure failure() {
+        if (refusal != null) {
+            return new Failure.Other(refusal);
+        }
+        return writes == null || writes.failures().isEmpty()
+                ? null
+                : writes.failures().getFirst().failure();
+    }
+
     private void end() {
-        List<WriteGroup.Failure> failures = writes == null ? List.of() : writes.failures();
-        String error = refusal != null || failures.isEmpty()
-                ? refusal
-                : failures.getFirst().error();
+        Failure failure = failure();
         writes = null;
         refusal = null;
         endFirst();
-        if (error == null) {
-            group.answer();
-        } else if (error.equals(Leaders.UNCONFIRMED)) {
-            sendGuestsBack();
-            group.jobs().forEach(job -> job.attempt().distrustsStore = true);
-        } else if (error.equals(Leaders.MOVED)) {
-            sendGuestsBack();
-            handBackAll();
-        } else {
-            group.fail(error);
+        switch (failure) {
+            case null -> group.answer();
+            case Failure.Unconfirmed _ -> {
+                sendGuestsBack();
+                group.jobs().forEach(job -> job.attempt().distrustsStore = true);
+            }
+            case Failure.Moved _ -> {
+                sendGuestsBack();
+                handBackAll();
+            }
+            case Failure.Refused _,
+                    Failure.NoReplicas _,
+                    Failure.NoMemory _,
+                    Failure.Unknown _,
+                    Failure.TimedOut _,
+                    Failure.Other _ -> group.fail(failure);
         }
         guests.clear();
         group.clear();

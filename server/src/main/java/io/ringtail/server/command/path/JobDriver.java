@@ -5,7 +5,8 @@ import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.Fetcher;
 import io.ringtail.cluster.execution.Unsettled;
-import io.ringtail.cluster.leader.Leaders;
+import io.ringtail.cluster.quorum.Failure;
+import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.cluster.route.Route;
@@ -314,7 +315,7 @@ final class JobDriver {
 
     private State awaitLeader(ClientState client) {
         if (!execution.forwarder().isPatient(client)) {
-            throw new QuorumException(Leaders.NONE);
+            throw new QuorumException(FailureTexts.of(Failure.NO_LEADER));
         }
         return State.POSTPONED;
     }
