@@ -1,5 +1,9 @@
 package io.ringtail.server.command.path;
 
+import static io.ringtail.server.command.path.PartMessages.ascii;
+import static io.ringtail.server.command.path.PartMessages.part;
+import static io.ringtail.server.command.path.PartMessages.request;
+
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
@@ -15,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** How commands with keys of several slots are carried out in {@link Parts}. Stateless. */
 final class CommandParts {
-    private static final byte[] OK = ascii("+OK\r\n");
     private static final byte[] NO_SUCH_KEY = ascii("-" + CommandException.NO_SUCH_KEY.getMessage() + "\r\n");
 
     private CommandParts() {}
@@ -32,74 +35,6 @@ final class CommandParts {
             case "smove" -> new MoveElement(request, database);
             default -> command.taking() == null ? null : TakingParts.of(command.taking(), request, database);
         };
-    }
-
-    static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
-    }
-
-    static Request request(byte[]... arguments) {
-        return Request.of(arguments);
-    }
-
-    static Parts.Part part(int database, byte[]... arguments) {
-        return Parts.Part.of(database, request(arguments));
-    }
-
-    /** A command within a transaction has been answered with an error. */
-    private static final class PartFailed extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-        final transient byte[] error;
-
-        PartFailed(byte[] error) {
-            super(null, null, false, false);
-            this.error = error;
-        }
-    }
-
-    /** Takes one step after the other; each says what comes after it. */
-    abstract static class Steps implements Parts {
-        /** What the next replies are for. */
-        interface Step {
-            List<Part> take(List<byte[]> replies);
-        }
-
-        final int database;
-        Step step = replies -> end(OK);
-        private byte[] reply = OK;
-
-        Steps(int database) {
-            this.database = database;
-        }
-
-        final List<Part> end(byte[] with) {
-            reply = with;
-            return List.of();
-        }
-
-        @Override
-        public final List<Part> next(List<byte[]> replies) {
-            for (byte[] each : replies) {
-                if (Parts.isError(each)) {
-                    return failed(each, replies);
-                }
-            }
-            try {
-                return step.take(replies);
-            } catch (PartFailed e) {
-                return failed(e.error, replies);
-            }
-        }
-
-        /** One of the parts has been answered with an error. */
-        List<Part> failed(byte[] error, List<byte[]> replies) {
-            return end(error);
-        }
-
-        @Override
-        public final byte[] reply() {
-            return reply;
-        }
     }
 
     /** The same for each slot: what is counted is added up. */
@@ -172,11 +107,11 @@ final class CommandParts {
 
         /** The part that stores it; null when there was none. */
         static @Nullable Part restore(byte[] dumped, int database, byte[] destination, boolean replaces) {
-            List<byte[]> answers = TransactionParts.elements(dumped);
+            List<byte[]> answers = PartMessages.elements(dumped);
             if (answers != null && Parts.isError(answers.getFirst())) {
                 throw new PartFailed(answers.getFirst());
             }
-            byte[] payload = answers == null ? null : TransactionParts.bulk(answers.getFirst());
+            byte[] payload = answers == null ? null : PartMessages.bulk(answers.getFirst());
             if (answers == null || payload == null) {
                 return null;
             }

@@ -12,10 +12,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.Taking;
-import io.ringtail.server.command.TypeSettings;
 import io.ringtail.server.command.service.Services;
-import io.ringtail.server.config.Setting;
-import io.ringtail.server.config.Settings;
 import io.ringtail.server.job.BusySlots;
 import io.ringtail.server.job.Desk;
 import io.ringtail.server.job.Destination;
@@ -37,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * nothing for a command that goes well.
  */
 public final class Dispatcher implements Desk {
-
     private final Services services;
     private final Execution execution;
+    private final RunContext context;
     private final Call call;
     private final Runner runner;
     private final WriteKinds kinds;
@@ -54,29 +51,14 @@ public final class Dispatcher implements Desk {
     public Dispatcher(Services services, Execution execution) {
         this.services = services;
         this.execution = execution;
-        call = new Call(execution);
-        runner = new Runner(services, call);
+        context = new RunContext(services, execution);
+        call = context.call();
+        runner = new Runner(context);
         kinds = new WriteKinds(services.table());
         checks = new CommandChecks(runner, kinds);
         routes = new JobRoutes(call, services.messaging(), busySlots);
         driver = new JobDriver(runner, routes);
         ahead = new LookAhead(services.table(), call);
-        call.keeps(services.data().memory().valueBytesMax());
-        services.configuration()
-                .whenChanged(
-                        Settings.PROTO_MAX_BULK_LEN,
-                        settings -> call.limits(
-                                settings.integer(Settings.DATABASES), settings.integer(Settings.PROTO_MAX_BULK_LEN)));
-        for (Setting each :
-                List.of(Settings.HLL_SPARSE_MAX_BYTES, Settings.STREAM_NODE_MAX_ENTRIES, Settings.DUMP_BACK_LENGTH)) {
-            services.configuration()
-                    .whenChanged(
-                            each,
-                            settings -> call.typeSettings(new TypeSettings(
-                                    settings.number(Settings.HLL_SPARSE_MAX_BYTES),
-                                    settings.number(Settings.STREAM_NODE_MAX_ENTRIES),
-                                    settings.text(Settings.DUMP_BACK_LENGTH).equals("narrow"))));
-        }
     }
 
     public Statistics statistics() {
@@ -95,10 +77,6 @@ public final class Dispatcher implements Desk {
         return busySlots;
     }
 
-    Runner runner() {
-        return runner;
-    }
-
     // ---- in a pipeline
 
     @Override
@@ -115,7 +93,7 @@ public final class Dispatcher implements Desk {
     public State run(Job job, ReplyWriter reply) {
         Command command = job.command();
         if (job.parts() instanceof SplitTransaction split) {
-            return split.finish(runner, job, reply);
+            return split.finish(context, runner, job, reply);
         }
         if (command.has(CommandFlag.PUBLISHES)) {
             if (!job.client().unsettled.mayPublish()) {

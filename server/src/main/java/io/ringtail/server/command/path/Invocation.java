@@ -92,6 +92,14 @@ record Invocation(
         return flags.contains(ScriptFlag.NO_WRITES);
     }
 
+    /** @param hasWritten whether the script has called a writing command already */
+    boolean mayAddWhenFull(boolean hasWritten) {
+        if (script == null) {
+            return Objects.requireNonNull(function).function().flags().contains(ScriptFlag.ALLOW_OOM);
+        }
+        return script.hasShebang() ? script.flags().contains(ScriptFlag.ALLOW_OOM) : hasWritten;
+    }
+
     /** Runs it and writes one reply. Returns the reply's text if that is an error. */
     @Nullable String run(Interpreter lua, ScriptCache cache, Request request, Host host, ReplyWriter out) {
         try {

@@ -1,111 +1,72 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
-import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.StagedMessages;
-import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.script.GivingWay;
-import io.ringtail.server.script.ScriptThreads;
 import java.nio.ByteBuffer;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A script that runs on a thread of its own while its command is {@linkplain Suspension suspended}.
+ * A script that runs on a thread of its own, as a {@link BackgroundRun}.
  *
  * <p>On a node alone that thread runs the script's commands, and holds the exclusive section only for each one that
  * writes. In a cluster only an event loop can lock, fetch and write. So the thread hands such a command to the client's
  * loop, which runs the script's own command again and gets to {@link #step}. The last step commits.
  *
- * <p>Belongs to the thread that has the suspension, except for the methods of {@link ScriptThreads.Running}.
+ * <p>Belongs to the thread that has the suspension.
  */
-final class LongScript extends ScriptCalls implements ScriptThreads.Running {
-    /** What a script thread runs commands with. Such a thread belongs to one server. */
-    private static final ThreadLocal<@Nullable Runner> RUNNERS = new ThreadLocal<>();
-
+final class LongScript extends ScriptCalls {
     private record HandedOver(Command command, Request called, int protocolVersion) {}
 
-    private final ScriptThreads threads;
+    private final BackgroundRun background;
     private final Suspension suspension;
     private final StagedMessages messages;
-    private final ReplyWriter reply = new ReplyWriter();
-    private final Semaphore handedBack = new Semaphore(0);
-    private final long startNanos = System.nanoTime();
     private final long randomSeed;
 
-    /** Stands for the client on the script's thread, because the client may go at any time. */
-    private final Job deputy;
-    private final ClientState deputyState;
-
-    private boolean isStarted;
     private @Nullable GivingWay givingWay;
     private @Nullable HandedOver handedOver;
 
     /** To the command that was handed over; null if it is too long for the loop. */
     private byte @Nullable [] answer;
 
-    private byte @Nullable [] result;
     private @Nullable String error;
-    private @Nullable Throwable failure;
-    private volatile @Nullable String abortion;
-    private volatile boolean isAbandoned;
 
-    LongScript(Runner runner, Job job, Command command, Invocation invocation, Suspension suspension) {
-        super(runner, job, command, invocation, runner.call.request().copy());
+    LongScript(ScriptContext here, Job job, Command command, Invocation invocation, Suspension suspension) {
+        super(here, job, command, invocation, here.call.request().copy());
         this.suspension = suspension;
-        threads = services.scripts().threads();
-        messages = runner.call.messages();
-        reply.protocolVersion(runner.call.reply().protocolVersion());
+        messages = here.call.messages();
         randomSeed = attempts.randomSeed
                 + suspension.part(AtomicLong.class, AtomicLong::new).incrementAndGet();
-        deputy = job.deputy(request, database());
-        deputyState = job.client().deputy();
-        if (!threads.enter(this)) {
-            throw Restart.Reason.BUSY.restart();
-        }
-        suspension.whenEnded(this::abandon);
+        BackgroundRun.Kind kind =
+                invocation.function() == null ? BackgroundRun.Kind.SCRIPT : BackgroundRun.Kind.FUNCTION;
+        background = new BackgroundRun(here.run, job, suspension, kind, request, (_, there, out) -> run(there, out));
     }
 
     // ---- the client's thread
 
     /** Goes on as far as this thread can. Returns only when the script has ended and its reply is written. */
-    void step(Runner runner) {
-        checkNotAborted();
-        if (failure instanceof Error thrown) {
-            throw thrown;
-        }
-        if (failure instanceof RuntimeException thrown) {
-            throw thrown;
-        }
-        if (!isStarted) {
-            throw suspension.suspend(() -> {
-                isStarted = true;
-                threads.start(this::run);
-            });
-        }
-        if (result == null) {
-            answer = answerOnLoop(runner, Objects.requireNonNull(handedOver));
-            throw suspension.suspend(handedBack::release);
+    void step(ScriptContext here) {
+        if (!background.step(here.call.reply())) {
+            answer = answerOnLoop(here, Objects.requireNonNull(handedOver));
+            throw background.handBack();
         }
         suspension.drop(LongScript.class);
-        runner.call.reply().raw(result, 0, result.length);
-        runner.scripts.tookElsewhere(System.nanoTime() - startNanos);
-        ended(runner, error);
+        here.run.tookElsewhere(System.nanoTime() - background.startNanos());
+        ended(here, error);
     }
 
-    private byte @Nullable [] answerOnLoop(Runner runner, HandedOver asked) {
+    private byte @Nullable [] answerOnLoop(ScriptContext here, HandedOver asked) {
         try {
-            return stage(runner, asked.command, asked.called, asked.protocolVersion);
+            return stage(here, asked.command, asked.called, asked.protocolVersion);
         } catch (Restart e) {
             if (e.reason() != Restart.Reason.WORKER) {
                 throw e;
@@ -114,57 +75,21 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
         }
     }
 
-    private void abandon() {
-        isAbandoned = true;
-        abort("ERR the script was given up");
-        handedBack.release();
-        if (!isStarted) {
-            threads.leave(this);
-        }
-    }
-
     // ---- the script's thread
 
-    private Runner runner() {
-        return runnerOfThread(services);
+    private ScriptContext there() {
+        return ScriptContext.ofScriptThread(services);
     }
 
-    /** Only on a script thread. */
-    static Runner runnerOfThread(Services services) {
-        Runner runner = RUNNERS.get();
-        if (runner == null) {
-            runner = new Dispatcher(services, services.scripts().threads().own(services.data().workerExecution()))
-                    .runner();
-            RUNNERS.set(runner);
-        }
-        return runner;
-    }
-
-    private void run() {
-        Call call = null;
-        try {
-            call = runner().call;
-            call.job(deputy);
-            call.messages(messages);
-            error = invocation.run(runner().scripts.interpreter(), services.scripts().cache(), request, this, reply);
-            result = reply.takeBytes();
-        } catch (RuntimeException | Error e) {
-            failure = e;
-        }
-        if (call != null) {
-            call.job(null);
-            call.messages(new StagedMessages());
-        }
-        threads.leave(this);
-        if (!isAbandoned) {
-            suspension.comeBack();
-        }
+    private void run(ScriptContext there, ReplyWriter reply) {
+        there.call.messages(messages);
+        error = invocation.run(there.interpreter(), services.scripts().cache(), request, this, reply);
     }
 
     @Override
     public ByteBuffer call(Request called, int protocolVersion) {
         progress(0);
-        countCalls(runner());
+        countCalls(there());
         return super.call(called, protocolVersion);
     }
 
@@ -173,9 +98,7 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
         boolean writes = command.has(CommandFlag.WRITE);
         if (suspension.isDistributed() && (writes || command.usesNamedKeysOnly())) {
             handedOver = new HandedOver(command, called, protocolVersion);
-            suspension.comeBack();
-            handedBack.acquireUninterruptibly();
-            checkNotAborted();
+            background.handOver();
             if (answer != null) {
                 return answer;
             }
@@ -185,7 +108,7 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
         }
         while (true) {
             try {
-                return attempt(runner(), command, called, protocolVersion);
+                return attempt(there(), command, called, protocolVersion);
             } catch (Restart e) {
                 if (e.reason() != Restart.Reason.LONG_WORK) {
                     throw e;
@@ -194,16 +117,15 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
         }
     }
 
-    private byte[] attempt(Runner here, Command command, Request called, int protocolVersion) {
+    private byte[] attempt(ScriptContext here, Command command, Request called, int protocolVersion) {
         Execution execution = here.call.execution();
         boolean hasEntered = false;
         long afterHlc = -1;
         here.call.startClock();
         try {
-            boolean ignored = execution.begin(deputyState);
-            execution.attach(suspension);
+            background.attach(execution);
             if (command.has(CommandFlag.WRITE)) {
-                here.call.begin(command, called, here.scripts.replies, database());
+                here.call.begin(command, called, here.replies, database());
                 Preparation.prepare(here.call, command, null);
                 hasEntered = execution.enter();
                 afterHlc = tracker != null && tracker.noLoop ? services.messaging().tracking().writes(tracker) : -1;
@@ -225,10 +147,12 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
     public void progress(long steps) {
         long nowNanos = System.nanoTime();
         long limitMillis = services.scripts().timeLimitMillis();
-        if (nowNanos - startNanos > limitMillis * 1_000_000) {
-            abort("ERR the script was ended after " + limitMillis + " ms (script-time-limit); it has changed nothing");
+        if (nowNanos - background.startNanos() > limitMillis * 1_000_000) {
+            background.abort(
+                    "ERR the script was ended after " + limitMillis + " ms (script-time-limit);"
+                            + " it has changed nothing");
         }
-        checkNotAborted();
+        background.checkNotAborted();
         if (givingWay == null) {
             givingWay = new GivingWay();
         }
@@ -238,40 +162,5 @@ final class LongScript extends ScriptCalls implements ScriptThreads.Running {
     @Override
     public long randomSeed() {
         return randomSeed;
-    }
-
-    // ---- any thread
-
-    private void checkNotAborted() {
-        String reason = abortion;
-        if (reason != null) {
-            throw new ScriptAbort(reason);
-        }
-    }
-
-    @Override
-    public void abort(String reason) {
-        abortion = reason;
-        suspension.interrupt();
-    }
-
-    @Override
-    public boolean isAborted() {
-        return abortion != null;
-    }
-
-    @Override
-    public Request request() {
-        return request;
-    }
-
-    @Override
-    public boolean isFunction() {
-        return invocation.function() != null;
-    }
-
-    @Override
-    public long elapsedMillis() {
-        return (System.nanoTime() - startNanos) / 1_000_000;
     }
 }

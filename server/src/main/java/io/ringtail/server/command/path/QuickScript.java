@@ -14,20 +14,24 @@ import io.ringtail.server.script.QuickBudget;
 final class QuickScript extends ScriptCalls {
     private static final long STEPS_MAX = 100_000;
 
-    private final Runner runner;
+    private final ScriptContext here;
     private final QuickBudget budget;
+    private final int runNumber;
 
-    QuickScript(Runner runner, Job job, Command command, Invocation invocation, QuickBudget budget) {
-        super(runner, job, command, invocation, runner.call.request());
-        this.runner = runner;
+    /** @param runNumber makes the random numbers of the scripts of one attempt differ */
+    QuickScript(
+            ScriptContext here, Job job, Command command, Invocation invocation, QuickBudget budget, int runNumber) {
+        super(here, job, command, invocation, here.call.request());
+        this.here = here;
         this.budget = budget;
+        this.runNumber = runNumber;
     }
 
     @Override
     byte[] carryOut(Command command, Request called, int protocolVersion) {
         budget.countCommand();
-        giveUpIf(command.has(CommandFlag.WORKER) || budget.isSpent(runner.call.clockNanos()));
-        return stage(runner, command, called, protocolVersion);
+        giveUpIf(command.has(CommandFlag.WORKER) || budget.isSpent(here.call.clockNanos()));
+        return stage(here, command, called, protocolVersion);
     }
 
     @Override
@@ -43,6 +47,6 @@ final class QuickScript extends ScriptCalls {
 
     @Override
     public long randomSeed() {
-        return attempts.randomSeed + runner.scripts.runsInAttempt();
+        return attempts.randomSeed + runNumber;
     }
 }

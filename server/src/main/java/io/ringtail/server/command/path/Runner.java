@@ -2,15 +2,11 @@ package io.ringtail.server.command.path;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Suspension;
-import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.protocol.ReplyWriter;
-import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
-import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.Message;
 import io.ringtail.server.command.service.Services;
@@ -20,23 +16,17 @@ import io.ringtail.server.job.Queued;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.messaging.Outgoing;
 import io.ringtail.server.session.Tracker;
-import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the handlers of a job, commits what they have staged, and counts the job. What a handler throws becomes an error
  * reply. One for each thread that runs jobs; confined to it.
  */
-final class Runner {
+final class Runner implements StepRunner {
 
     /** A value that was read is let go of after the command when it has more bytes. */
     private static final int KEPT_VALUE_BYTES = 1 << 20;
-
-    private static final long UNREADABLE_LOG_INTERVAL_NANOS = 1_000_000_000L;
-    private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
 
     final Services services;
     final Call call;
@@ -44,20 +34,21 @@ final class Runner {
     final Statistics statistics;
     final SharedSection section;
 
+    private final RunContext context;
     private final Messaging messaging;
     private final Execution execution;
-    private long lastUnreadableNanos = System.nanoTime() - UNREADABLE_LOG_INTERVAL_NANOS - 1;
     /** The time that the followers of the current job have taken. */
     private long followersNanos;
 
-    Runner(Services services, Call call) {
-        this.services = services;
+    Runner(RunContext context) {
+        this.context = context;
+        this.services = context.services();
         this.messaging = services.messaging();
-        this.call = call;
+        this.call = context.call();
         this.execution = call.execution();
-        this.statistics = new Statistics(services, call);
+        this.statistics = context.statistics();
         this.section = new SharedSection(execution);
-        this.scripts = new ScriptRuns(this, call, services.scripts());
+        this.scripts = new ScriptRuns(context);
     }
 
     /** Returns null when one reply was written; otherwise why the job has to start again, with nothing done. */
@@ -89,18 +80,23 @@ final class Runner {
                     && job.client().attempt.retriesForMemory()) {
                 return Restart.Reason.LATER;
             }
-            error = errorOf(command, e);
+            error = context.errorOf(command, e);
             reply.error(error);
         } finally {
             releaseLargeValue();
         }
         job.client().endSuspension();
         call.startClock();
-        count(job, countedAs, command, job.request(), call.clockNanos() - startNanos - followersNanos, error);
+        context.count(job, countedAs, command, job.request(), call.clockNanos() - startNanos - followersNanos, error);
         if (job.queued() != null) {
             MonitorFeed.send(services, job.session(), job.request());
         }
         return null;
+    }
+
+    @Override
+    public boolean runStep(Job step, ReplyWriter reply) {
+        return run(step, step.origin(), reply, Followers.NONE) == null;
     }
 
     /** The next command may be long in coming, and others need the memory. */
@@ -177,7 +173,7 @@ final class Runner {
     private boolean attemptExclusive(Job job, boolean writes, ReplyWriter reply, Followers followers) {
         Command command = job.command();
         Queued queued = job.queued();
-        TransactionRun transaction = queued == null ? null : new TransactionRun(this, job, queued);
+        TransactionRun transaction = queued == null ? null : new TransactionRun(context, scripts, job, queued);
         if (execution.worksAhead()) {
             Preparation.prepare(call, command, queued);
         }
@@ -226,14 +222,14 @@ final class Runner {
             job.wrote();
         }
         if (transaction != null) {
-            transaction.finish();
+            transaction.finish(this);
         }
         return true;
     }
 
     private void stage(Job job, @Nullable TransactionRun transaction) {
         if (transaction == null) {
-            handle(job, job.command());
+            scripts.handle(job, job.command());
         } else {
             transaction.stage();
         }
@@ -276,7 +272,7 @@ final class Runner {
         boolean isKept = false;
         try {
             begin(job, reply);
-            transaction = queued == null ? null : new TransactionRun(this, job, queued);
+            transaction = queued == null ? null : new TransactionRun(context, scripts, job, queued);
             if (job.hasScripts()) {
                 scripts.beginJob(job);
             }
@@ -284,7 +280,7 @@ final class Runner {
             isKept = execution.stagedBytes() <= stagedBytesMax;
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // Whatever else has happened, the job meets it again as the first of the next group.
-            error = CommandErrors.isAsInRedis(e) ? errorOf(job.command(), e) : null;
+            error = CommandErrors.isAsInRedis(e) ? context.errorOf(job.command(), e) : null;
         }
         if (isKept || execution.has(Flaw.FAILED_JOB_KEPT)) {
             execution.keepJob();
@@ -296,10 +292,10 @@ final class Runner {
             }
             reply.error(error);
         } else if (transaction != null) {
-            transaction.finish();
+            transaction.finish(this);
         }
         call.startClock();
-        count(job, job.origin(), job.command(), job.request(), call.clockNanos() - startNanos, error);
+        context.count(job, job.origin(), job.command(), job.request(), call.clockNanos() - startNanos, error);
         return true;
     }
 
@@ -307,15 +303,6 @@ final class Runner {
         execution.rollBackJob();
         List<Message> ignored = call.messages().takeFrom(published);
         reply.rollback(mark);
-    }
-
-    /** Runs the handler of the command that has begun in the exclusive section. */
-    void handle(Job job, Command command) {
-        if (command.has(CommandFlag.SCRIPT)) {
-            scripts.run(job, command);
-        } else {
-            call.run(command);
-        }
     }
 
     /** Whether a write may have something {@link Outgoing}, for which its changes have to be staged. */
@@ -330,42 +317,6 @@ final class Runner {
     private static void publish(@Nullable Outgoing outgoing) {
         if (outgoing != null) {
             outgoing.publish();
-        }
-    }
-
-    /** The error reply for what a handler has thrown. Logs what is not the client's own fault. */
-    String errorOf(Command command, Throwable thrown) {
-        String client = call.caller().peer();
-        return switch (thrown) {
-            case CommandException _, ScriptAbort _ -> String.valueOf(thrown.getMessage());
-            case QuorumException e -> String.valueOf(e.getMessage());
-            case WriteRefusedException e -> CommandErrors.writeRefused(e);
-            case UncheckedIOException e -> {
-                String reason = (e.getCause() == null ? e : e.getCause()).getMessage();
-                // Damage is told once a second, however often it is met.
-                if (System.nanoTime() - lastUnreadableNanos > UNREADABLE_LOG_INTERVAL_NANOS) {
-                    lastUnreadableNanos = System.nanoTime();
-                    LOG.error("command {} cannot read its data: {}", command.fullName(), reason);
-                }
-                yield "ERR the data cannot be read: " + reason;
-            }
-            case OutOfMemoryError _ -> {
-                LOG.error("command {} of client {} needs more memory than there is", command.fullName(), client);
-                yield "OOM there is no memory for this command now";
-            }
-            default -> {
-                LOG.error("command {} failed for client {}", command.fullName(), client, thrown);
-                yield "ERR internal error";
-            }
-        };
-    }
-
-    /** Counts the job's command, or one of its transaction. */
-    void count(Job job, Origin countedAs, Command command, Request request, long nanosHere, @Nullable String error) {
-        long nanos = command.has(CommandFlag.SCRIPT) ? nanosHere + scripts.takeElsewhereNanos() : nanosHere;
-        statistics.count(countedAs, job.caller(), command, request, nanos, error != null);
-        if (error != null && job.session() != null) {
-            statistics.error(command, error);
         }
     }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The commands that one run of a script calls. Each is checked, and its handler stages changes beside those of the
  * commands before it. Subclasses say on which thread. Used by one thread at a time.
  */
-abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, LongScript {
+abstract class ScriptCalls implements LoggingHost {
     /** A command that is counted when it is sure not to be run again. A refused one has negative nanoseconds. */
     private record Called(
             @Nullable Command command, Request request, int database, long nanos, @Nullable String error) {}
@@ -49,8 +49,8 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
     private long writtenBytes;
     private @Nullable String lastError;
 
-    ScriptCalls(Runner runner, Job job, Command outer, Invocation invocation, Request request) {
-        this.services = runner.services;
+    ScriptCalls(ScriptContext here, Job job, Command outer, Invocation invocation, Request request) {
+        this.services = here.run.services();
         this.outer = outer;
         this.invocation = invocation;
         this.request = request;
@@ -59,7 +59,7 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
         attempts = job.client().attempt.scripts();
         countsErrors = job.session() != null;
         tracker = job.tracker();
-        database = runner.call.database();
+        database = here.call.database();
     }
 
     /** Has a command that the script may call carried out by {@link #stage}. */
@@ -118,9 +118,9 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
      * Runs a handler on this thread, and returns its reply. The script hears of errors that Redis would have, too. All
      * others, such as a missing quorum, are thrown and end the script.
      */
-    byte[] stage(Runner here, Command command, Request called, int protocolVersion) {
+    byte[] stage(ScriptContext here, Command command, Request called, int protocolVersion) {
         Call call = here.call;
-        ReplyWriter out = here.scripts.replies;
+        ReplyWriter out = here.replies;
         int published = call.messages().count();
         long startNanos = call.clockNanos();
         String error = null;
@@ -130,7 +130,7 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
             if (command.has(CommandFlag.WRITE)) {
                 checkRoom(call, command, called);
             }
-            here.scripts.expectKeys(command, called, database);
+            here.expectKeys(command, called, database);
             call.begin(command, called, out, database).run(command);
             call.execution().keep();
             database = call.database();
@@ -153,7 +153,7 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
 
     /** In a cluster the replicas decide at the commit. A refusal ends the script, and drops its changes. */
     private void checkRoom(Call call, Command command, Request called) {
-        WriteKind kind = WriteKinds.inScript(command, invocation, hasWritten);
+        WriteKind kind = WriteKinds.inScript(command, invocation.mayAddWhenFull(hasWritten));
         writtenBytes += WriteKinds.bytesOf(called);
         String refusal = call.execution().isDistributed() ? null : services.data().writeRefusal(kind, writtenBytes);
         if (refusal != null) {
@@ -164,30 +164,30 @@ abstract sealed class ScriptCalls implements LoggingHost permits QuickScript, Lo
     }
 
     /** Counts the commands called so far, and shows them to those who monitor. */
-    void countCalls(Runner here) {
+    void countCalls(ScriptContext here) {
         for (Called called : uncounted) {
             lastError = called.error;
             if (called.command != null && called.nanos >= 0) {
-                here.statistics.count(
+                here.run.statistics().count(
                         origin, caller, called.command, called.request, called.nanos, called.error != null);
                 MonitorFeed.sendOfScript(services, called.database, called.request);
             } else {
-                here.statistics.rejected(called.command);
+                here.run.statistics().rejected(called.command);
             }
             if (called.error != null && countsErrors) {
-                here.statistics.error(called.command, called.error);
+                here.run.statistics().error(called.command, called.error);
             }
         }
         uncounted.clear();
     }
 
     /** The script has its reply. An error that a command has raised is counted once. */
-    void ended(Runner here, @Nullable String error) {
+    void ended(ScriptContext here, @Nullable String error) {
         countCalls(here);
         if (error != null) {
-            here.statistics.metrics().failed(outer.index());
+            here.run.statistics().metrics().failed(outer.index());
             if (countsErrors && (lastError == null || !error.startsWith(lastError))) {
-                here.statistics.error(null, error);
+                here.run.statistics().error(null, error);
             }
         }
     }

@@ -98,7 +98,7 @@ final class SplitTransaction implements Parts {
 
     @Override
     public boolean leavesWork() {
-        List<byte[]> each = Parts.isError(reply()) ? null : TransactionParts.elements(reply());
+        List<byte[]> each = Parts.isError(reply()) ? null : PartMessages.elements(reply());
         answers = each == null ? answers : each.iterator();
         return each != null;
     }
@@ -106,32 +106,32 @@ final class SplitTransaction implements Parts {
     // ---- the others
 
     /** Goes on as far as this thread can. When all commands have run, it answers and ends the transaction. */
-    Job.State finish(Runner runner, Job job, ReplyWriter reply) {
+    Job.State finish(RunContext context, StepRunner runner, Job job, ReplyWriter reply) {
         Session session = Objects.requireNonNull(job.session());
-        boolean isOnWorker = runner.call.execution().mayBlock();
+        boolean isOnWorker = context.call().execution().mayBlock();
         while (replies.size() < queue.size()) {
             Command command = commands.get(replies.size());
             Request request = queue.get(replies.size());
             if (!runsHere(command)) {
                 replies.add(answers.next());
-                int count = runner.call.databaseCount();
+                int count = context.call().databaseCount();
                 session.database(Databases.after(command, request, session.database(), count));
             } else if (command.has(CommandFlag.WORKER) != isOnWorker) {
                 // A postponed command goes back to the event loop.
                 return isOnWorker ? Job.State.POSTPONED : Job.State.FOR_WORKER;
             } else {
-                replies.add(run(runner, job.step(command, request, session.database())));
+                replies.add(run(context, runner, job.step(command, request, session.database())));
             }
-            MonitorFeed.send(runner.services, session, request);
+            MonitorFeed.send(context.services(), session, request);
         }
-        MonitorFeed.send(runner.services, session, Job.EXEC);
+        MonitorFeed.send(context.services(), session, Job.EXEC);
         reply.protocolVersion(session.protocolVersion());
         reply.arrayHeader(replies.size());
         replies.forEach(each -> reply.raw(each, 0, each.length));
         return Job.State.ANSWERED;
     }
 
-    private byte[] run(Runner runner, Job step) {
+    private byte[] run(RunContext context, StepRunner runner, Job step) {
         Command command = step.command();
         if (isHello(command)) {
             byte[] ignored = answers.next();
@@ -139,13 +139,13 @@ final class SplitTransaction implements Parts {
         ReplyWriter out = new ReplyWriter();
         out.protocolVersion(step.caller().protocolVersion());
         try {
-            boolean ignored = runner.call.execution().begin(step.client());
+            boolean ignored = context.call().execution().begin(step.client());
         } catch (QuorumException e) {
             // This node has left its cluster since the commit.
             out.error(String.valueOf(e.getMessage()));
             return out.takeBytes();
         }
-        if (runner.run(step, step.origin(), out, Followers.NONE) != null) {
+        if (!runner.runStep(step, out)) {
             out.error("TRYAGAIN " + command.fullName() + " cannot wait in a transaction; the other commands were run");
         }
         return out.takeBytes();

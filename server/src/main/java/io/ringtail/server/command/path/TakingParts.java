@@ -1,7 +1,7 @@
 package io.ringtail.server.command.path;
 
-import static io.ringtail.server.command.path.CommandParts.ascii;
-import static io.ringtail.server.command.path.CommandParts.part;
+import static io.ringtail.server.command.path.PartMessages.ascii;
+import static io.ringtail.server.command.path.PartMessages.part;
 
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Taking;
@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** How a command that is {@link Taking} is carried out when its keys lie in several slots. Made for one request. */
-final class TakingParts extends CommandParts.Steps {
+final class TakingParts extends Steps {
     private static final byte[] ONE = {'1'};
 
     private final Taking taking;
@@ -107,7 +107,7 @@ final class TakingParts extends CommandParts.Steps {
         String from = namesEnds && request.is(3, "LEFT") ? "L" : "R";
         String to = namesEnds && request.is(4, "RIGHT") ? "R" : "L";
         step = popped -> {
-            byte[] element = TransactionParts.bulk(popped.getFirst());
+            byte[] element = PartMessages.bulk(popped.getFirst());
             if (element == null) {
                 return end(popped.getFirst());
             }

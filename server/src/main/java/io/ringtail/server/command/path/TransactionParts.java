@@ -1,7 +1,6 @@
 package io.ringtail.server.command.path;
 
 import io.ringtail.engine.record.Key;
-import io.ringtail.protocol.ReplyScanner;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction with keys of several slots: a transaction for each slot. Commands keep their order within a slot, and
@@ -33,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * something already, the client is told so.
  */
 final class TransactionParts implements Parts {
-    private static final byte[] NULL_IN_RESP2 = CommandParts.ascii("*-1\r\n");
-    private static final byte[] NULL_IN_RESP3 = CommandParts.ascii("_\r\n");
-    private static final byte[] HALF = CommandParts.ascii(
+    private static final byte[] NULL_IN_RESP2 = PartMessages.ascii("*-1\r\n");
+    private static final byte[] NULL_IN_RESP3 = PartMessages.ascii("_\r\n");
+    private static final byte[] HALF = PartMessages.ascii(
             "-ERR a watched key has changed, when commands on keys of other slots had been carried out: this transaction is done in part\r\n");
 
     /** Commands of one slot and database, or one that is carried out alone, and where their replies go. */
@@ -179,7 +177,7 @@ final class TransactionParts implements Parts {
             }
         } else if (next == 0) {
             for (byte[] answer : answers) {
-                if (Parts.isError(answer) || elements(answer) == null) {
+                if (Parts.isError(answer) || PartMessages.elements(answer) == null) {
                     reply = answer;
                     return List.of();
                 }
@@ -199,7 +197,8 @@ final class TransactionParts implements Parts {
         for (int i = 0; i < stage.size(); i++) {
             Share group = stage.get(i);
             byte[] answer = answers.get(i);
-            List<byte[]> each = group.isAlone ? List.of(answer) : Parts.isError(answer) ? null : elements(answer);
+            List<byte[]> each =
+                    group.isAlone ? List.of(answer) : Parts.isError(answer) ? null : PartMessages.elements(answer);
             if (each == null && !Parts.isError(answer)) {
                 reply = hasChanged ? HALF : answer;
                 return false;
@@ -215,7 +214,7 @@ final class TransactionParts implements Parts {
 
     private byte[] join() {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        all.writeBytes(CommandParts.ascii("*" + replies.length + "\r\n"));
+        all.writeBytes(PartMessages.ascii("*" + replies.length + "\r\n"));
         for (byte[] each : replies) {
             all.writeBytes(each);
         }
@@ -225,35 +224,5 @@ final class TransactionParts implements Parts {
     @Override
     public byte[] reply() {
         return protocolVersion == 3 && Arrays.equals(reply, NULL_IN_RESP2) ? NULL_IN_RESP3 : reply;
-    }
-
-    /** The elements of an array that was answered; null when it is null. */
-    static @Nullable List<byte[]> elements(byte[] array) {
-        if (array[0] == '_' || array[1] == '-') {
-            return null;
-        }
-        int at = 0;
-        while (array[at++] != '\n') {
-            continue;
-        }
-        List<byte[]> elements = new ArrayList<>();
-        while (at < array.length) {
-            int end = ReplyScanner.end(array, at);
-            elements.add(Arrays.copyOfRange(array, at, end));
-            at = end;
-        }
-        return elements;
-    }
-
-    /** The bytes of a bulk string that was answered; null when it is null. */
-    static byte @Nullable [] bulk(byte[] reply) {
-        if (reply[0] != '$' || reply[1] == '-') {
-            return null;
-        }
-        int at = 0;
-        while (reply[at++] != '\n') {
-            continue;
-        }
-        return Arrays.copyOfRange(reply, at, reply.length - 2);
     }
 }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An error that Redis gives too becomes the reply of its command, and the others go on. Any other failure ends the
  * attempt before its commit, and is the reply of {@code EXEC}.
  *
- * <p>Made by {@link Runner}; confined to its thread.
+ * <p>Made for each attempt; confined to its thread.
  */
 final class TransactionRun {
     private static final byte[] NOTHING = {};
@@ -67,7 +67,8 @@ final class TransactionRun {
         long keptBytes;
     }
 
-    private final Runner runner;
+    private final RunContext context;
+    private final ScriptRuns scripts;
     private final Call call;
     private final Job job;
     private final ClientState client;
@@ -83,14 +84,15 @@ final class TransactionRun {
     /** Of the next command. */
     private int database;
 
-    TransactionRun(Runner runner, Job job, Queued queued) {
+    TransactionRun(RunContext context, ScriptRuns scripts, Job job, Queued queued) {
         if (queued.transaction().failed()) {
             throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
         }
-        this.runner = runner;
+        this.context = context;
+        this.scripts = scripts;
         this.job = job;
         this.queued = queued;
-        call = runner.call;
+        call = context.call();
         client = job.client();
         reply = call.reply();
         Suspension suspension = client.suspension();
@@ -176,9 +178,9 @@ final class TransactionRun {
         try {
             call.begin(command, request, out, database);
             if (Queued.isLongRead(command) && call.execution().isDistributed()) {
-                LongRead.step(runner.services, call, job, command);
+                LongRead.step(context, job, command);
             } else {
-                runner.handle(job, command);
+                scripts.handle(job, command);
             }
             database = command.name().equals("select") ? call.database() : database;
             call.execution().keep();
@@ -206,7 +208,7 @@ final class TransactionRun {
             }
             call.execution().rollBack();
             List<Message> ignored = call.messages().takeFrom(published);
-            error = runner.errorOf(command, e);
+            error = context.errorOf(command, e);
             out.rollback(mark);
             out.error(error);
         }
@@ -218,7 +220,7 @@ final class TransactionRun {
     private byte[] take(ReplyWriter out) {
         ByteBuf bytes = Objects.requireNonNull(out.drain(UnpooledByteBufAllocator.DEFAULT));
         try {
-            MemoryBudget memory = runner.services.data().memory();
+            MemoryBudget memory = context.services().data().memory();
             long wanted = progress.keptBytes + bytes.readableBytes();
             if (!memory.hasRoomFor(wanted)) {
                 if (!call.execution().hasCommitted()) {
@@ -234,7 +236,7 @@ final class TransactionRun {
     }
 
     /** Does what follows the commit. */
-    void finish() {
+    void finish(StepRunner deferred) {
         int lastDatabase = database;
         int protocol = reply.protocolVersion();
         try {
@@ -243,26 +245,22 @@ final class TransactionRun {
                 Command command = queued.command(i);
                 select(step.database, step.protocol);
                 if (Queued.isDeferred(command)) {
-                    runDeferred(job.step(command, queued.request(i), step.database));
+                    if (!deferred.runStep(job.step(command, queued.request(i), step.database), reply)) {
+                        throw new IllegalStateException(command.fullName() + " cannot be run in a transaction");
+                    }
                 } else {
                     reply.raw(step.reply, 0, step.reply.length);
                     call.begin(command, queued.request(i), reply, step.database);
-                    runner.count(job, job.origin(), command, queued.request(i), step.nanos, step.error);
+                    context.count(job, job.origin(), command, queued.request(i), step.nanos, step.error);
                 }
                 Session session = job.session();
                 if (session != null) {
                     int after = i + 1 < steps.size() ? steps.get(i + 1).database : lastDatabase;
-                    MonitorFeed.send(runner.services, session, after, queued.request(i));
+                    MonitorFeed.send(context.services(), session, after, queued.request(i));
                 }
             }
         } finally {
             select(lastDatabase, protocol);
-        }
-    }
-
-    private void runDeferred(Job step) {
-        if (runner.run(step, step.origin(), reply, Followers.NONE) != null) {
-            throw new IllegalStateException(step.command().fullName() + " cannot be run in a transaction");
         }
     }
 

@@ -1,8 +1,6 @@
 package io.ringtail.server.command.path;
 
 import io.ringtail.engine.record.WriteKind;
-import io.ringtail.lua.Script;
-import io.ringtail.lua.ScriptFlag;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
@@ -10,7 +8,6 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Queued;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Which commands a full disk still takes. The rules are those of Redis at its {@code maxmemory}, except that commands
@@ -60,22 +57,10 @@ final class WriteKinds {
         return queued == null ? bytesOf(job.request()) : queued.transaction().bytes();
     }
 
-    /** @param hasWritten whether the script has called a writing command before this one */
-    static WriteKind inScript(Command command, Invocation invocation, boolean hasWritten) {
+    /** @param mayAdd whether the script may go on when the disk is full */
+    static WriteKind inScript(Command command, boolean mayAdd) {
         WriteKind kind = classify(command);
-        if (kind != WriteKind.ADDS) {
-            return kind;
-        }
-        Script script = invocation.script();
-        boolean goesOn = script != null && !script.hasShebang()
-                ? hasWritten
-                : (script == null
-                                ? Objects.requireNonNull(invocation.function())
-                                        .function()
-                                        .flags()
-                                : script.flags())
-                        .contains(ScriptFlag.ALLOW_OOM);
-        return goesOn ? WriteKind.MIXED : WriteKind.ADDS;
+        return kind == WriteKind.ADDS && mayAdd ? WriteKind.MIXED : kind;
     }
 
     /** About how many bytes a request writes, if it writes its arguments. */
