@@ -24,9 +24,7 @@ import java.util.stream.Stream;
  */
 final class QueueClients implements StrictWorkload {
     private static final long PATIENCE_MILLIS = 300;
-
-    /** A client whose offer could not be sent loses its place in line, and its node renews that place after 30 s. */
-    private static final long STRANDED_NANOS = TimeUnit.SECONDS.toNanos(35);
+    private static final long STRANDED_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private static final List<String> TIMEOUT_SECONDS = List.of("0.002", "0.05", "0.3", "1");
     private static final String FOR_EVER = "0";

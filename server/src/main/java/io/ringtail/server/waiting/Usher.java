@@ -17,6 +17,7 @@ import io.ringtail.server.waiting.WaitingRoom.Guest;
 import io.ringtail.server.waiting.WaitingRoom.Ticket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,6 +58,9 @@ public final class Usher implements Executor {
 
     /** In the order of their last renewal. */
     private final LinkedHashMap<Ticket, Visit> visitors = new LinkedHashMap<>();
+
+    /** Visitors that have lost their place because an offer did not reach their node. */
+    private final Set<Ticket> unreached = new LinkedHashSet<>();
 
     private volatile boolean hasOffers;
     private long second;
@@ -110,6 +114,20 @@ public final class Usher implements Executor {
         while (!visitors.isEmpty() && second - visitors.firstEntry().getValue().second > 3 * RENEWED_SECONDS) {
             Map.Entry<Ticket, Visit> oldest = visitors.pollFirstEntry();
             room.leave(oldest.getValue().want, oldest.getKey());
+        }
+        readmitUnreached();
+    }
+
+    private void readmitUnreached() {
+        for (Iterator<Ticket> tickets = unreached.iterator(); tickets.hasNext(); ) {
+            Ticket ticket = tickets.next();
+            Visit visit = visitors.get(ticket);
+            if (visit == null) {
+                tickets.remove();
+            } else if (Objects.requireNonNull(links).reaches(ticket.memberId())) {
+                tickets.remove();
+                admit(visit.want, ticket);
+            }
         }
     }
 
@@ -252,13 +270,17 @@ public final class Usher implements Executor {
         } else if (visitors.size() < VISITORS_MAX) {
             visitors.put(ticket, new Visit(want, second));
             room.listenTo(execution);
-            room.enter(want, ticket, new Guest(told -> offer(ticket, told), this));
+            admit(want, ticket);
         } else {
             offer(ticket, _ -> {});
         }
     }
 
-    /** A client that cannot be asked loses its place until its node renews it. */
+    private void admit(Want want, Ticket ticket) {
+        room.enter(want, ticket, new Guest(told -> offer(ticket, told), this));
+    }
+
+    /** A client that cannot be asked leaves the line to those behind it, until its node can be reached again. */
     private void offer(Ticket ticket, Consumer<Boolean> told) {
         DataLoop others = Objects.requireNonNull(links);
         Calls.Callback callback = new Calls.Callback() {
@@ -269,13 +291,14 @@ public final class Usher implements Executor {
 
             @Override
             public void failed(long memberId, boolean timedOut) {
+                unreached.add(ticket);
                 told.accept(true);
             }
         };
         Calls.begin(out, MessageType.OFFER).writeLong(ticket.arrivalMillis()).writeLong(ticket.number());
         long memberId = ticket.memberId();
         if (!others.reaches(memberId) || !others.calls().send(memberId, out, OFFER_TIMEOUT_MILLIS, callback)) {
-            told.accept(true);
+            callback.failed(memberId, false);
         }
         others.calls().flush();
     }
