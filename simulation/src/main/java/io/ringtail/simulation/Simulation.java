@@ -68,8 +68,8 @@ public final class Simulation {
             Fault.Kind.PAUSE, Fault.Kind.SLOW_NODE, Fault.Kind.DISK_STALL, Fault.Kind.DISK_FULL);
 
     /** These rely on what links promise: each message arrives once, and in its order. */
-    private static final Set<MessageType> SENT_ONCE =
-            EnumSet.of(MessageType.FORWARD, MessageType.SUBMIT, MessageType.PROPOSE, MessageType.LOCK);
+    private static final Set<MessageType> SENT_ONCE = EnumSet.of(
+            MessageType.FORWARD, MessageType.JOBS, MessageType.SUBMIT, MessageType.PROPOSE, MessageType.LOCK);
 
     private final SimulationOptions options;
     private final SyncPolicy syncPolicy;
