@@ -23,17 +23,8 @@ final class Family {
 
     private static final int STEPS_MAX = 300;
 
-    /**
-     * Whether a read follows the earlier reads of its keys. That is promised, but a node that repeats an unconfirmed
-     * read may let the older reply of a later read stand.
-     */
-    private static final boolean ORDERS_READS = false;
-
     private record Sent(Step step, Set<String> keys, Set<String> writtenSlots) {
         boolean follows(Sent earlier) {
-            if (!ORDERS_READS && writtenSlots.isEmpty() && earlier.writtenSlots.isEmpty()) {
-                return false;
-            }
             return !Collections.disjoint(earlier.keys, keys)
                     || !Collections.disjoint(earlier.writtenSlots, writtenSlots);
         }

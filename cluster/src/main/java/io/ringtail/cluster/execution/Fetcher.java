@@ -152,8 +152,9 @@ public final class Fetcher {
     public void fetchAhead(ClientState client, Key[] keys, int count, int commands) {
         client.fetched.ahead = commands;
         for (int i = 0; i < count; i++) {
-            // No replica shows a write that is on its way to its leader.
-            if (!client.unsettled.hasWrite(keys[i])) {
+            // No replica shows a write that is on its way to its leader. An unconfirmed read may be repeated later,
+            // and would then show newer data than the read that follows it.
+            if (!client.unsettled.hasWrite(keys[i]) && !client.unsettled.hasRead(keys[i])) {
                 client.fetched.add(keys[i]);
             }
         }

@@ -221,10 +221,9 @@ public final class Unsettled {
                 return true;
             }
         }
+        dropSettledReads();
+        // A confirmed group behind an unsettled one may still be repeated with it.
         for (ReadGroup group : shown) {
-            if (group.isSettled()) {
-                continue;
-            }
             looked += group.count();
             if (looked > MAX_LOOKED_THROUGH || group.has(key.token())) {
                 return true;

@@ -121,7 +121,7 @@ public final class ReadGroup {
 
     /**
      * Has reads of the keys that {@code earlier} has to repeat repeated here too, and those that follow them in
-     * {@code earlier} itself.
+     * {@code earlier} itself. A command is repeated whole, so one doubtful key makes all keys of its reply doubtful.
      */
     public void doubtAlso(ReadGroup earlier) {
         Set<Long> repeatedTokens = new HashSet<>();
@@ -132,11 +132,15 @@ public final class ReadGroup {
                 }
             }
         }
-        for (int i = 0; i < count; i++) {
-            if (earlier == this && doubtful[i]) {
-                repeatedTokens.add(tokens[i]);
-            } else if (repeatedTokens.contains(tokens[i])) {
+        int end;
+        for (int first = 0; first < count; first = end) {
+            boolean isRepeated = false;
+            for (end = first; end < count && replyIndexes[end] == replyIndexes[first]; end++) {
+                isRepeated |= doubtful[end] || repeatedTokens.contains(tokens[end]);
+            }
+            for (int i = first; i < end && isRepeated && replyIndexes[i] != CANCELLED; i++) {
                 doubt(i);
+                repeatedTokens.add(tokens[i]);
             }
         }
     }

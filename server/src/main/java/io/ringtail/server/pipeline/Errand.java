@@ -81,7 +81,7 @@ final class Errand implements PipelineClient, TurnMember {
     @Override
     public void fetchAhead(Job job, IntPredicate isWritten) {
         // Only reads come several at a time.
-        ahead.fetchWith(job, jobs.subList(begun, jobs.size()));
+        ahead.fetchWith(job, jobs.subList(begun, jobs.size()), isWritten);
     }
 
     @Override

@@ -121,7 +121,9 @@ public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener
         memory.begins(job);
         State state = session == null && job.isCancelled() ? findNothing() : desk.admit(job, writer);
         if (state == State.READY) {
-            state = lanes.isEmpty() || job.isAnnounced() ? desk.run(job, writer) : runInOrder(job);
+            // A job without a session is announced from its start, so that says nothing of its place in the order.
+            boolean isInOrder = lanes.isEmpty() || (session != null && job.isAnnounced());
+            state = isInOrder ? desk.run(job, writer) : runInOrder(job);
         }
         hasWrittenInTurn |= job.hasWritten();
         if (memory.ended(state == State.ANSWERED)) {

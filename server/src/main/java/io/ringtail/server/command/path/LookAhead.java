@@ -80,12 +80,13 @@ public final class LookAhead {
     }
 
     /** The same for reads that are jobs already. */
-    public void fetchWith(Job job, List<Job> reads) {
+    public void fetchWith(Job job, List<Job> reads, IntPredicate isWritten) {
         int count = Math.min(reads.size(), FETCHED_MAX);
         fetched.begin();
         for (Job read : reads.subList(0, count)) {
             Request request = read.request();
-            if (Plan.hasOneKey(read.command())) {
+            if (Plan.hasOneKey(read.command())
+                    && !isWritten.test(HashSlot.of(request.array(), request.offset(1), request.size(1)))) {
                 fetched.addKeys(read.command(), request, read.caller().database());
             }
         }
