@@ -60,16 +60,12 @@ final class Confirmations {
     /**
      * Reads what this node holds of a key and asks others to confirm it.
      *
+     * @param part of the value; versions are what is confirmed
      * @param group told how that ends, for reply {@code replyIndex}
      * @return false when it cannot be done so, and nothing has: this node is not among those to be asked, others cannot
      * be reached, or the disk would have to be
      *     waited for
      */
-    boolean read(Key key, @Nullable ConsistencyLevel level, Record into, ReadGroup group, int replyIndex) {
-        return read(key, level, into, ValuePart.ALL, group, replyIndex);
-    }
-
-    /** The same of a part of the value: versions are what is confirmed. */
     boolean read(Key key, @Nullable ConsistencyLevel level, Record into, ValuePart part, ReadGroup group, int replyIndex) {
         if (node.ringView().isFrozen()) {
             return false;

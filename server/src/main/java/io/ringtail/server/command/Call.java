@@ -31,9 +31,6 @@ public final class Call {
     private static final int MAX_QUOTED_BYTES = 128;
 
     private static final int MAX_KEPT_ELEMENT_KEYS = 64;
-    private static final int MAX_KEPT_SCRATCH_BYTES = DataView.REUSABLE_BYTES_MAX;
-    /** Longer values are changed where they are; shorter ones are written anew, which takes no longer. */
-    private static final int MAX_REWRITTEN_BYTES = 4096;
 
     private final Execution execution;
     private final DataView data;
@@ -44,23 +41,14 @@ public final class Call {
     private final ValuePart part = new ValuePart();
     private final FieldWindow fieldWindow = new FieldWindow(this);
     private StagedMessages messages = new StagedMessages();
-    private final byte[] oneByte = new byte[1];
     private final OpenCollection collection;
     private final OpenCollection otherCollection;
     private final OpenTrees trees;
     private final OpenTrees otherTrees;
+    private final CommandLimits limits = new CommandLimits();
+    private final StringEditor strings;
+    private final ExpectedKeys expected;
     private Key[] elementKeys = {new Key()};
-    private final Key[] expectedKeys = new Key[Execution.PREFETCH_MAX];
-    private final Key[] expectedMembers = new Key[Execution.PREFETCH_MAX];
-    private final int[] expectedOffsets = new int[Execution.PREFETCH_MAX];
-    private byte @Nullable [] expectedArray;
-    private int expectedDatabase;
-    private int expectedCount;
-    private int expectedNext;
-    private byte[] scratch = new byte[64];
-    private int databaseCount = 16;
-    private int maxValueSize = 512 * 1024 * 1024;
-    private int keptValueSize = Integer.MAX_VALUE;
     private TypeSettings typeSettings = TypeSettings.USUAL;
     private KeyUses uses = _ -> null;
     private Request request = new Request();
@@ -78,8 +66,8 @@ public final class Call {
         this.otherCollection = new OpenCollection(data, elements());
         this.trees = new OpenTrees(data, elements());
         this.otherTrees = new OpenTrees(data, elements());
-        Arrays.setAll(expectedKeys, i -> new Key());
-        Arrays.setAll(expectedMembers, i -> new Key());
+        this.expected = new ExpectedKeys(execution, collection);
+        this.strings = new StringEditor(data, limits);
     }
 
     /** Points this call at the next command. */
@@ -231,13 +219,8 @@ public final class Call {
 
     /** The internal key that argument {@code index} names in the selected database; overwritten by the next call. */
     public Key key(int index) {
-        if (expectedCount > 0) {
-            Key expected = expected(request.offset(index));
-            if (expected != null && expected.userKeySize() == request.size(index)) {
-                return expected;
-            }
-        }
-        return key(index, key);
+        Key known = expected.find(request, database, index);
+        return known != null ? known : key(index, key);
     }
 
     /** {@link #key(int)} into a key of the caller's. */
@@ -245,58 +228,13 @@ public final class Call {
         return key(database, index, into);
     }
 
-    /**
-     * Takes note of keys that the next commands will ask for: makes them internal keys, has what they hold brought
-     * closer, and keeps them for {@link #key(int)}. Elements that they name first are brought closer, too, if the last
-     * collection was one whose elements have records of their own.
-     */
+    /** Prefetches the keys of the next requests, and keeps them for {@link #key(int)}. */
     public void expect(RequestPreview preview, int inDatabase, CommandTable commands) {
-        int count = 0;
-        int memberCount = 0;
-        for (int i = 0; i < preview.count(); i++) {
-            int size = preview.size(i);
-            if (size <= Key.MAX_USER_KEY_SIZE) {
-                expectedOffsets[count] = preview.offset(i);
-                Key key = expectedKeys[count++].set(inDatabase, preview.array(), preview.offset(i), size);
-                CollectionType type = collection.isLarge() ? elementType(preview, i, commands) : null;
-                if (type != null) {
-                    MemberKeys.set(
-                            expectedMembers[memberCount++], key, type.id(), preview.array(), preview.secondOffset(i), preview.secondSize(i));
-                }
-            }
-        }
-        expectedArray = preview.array();
-        expectedDatabase = inDatabase;
-        expectedCount = count;
-        expectedNext = 0;
-        execution.prefetch(expectedKeys, count);
-        if (memberCount > 0) {
-            execution.prefetch(expectedMembers, memberCount);
-        }
+        expected.expect(preview, inDatabase, commands);
     }
 
-    private static @Nullable CollectionType elementType(RequestPreview preview, int index, CommandTable commands) {
-        return preview.secondSize(index) >= 0 && preview.size(index) + preview.secondSize(index) <= MemberKeys.MAX_SIZE
-                ? commands.elementType(preview.array(), preview.nameOffset(index), preview.nameSize(index))
-                : null;
-    }
-
-    /** The expected key that stands at {@code offset} of the request's array; null when that is another. */
-    private @Nullable Key expected(int offset) {
-        if (request.array() != expectedArray || database != expectedDatabase) {
-            return null;
-        }
-        // Offsets ascend, as the commands come.
-        while (expectedNext < expectedCount && expectedOffsets[expectedNext] < offset) {
-            expectedNext++;
-        }
-        return expectedNext < expectedCount && expectedOffsets[expectedNext] == offset ? expectedKeys[expectedNext] : null;
-    }
-
-    /** Forgets what was expected: the bytes it was read from may change. */
     public void expectNothing() {
-        expectedCount = 0;
-        expectedArray = null;
+        expected.clear();
     }
 
     /** The internal key that argument {@code index} names in {@code inDatabase}. */
@@ -336,61 +274,11 @@ public final class Call {
      * @throws CommandException {@link CommandException#WRONG_TYPE} when it holds something else
      */
     public boolean readString(Key of, Record into) {
-        return readString(of, into, ValuePart.ALL);
+        return strings.read(of, into, ValuePart.ALL);
     }
 
-    /** The same of a part of the string; {@code into} may have more of it. */
-    public boolean readString(Key of, Record into, ValuePart wanted) {
-        boolean found = data.read(of, into, wanted);
-        if (found && into.showsCollection()) {
-            throw CommandException.WRONG_TYPE;
-        }
-        return found;
-    }
-
-    /**
-     * {@link #readString} for a command that goes on to {@link #change} the string: {@code into} has all of it when it
-     * {@linkplain #isRewritten is rewritten}.
-     */
-    public boolean readToChange(Key of, Record into) {
-        return readString(of, into, part.bytes(0, MAX_REWRITTEN_BYTES - 1));
-    }
-
-    /** Whether a string of so many bytes is written anew when some of it changes. */
-    public static boolean isRewritten(int size) {
-        return size <= MAX_REWRITTEN_BYTES;
-    }
-
-    /**
-     * Overwrites a part of a string, filling up with zero bytes as far as needed. Its expiry stays.
-     *
-     * @param read what {@link #readToChange} has found of it in the same exclusive stretch, or any part of it when that
-     * is too long to be rewritten; null when the key holds nothing
-     * @param size of the bytes
-     */
-    public void change(Key of, @Nullable Record read, int start, byte[] bytes, int offset, int size) {
-        int before = read == null ? 0 : read.wholeValueSize();
-        if ((long) start + size > before) {
-            checkValueSize((long) start + size);
-        }
-        if (read != null && !isRewritten(before) || start - before > DataView.COPIED_AT_ONCE_MAX) {
-            data.patch(of, read == null ? otherRecord.clear() : read, start, bytes, offset, size);
-            return;
-        }
-        int after = Math.max(before, start + size);
-        byte[] value = scratch(after);
-        if (read != null) {
-            System.arraycopy(read.valueArray(), read.valueOffset(), value, 0, before);
-        }
-        Arrays.fill(value, before, Math.max(before, start), (byte) 0);
-        System.arraycopy(bytes, offset, value, start, size);
-        data.write(of, value, 0, after, read == null ? 0 : read.expireAtMillis());
-    }
-
-    /** {@link #change} of a single byte. */
-    public void change(Key of, @Nullable Record read, int start, int value) {
-        oneByte[0] = (byte) value;
-        change(of, read, start, oneByte, 0, 1);
+    public StringEditor strings() {
+        return strings;
     }
 
     public FieldWindow fieldWindow() {
@@ -518,24 +406,8 @@ public final class Call {
         return otherRecord;
     }
 
-    /**
-     * An array of at least {@code size} bytes to build a value in, of any content; overwritten by the next use. A large
-     * one is not kept.
-     */
-    public byte[] scratch(int size) {
-        if (size > MAX_KEPT_SCRATCH_BYTES) {
-            return new byte[size];
-        }
-        if (scratch.length < size) {
-            scratch = new byte[Math.max(size, Math.min(2 * scratch.length, MAX_KEPT_SCRATCH_BYTES))];
-        }
-        return scratch;
-    }
-
-    /** Sets what configuration decides: how many databases there are, and the longest value that a command may make. */
-    public void limits(int databaseCount, int maxValueSize) {
-        this.databaseCount = databaseCount;
-        this.maxValueSize = maxValueSize;
+    public CommandLimits limits() {
+        return limits;
     }
 
     public TypeSettings typeSettings() {
@@ -546,40 +418,9 @@ public final class Call {
         typeSettings = settings;
     }
 
-    /** Sets the bytes of the longest value that there is memory for. */
-    public void keeps(int valueSize) {
-        keptValueSize = valueSize;
-    }
-
-    /** Bytes that a command may allocate to find its answer. */
-    public int scratchSizeMax() {
-        return Math.min(maxValueSize, keptValueSize);
-    }
-
-    /**
-     * For commands that make a value larger than any of their arguments.
-     *
-     * @throws CommandException when it would be too long
-     */
-    public void checkValueSize(long size) {
-        if (size > maxValueSize) {
-            throw new CommandException("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
-        }
-        if (size > keptValueSize) {
-            throw new CommandFailure("ERR a value of " + size
-                    + " bytes cannot be kept: this server has memory for values of up to "
-                    + keptValueSize + " bytes (see memory-limit)");
-        }
-    }
-
     /** Databases are 0 … {@code databaseCount() - 1}. */
     public int databaseCount() {
-        return databaseCount;
-    }
-
-    /** Bytes of the longest value a command may make (Redis' {@code proto-max-bulk-len}). */
-    public int maxValueSize() {
-        return maxValueSize;
+        return limits.databaseCount();
     }
 
     /** A record to read into; overwritten by the next handler that uses it. */

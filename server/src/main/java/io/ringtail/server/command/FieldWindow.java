@@ -91,11 +91,11 @@ public final class FieldWindow {
     /** Takes in those bytes of a stretch that are there or will be. */
     private void load(int from, int to) {
         Record record = call.record();
-        found = call.readToChange(key, record);
+        found = call.strings().readToChange(key, record);
         int before = found ? record.wholeValueSize() : 0;
         int end = Math.max(from, Math.min(to, Math.max(before, leastSize)));
-        if (!Call.isRewritten(before) && from < end) {
-            found = call.readString(key, record, call.part().bytes(from, end - 1));
+        if (!StringEditor.isRewritten(before) && from < end) {
+            found = call.strings().read(key, record, call.part().bytes(from, end - 1));
         }
         start = from;
         size = end - from;
@@ -155,7 +155,8 @@ public final class FieldWindow {
     /** Writes what has changed. */
     public void save() {
         if (changedFrom < changedTo) {
-            call.change(key, found ? call.record() : null, changedFrom, bytes, changedFrom - start, changedTo - changedFrom);
+            Record read = found ? call.record() : null;
+            call.strings().change(key, read, changedFrom, bytes, changedFrom - start, changedTo - changedFrom);
             if (call.messages().count() == messagesBefore) {
                 call.changed(KeyEvent.SETBIT, 1);
             }

@@ -9,7 +9,7 @@ public final class ScratchMemory {
     private long bytes;
 
     public ScratchMemory(Call call) {
-        limitBytes = call.scratchSizeMax();
+        limitBytes = call.limits().scratchSizeMax();
     }
 
     /** Returns the element. */

@@ -23,18 +23,16 @@ final class ClientHandle implements Connection {
         void joinTurn();
 
         void answeredByPush();
-
-        void giveWay(String error);
     }
 
-    private record Pieces(Session session, Input input, Pipeline pipeline, Output output) {}
+    private record Client(Session session, Input input, Pipeline pipeline, Output output, ClientBuffers buffers) {}
 
     private final LoopShare loop;
     private final Wire wire;
     private final Target target;
     private final AtomicInteger pushedBytes = new AtomicInteger();
     private final Runnable sendPushed = this::sendPushed;
-    private @Nullable Pieces pieces;
+    private @Nullable Client client;
     private boolean sendsPushedSoon;
 
     ClientHandle(LoopShare loop, Wire wire, Target target) {
@@ -44,12 +42,12 @@ final class ClientHandle implements Connection {
     }
 
     /** Before any other thread knows the session, which is made of this handle. */
-    void open(Session session, Input input, Pipeline pipeline, Output output) {
-        pieces = new Pieces(session, input, pipeline, output);
+    void open(Session session, Input input, Pipeline pipeline, Output output, ClientBuffers buffers) {
+        client = new Client(session, input, pipeline, output, buffers);
     }
 
-    private Pieces pieces() {
-        return Objects.requireNonNull(pieces);
+    private Client client() {
+        return Objects.requireNonNull(client);
     }
 
     private void onLoop(Runnable step) {
@@ -76,17 +74,17 @@ final class ClientHandle implements Connection {
 
     @Override
     public void giveWay(String error) {
-        onLoop(() -> target.giveWay(error));
+        onLoop(() -> client().buffers.giveWay(error));
     }
 
     @Override
     public void unblock(boolean withError) {
-        onLoop(() -> pieces().pipeline.unblock(withError));
+        onLoop(() -> client().pipeline.unblock(withError));
     }
 
     @Override
     public void resume() {
-        loop.turns().execute(pieces().pipeline::retry);
+        loop.turns().execute(client().pipeline::retry);
     }
 
     // ---- pushed messages
@@ -107,7 +105,7 @@ final class ClientHandle implements Connection {
 
     @Override
     public boolean takesPushes() {
-        Output output = pieces().output;
+        Output output = client().output;
         return target.isServing() && output.pushedBytes() <= output.limitBytes();
     }
 
@@ -115,7 +113,7 @@ final class ClientHandle implements Connection {
         if (!takesPushes()) {
             return;
         }
-        Output output = pieces().output;
+        Output output = client().output;
         output.push(encoded);
         if (output.pushedBytes() > loop.turns().pushScratch.length) {
             target.joinTurn();
@@ -127,7 +125,7 @@ final class ClientHandle implements Connection {
 
     private void sendPushed() {
         sendsPushedSoon = false;
-        if (pieces().output.pushedBytes() > 0) {
+        if (client().output.pushedBytes() > 0) {
             target.joinTurn();
         }
     }
@@ -136,28 +134,28 @@ final class ClientHandle implements Connection {
     public void answerByPush(byte[] encoded) {
         pushHere(encoded);
         target.answeredByPush();
-        pieces().pipeline.answeredByPush();
+        client().pipeline.answeredByPush();
     }
 
     // ---- sizes, as of a moment ago
 
     @Override
     public long outputBytes() {
-        return pieces().output.countedBytes();
+        return client().output.countedBytes();
     }
 
     @Override
     public int queryBytes() {
-        return pieces().input.decoder.queryBytes();
+        return client().input.decoder.queryBytes();
     }
 
     @Override
     public int queryCapacityBytes() {
-        return pieces().input.decoder.capacityBytes();
+        return client().input.decoder.capacityBytes();
     }
 
     @Override
     public long heldBytes() {
-        return outputBytes() + pieces().input.bufferedBytes() + pieces().session.transactionBytes();
+        return outputBytes() + client().input.bufferedBytes() + client().session.transactionBytes();
     }
 }

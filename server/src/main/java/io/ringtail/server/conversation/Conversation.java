@@ -31,16 +31,13 @@ import org.slf4j.LoggerFactory;
  *       read on, because it may not have written all of them ({@link Wire#mayRead}).
  * </ol>
  */
-public final class Conversation implements PipelineClient, TurnMember, Arrivals.Arrival, ClientHandle.Target {
-
+public final class Conversation
+        implements PipelineClient, TurnMember, Arrivals.Arrival, ClientHandle.Target, ClientBuffers.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Conversation.class);
     private static final RateLimitedLog WARNINGS = new RateLimitedLog(LOG);
 
     /** Replies of one connection in one turn; requests beyond wait for the next turn. */
     private static final int TURN_REPLY_BYTES = 1 << 20;
-
-    /** Bytes of requests behind one that waits, before the connection is no longer read. */
-    private static final int BEHIND_BYTES_MAX = 256 << 10;
 
     private enum Stage {
         SERVING,
@@ -57,7 +54,7 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
     private final Input input;
     private final Pipeline pipeline;
     private final Output output;
-    private final ClientHandle handle;
+    private final ClientBuffers buffers;
 
     private Stage stage = Stage.SERVING;
     private boolean isAtTurnEnd;
@@ -67,21 +64,20 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
     private boolean isStalled;
     /** The last command was answered by a push. The next one waits for the next turn, or its reply would go first. */
     private boolean hasPushedAnswer;
-    /** Bytes of replies and of requests that wait outside of the decoder, as the loop's memory knows them. */
-    private long countedBytes;
 
     public Conversation(EventLoopContext context, Wire wire, boolean authenticated) {
         this.loop = context.share();
         this.wire = wire;
-        handle = new ClientHandle(loop, wire, this);
+        ClientHandle handle = new ClientHandle(loop, wire, this);
         long id = loop.services().sessions().nextId();
-        session = new Session(id, handle, wire.peer(), wire.local(), wire.isLoopback(), System.currentTimeMillis());
+        session = new Session(id, handle, wire.peer(), wire.local(), System.currentTimeMillis());
         session.authenticated(authenticated);
         session.loopIndex(loop.post().index());
         input = new Input(loop, session);
         pipeline = loop.pipelines().open(this, session);
         output = new Output(loop, wire, session, pipeline);
-        handle.open(session, input, pipeline, output);
+        buffers = new ClientBuffers(loop, session, input, pipeline, output, this);
+        handle.open(session, input, pipeline, output, buffers);
     }
 
     public Session session() {
@@ -97,12 +93,11 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
     /** The client is gone. */
     public void closed() {
         stage = Stage.CLOSED;
+        buffers.release();
         pipeline.close();
         output.drop();
         loop.services().sessions().remove(session);
         loop.turns().forget(this);
-        loop.memory().add(-countedBytes);
-        countedBytes = 0;
         input.decoder.release();
     }
 
@@ -130,7 +125,7 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
                 return;
             }
             loop.turns().beginTurn();
-            session.received(in.readableBytes(), loop.turns().turnMillis());
+            session.activeAt(loop.turns().turnMillis());
             loop.dispatcher().statistics().metrics().received(in.readableBytes());
             input.feed(in);
         } catch (OutOfMemoryError e) {
@@ -139,7 +134,7 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
         } finally {
             in.release();
         }
-        countMemory();
+        buffers.count();
         if (takesRequests() && input.bufferedBytes() <= Arrivals.BYTES_MAX) {
             loop.arrivals().add(this);
         } else {
@@ -168,7 +163,7 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
 
     private void serveReceived() {
         if (!takesRequests()) {
-            if (input.bufferedBytes() > BEHIND_BYTES_MAX) {
+            if (input.bufferedBytes() > ClientBuffers.BEHIND_BYTES_MAX) {
                 wire.reads(false);
             }
         } else if (takesReplies()) {
@@ -276,7 +271,7 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
     @Override
     public void unblocked() {
         // It was not idle while it waited.
-        session.received(0, loop.turns().turnMillis());
+        session.activeAt(loop.turns().turnMillis());
     }
 
     private void refuseInput(ProtocolException error) {
@@ -343,7 +338,7 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
             }
             return;
         }
-        if (!staysWithinLimits()) {
+        if (!buffers.staysWithinLimits() || !wire.isOpen()) {
             return;
         }
         output.endTurn(turn);
@@ -361,7 +356,7 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
             }
             watchReading();
         }
-        countMemory();
+        buffers.count();
         if (loop.clientMemory().budget().isTight()) {
             input.decoder.trim();
         }
@@ -378,10 +373,10 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
     @Override
     public void sendReady() {
         sendsAtTurnEnd = false;
-        if (stage == Stage.CLOSED || !staysWithinLimits() || !output.sendReady()) {
+        if (stage == Stage.CLOSED || !buffers.staysWithinLimits() || !wire.isOpen() || !output.sendReady()) {
             return;
         }
-        countMemory();
+        buffers.count();
         if (!wire.mayRead()) {
             wire.watchReading();
         }
@@ -411,7 +406,7 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
 
     /** Replies can be sent again, or are kept. */
     public void answerOn() {
-        countMemory();
+        buffers.count();
         if (!isStalled) {
             if (hasMoreToServe && takesReplies()) {
                 serveMore();
@@ -457,75 +452,11 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
         readAgain();
     }
 
-    // ---- limits
-
-    /** Closes the connection if too much is held for it. */
-    private boolean staysWithinLimits() {
-        if (output.isOverLimit()) {
-            closeOverLimit();
-            return false;
-        }
-        countMemory();
-        return wire.isOpen();
-    }
-
-    private void closeOverLimit() {
-        loop.services().metrics().outputLimitDisconnections.increment();
-        WARNINGS.warn(
-                "closed {}: it left {} bytes of replies unread, client-output-buffer-limit allows {}",
-                session.peer(),
-                output.allBytes(),
-                output.limitBytes());
-        end();
-    }
-
-    /** Counts what is held for the client beside its decoder. If all clients have too much, the largest gives way. */
-    private void countMemory() {
-        if (stage == Stage.CLOSED) {
-            return;
-        }
-        long bytes = output.count() + pipeline.requestBytes() + session.transactionBytes();
-        long grown = bytes - countedBytes;
-        if (grown == 0) {
-            return;
-        }
-        loop.memory().add(grown);
-        countedBytes = bytes;
-        if (grown > 0
-                && !loop.clientMemory().budget().hasRoomFor(0)
-                && !loop.clientMemory().hasLargestGiveWay(session, handle.heldBytes())) {
-            giveWay(loop.clientMemory().budget().refusal(0));
-        }
-    }
-
-    @Override
-    public void giveWay(String error) {
-        if (stage != Stage.SERVING) {
-            return;
-        }
-        if (input.bufferedBytes() > output.countedBytes()) {
-            input.decoder.refuse(error);
-            if (input.bufferedBytes() <= BEHIND_BYTES_MAX) {
-                return;
-            }
-        }
-        loop.services().metrics().evictedClients.increment();
-        WARNINGS.warn(
-                "closed {}, for which {} bytes were held, {} of them replies that it has not read: of all clients, who"
-                        + " may occupy {} bytes together, it had the largest part",
-                session.peer(),
-                handle.heldBytes(),
-                output.countedBytes(),
-                loop.clientMemory().budget().limitBytes());
-        end();
-    }
+    // ---- the end
 
     /** Gives back memory that an idle connection does not need, and ends one that is idle for longer than it may. */
     private void everySecond(long nowMillis) {
-        countMemory();
-        if (output.isSlowSubscriber(nowMillis)) {
-            closeOverLimit();
-        }
+        buffers.everySecond(nowMillis);
         long idleMillis = nowMillis - session.activeMillis();
         if (!takesRequests() || !pipeline.holdsNothing() || idleMillis < 2000) {
             return;
@@ -538,7 +469,8 @@ public final class Conversation implements PipelineClient, TurnMember, Arrivals.
         }
     }
 
-    private void end() {
+    @Override
+    public void end() {
         stage = stage == Stage.CLOSED ? stage : Stage.ENDING;
         wire.close();
     }

@@ -98,7 +98,6 @@ final class Output {
     }
 
     private ByteBuf counted(ByteBuf sent) {
-        session.sent(sent.readableBytes());
         loop.dispatcher().statistics().metrics().sent(sent.readableBytes());
         return sent;
     }

@@ -14,8 +14,6 @@ public interface Wire {
     /** The address that the client has connected to. */
     String local();
 
-    boolean isLoopback();
-
     ByteBufAllocator allocator();
 
     /** Takes over a buffer, to be sent with the next {@link #flush}. */

@@ -105,11 +105,6 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
     }
 
     @Override
-    public boolean isLoopback() {
-        return Addresses.isLoopback(channel.remoteAddress());
-    }
-
-    @Override
     public ByteBufAllocator allocator() {
         return channel.alloc();
     }

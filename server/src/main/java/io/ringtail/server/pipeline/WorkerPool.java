@@ -96,14 +96,6 @@ public final class WorkerPool {
         }
     }
 
-    int active() {
-        return threads.getActiveCount();
-    }
-
-    int queued() {
-        return threads.getQueue().size();
-    }
-
     /** Ends the threads after what they have begun, and closes their executions. */
     public void close(long timeoutMillis) throws InterruptedException {
         threads.shutdown();

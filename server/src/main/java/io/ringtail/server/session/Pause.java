@@ -37,11 +37,6 @@ public final class Pause {
                 && System.currentTimeMillis() < endMillis;
     }
 
-    /** Whether anything is held back now. */
-    public boolean isActive() {
-        return isActive(System.currentTimeMillis());
-    }
-
     public long endMillis() {
         return endMillis;
     }

@@ -17,7 +17,6 @@ public final class Session {
     private final Connection connection;
     private final String peer;
     private final String local;
-    private final boolean loopback;
     private final long createdMillis;
 
     private String name = "";
@@ -35,9 +34,6 @@ public final class Session {
     private boolean postponed;
     private volatile boolean isBlocked;
     private long activeMillis;
-    private long commandCount;
-    private long receivedBytes;
-    private long sentBytes;
     private String lastCommand = "NULL";
     private @Nullable Transaction transaction;
     private List<WatchedKey> watched = List.of();
@@ -49,12 +45,11 @@ public final class Session {
     /** Null when something of it has changed. */
     private @Nullable Caller caller;
 
-    public Session(long id, Connection connection, String peer, String local, boolean loopback, long nowMillis) {
+    public Session(long id, Connection connection, String peer, String local, long nowMillis) {
         this.id = id;
         this.connection = connection;
         this.peer = peer;
         this.local = local;
-        this.loopback = loopback;
         this.createdMillis = nowMillis;
         this.activeMillis = nowMillis;
     }
@@ -88,10 +83,6 @@ public final class Session {
     /** The server's end of the connection, as {@code host:port}. */
     public String local() {
         return local;
-    }
-
-    public boolean isLoopback() {
-        return loopback;
     }
 
     public long createdMillis() {
@@ -282,28 +273,10 @@ public final class Session {
     /** Notes a command's start. */
     public void began(String command) {
         lastCommand = command;
-        commandCount++;
     }
 
-    public long commandCount() {
-        return commandCount;
-    }
-
-    public long receivedBytes() {
-        return receivedBytes;
-    }
-
-    public void received(int bytes, long nowMillis) {
-        receivedBytes += bytes;
+    public void activeAt(long nowMillis) {
         activeMillis = nowMillis;
-    }
-
-    public long sentBytes() {
-        return sentBytes;
-    }
-
-    public void sent(int bytes) {
-        sentBytes += bytes;
     }
 
     public @Nullable Transaction transaction() {
@@ -350,5 +323,4 @@ public final class Session {
     public void blocked(boolean waits) {
         isBlocked = waits;
     }
-
 }

@@ -46,7 +46,7 @@ public final class CommandTester implements AutoCloseable {
                 Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
                     throw new UnsupportedOperationException("nobody is connected");
                 });
-        call.job(Job.of(new Session(1, unconnected, "client:1", "server:1", true, 0)));
+        call.job(Job.of(new Session(1, unconnected, "client:1", "server:1", 0)));
         CommandTable table = new CommandTable();
         DataCommands.register(table);
         commands = table.all().stream().collect(Collectors.toMap(Command::name, Function.identity()));

@@ -44,7 +44,7 @@ class PipelineTest {
     private final FakeDesk desk = new FakeDesk();
     private final FakeOwners owners = new FakeOwners();
     private final Client client = new Client();
-    private final Session session = new Session(1, fake(Connection.class), "client:1", "server:1", true, 0);
+    private final Session session = new Session(1, fake(Connection.class), "client:1", "server:1", 0);
     private final List<String> replies = new ArrayList<>();
     private final List<Runnable> asides = new ArrayList<>();
     private Pipeline pipeline = open(session);

@@ -18,6 +18,7 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Numbers;
+import io.ringtail.server.command.StringEditor;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -104,7 +105,7 @@ final class BitmapCommands {
     }
 
     static long checkBitOffset(Call call, long offset) {
-        if (offset < 0 || (offset >>> 3) >= call.maxValueSize()) {
+        if (offset < 0 || (offset >>> 3) >= call.limits().maxValueSize()) {
             throw OFFSET_OUT_OF_RANGE;
         }
         return offset;
@@ -119,18 +120,18 @@ final class BitmapCommands {
         }
         Key key = call.key(1);
         Record record = call.record();
-        boolean found = call.readToChange(key, record);
+        boolean found = call.strings().readToChange(key, record);
         int before = found ? record.wholeValueSize() : 0;
         int index = (int) (at >>> 3);
         int mask = 0x80 >>> (at & 7);
-        if (!Call.isRewritten(before)) {
-            found = call.readString(key, record, call.part().bytes(index, index));
+        if (!StringEditor.isRewritten(before)) {
+            found = call.strings().read(key, record, call.part().bytes(index, index));
         }
         int old = index < before ? record.valueArray()[firstByte(record) + index] : 0;
         boolean was = (old & mask) != 0;
         boolean set = digit == '1';
         if (index >= before || was != set) {
-            call.change(key, found ? record : null, index, set ? old | mask : old & ~mask);
+            call.strings().change(key, found ? record : null, index, set ? old | mask : old & ~mask);
             call.changed(KeyEvent.SETBIT, 1);
         }
         call.reply().integer(was ? 1 : 0);
@@ -139,7 +140,7 @@ final class BitmapCommands {
     private static void getbit(Call call) {
         long at = bitOffset(call, 2);
         Record record = call.record();
-        boolean set = call.readString(call.key(1), record, call.part().bits(at, at))
+        boolean set = call.strings().read(call.key(1), record, call.part().bits(at, at))
                 && (at >>> 3) < record.wholeValueSize()
                 && (record.valueArray()[firstByte(record) + (int) (at >>> 3)] & (0x80 >>> (at & 7))) != 0;
         call.reply().integer(set ? 1 : 0);
@@ -155,7 +156,7 @@ final class BitmapCommands {
         boolean bits = count == 5 && inBits(call, 4);
         Record record = call.record();
         ValuePart part = bits ? call.part().bits(start, end) : call.part().bytes(start, end);
-        if (!call.readString(call.key(1), record, part) || (start < 0 && end < 0 && start > end)) {
+        if (!call.strings().read(call.key(1), record, part) || (start < 0 && end < 0 && start > end)) {
             call.reply().integer(0);
             return;
         }
@@ -236,7 +237,7 @@ final class BitmapCommands {
             // A start that counts from the value's end says little of where that is: then all is read from there on.
             long readThrough = start < 0 ? -1 : start + (bits ? 8 : 1) * searchedBytes - 1;
             ValuePart part = bits ? call.part().bits(start, readThrough) : call.part().bytes(start, readThrough);
-            if (!call.readString(call.key(1), record, part)) {
+            if (!call.strings().read(call.key(1), record, part)) {
                 return set ? -1 : 0;
             }
             long limit = bits ? 8L * record.wholeValueSize() : record.wholeValueSize();

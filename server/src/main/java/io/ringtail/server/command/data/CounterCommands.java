@@ -91,7 +91,7 @@ final class CounterCommands {
             call.reply().integer(sum);
             return;
         }
-        byte[] digits = call.scratch(Numbers.MAX_LONG_DIGITS);
+        byte[] digits = call.strings().scratch(Numbers.MAX_LONG_DIGITS);
         call.data().write(key, digits, 0, Numbers.formatLong(sum, digits), expireAtMillis);
         call.reply().integer(sum);
     }

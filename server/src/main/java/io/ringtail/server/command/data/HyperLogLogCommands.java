@@ -75,7 +75,7 @@ final class HyperLogLogCommands {
             last--;
         }
         if (first >= 0) {
-            call.change(call.key(key), before, first, bytes, first, last + 1 - first);
+            call.strings().change(call.key(key), before, first, bytes, first, last + 1 - first);
         }
     }
 

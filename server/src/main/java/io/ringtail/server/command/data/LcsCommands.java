@@ -79,7 +79,7 @@ final class LcsCommands {
                 call.execution().exit();
             }
         }
-        if ((a.length + 1L) * (b.length + 1L) > call.scratchSizeMax() / 4) {
+        if ((a.length + 1L) * (b.length + 1L) > call.limits().scratchSizeMax() / 4) {
             throw TOO_LARGE;
         }
         Table table = new Table(a, b, !length);

@@ -125,7 +125,7 @@ final class SerializationCommands {
         }
         Request request = call.request();
         DumpPayload payload =
-                DumpPayload.parse(request.array(), request.offset(3), request.size(3), call::checkValueSize);
+                DumpPayload.parse(request.array(), request.offset(3), request.size(3), call.limits()::checkValueSize);
         long now = data.nowMillis();
         long expireAtMillis = ttl == 0 || absolute ? ttl : ttl > Long.MAX_VALUE - now ? Long.MAX_VALUE : ttl + now;
         if (expireAtMillis == 0 || expireAtMillis > now) {

@@ -319,20 +319,20 @@ final class StringCommands {
         Record record = call.record();
         int added = request.size(2);
         call.changed(KeyEvent.APPEND, 1);
-        if (!call.readToChange(key, record)) {
+        if (!call.strings().readToChange(key, record)) {
             call.data().write(key, request.array(), request.offset(2), added, 0);
             call.reply().integer(added);
             return;
         }
         int before = record.wholeValueSize();
         int size = checkedSize(call, (long) before + added);
-        call.change(key, record, before, request.array(), request.offset(2), added);
+        call.strings().change(key, record, before, request.array(), request.offset(2), added);
         call.reply().integer(size);
     }
 
     private static void strlen(Call call) {
         Record record = call.record();
-        call.reply().integer(call.readString(call.key(1), record, ValuePart.NONE) ? record.wholeValueSize() : 0);
+        call.reply().integer(call.strings().read(call.key(1), record, ValuePart.NONE) ? record.wholeValueSize() : 0);
     }
 
     private static void getrange(Call call) {
@@ -340,7 +340,7 @@ final class StringCommands {
         long end = call.integer(3);
         Record record = call.record();
         ValuePart part = call.part().bytes(start, end);
-        if (!call.readString(call.key(1), record, part) || (start < 0 && end < 0 && start > end)) {
+        if (!call.strings().read(call.key(1), record, part) || (start < 0 && end < 0 && start > end)) {
             call.reply().bulk(EMPTY);
             return;
         }
@@ -361,15 +361,15 @@ final class StringCommands {
         }
         Key key = call.key(1);
         Record record = call.record();
-        boolean found = call.readToChange(key, record);
+        boolean found = call.strings().readToChange(key, record);
         int before = found ? record.wholeValueSize() : 0;
         int added = request.size(3);
         if (added == 0) {
             call.reply().integer(before);
             return;
         }
-        int end = checkedSize(call, at > call.maxValueSize() ? at : at + added);
-        call.change(key, found ? record : null, (int) at, request.array(), request.offset(3), added);
+        int end = checkedSize(call, at > call.limits().maxValueSize() ? at : at + added);
+        call.strings().change(key, found ? record : null, (int) at, request.array(), request.offset(3), added);
         call.changed(KeyEvent.SETRANGE, 1);
         call.reply().integer(Math.max(before, end));
     }
@@ -390,7 +390,7 @@ final class StringCommands {
     }
 
     private static int checkedSize(Call call, long size) {
-        call.checkValueSize(size);
+        call.limits().checkValueSize(size);
         return (int) size;
     }
 

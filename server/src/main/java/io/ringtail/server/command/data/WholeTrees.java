@@ -34,9 +34,9 @@ final class WholeTrees {
 
     /** For commands that hold all of it in memory. */
     static OpenTree checkSize(Call call, OpenTree collection) {
-        if (collection.estimateBytes() > call.scratchSizeMax()) {
+        if (collection.estimateBytes() > call.limits().scratchSizeMax()) {
             throw new CommandFailure("ERR the " + collection.type().title() + " is too large for this command: its"
-                    + " elements take more than " + call.scratchSizeMax() + " bytes (see memory-limit)");
+                    + " elements take more than " + call.limits().scratchSizeMax() + " bytes (see memory-limit)");
         }
         return collection;
     }

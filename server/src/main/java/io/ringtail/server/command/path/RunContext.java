@@ -42,12 +42,14 @@ final class RunContext {
         this.services = services;
         call = new Call(execution);
         statistics = new Statistics(services, call);
-        call.keeps(services.data().memory().valueBytesMax());
+        call.limits().keeps(services.data().memory().valueBytesMax());
         services.configuration()
                 .whenChanged(
                         Settings.PROTO_MAX_BULK_LEN,
-                        settings -> call.limits(
-                                settings.integer(Settings.DATABASES), settings.integer(Settings.PROTO_MAX_BULK_LEN)));
+                        settings -> call.limits()
+                                .configure(
+                                        settings.integer(Settings.DATABASES),
+                                        settings.integer(Settings.PROTO_MAX_BULK_LEN)));
         for (Setting each :
                 List.of(Settings.HLL_SPARSE_MAX_BYTES, Settings.STREAM_NODE_MAX_ENTRIES, Settings.DUMP_BACK_LENGTH)) {
             services.configuration()

@@ -101,7 +101,7 @@ public final class StreamCommands {
         if (StreamId.ZERO.equals(given)) {
             throw new CommandException("ERR The ID specified in XADD must be greater than 0-0");
         }
-        call.checkValueSize(call.request().offset(call.count() - 1) - call.request().offset(at + 1));
+        call.limits().checkValueSize(call.request().offset(call.count() - 1) - call.request().offset(at + 1));
         OpenStream stream = call.trees().stream();
         if (!call.open(stream, 1, CHANGE) && !creates) {
             call.reply().nullBulk();

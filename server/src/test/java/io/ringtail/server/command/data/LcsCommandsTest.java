@@ -44,7 +44,7 @@ class LcsCommandsTest {
 
     @Test
     void aTableBeyondTheLimitIsRefused() {
-        tester.call.limits(16, 4 * 90);
+        tester.call.limits().configure(16, 4 * 90);
         tester.expect("LCS a b LEN", ":6", "APPEND b s", ":10");
         assertThat(tester.run("LCS a b LEN"))
                 .isEqualTo("-ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");

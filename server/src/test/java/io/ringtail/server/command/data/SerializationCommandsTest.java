@@ -179,7 +179,7 @@ public class SerializationCommandsTest {
     @Test
     void valuesBeyondTheLimitAreRefused() {
         String dumped = dump("ab".repeat(50));
-        tester.call.limits(16, 99);
+        tester.call.limits().configure(16, 99);
         assertThat(restore(dumped)).isEqualTo("-ERR string exceeds maximum allowed size (proto-max-bulk-len)");
         assertThat(restore(payload("00" + "4064" + "61".repeat(100), 10)))
                 .isEqualTo("-ERR string exceeds maximum allowed size (proto-max-bulk-len)");

@@ -208,7 +208,7 @@ class StringCommandsTest {
 
     @Test
     void valuesBeyondTheLimitAreRefused() {
-        tester.call.limits(16, 20);
+        tester.call.limits().configure(16, 20);
         String error = "-ERR string exceeds maximum allowed size (proto-max-bulk-len)";
         tester.expect(
                 "SETRANGE k 20 x", error,
@@ -223,7 +223,7 @@ class StringCommandsTest {
 
     @Test
     void valuesThatThereIsNoMemoryForAreRefusedByName() {
-        tester.call.keeps(20);
+        tester.call.limits().keeps(20);
         String error = "-ERR a value of SIZE bytes cannot be kept: this server has memory for values of up to 20 bytes (see memory-limit)";
         tester.expect(
                 "SETRANGE k 19 x", ":20",
