@@ -134,7 +134,7 @@ final class ClientHandle implements Connection {
     public void answerByPush(byte[] encoded) {
         pushHere(encoded);
         target.answeredByPush();
-        client().pipeline.answeredByPush();
+        client().pipeline.replies().answeredByPush();
     }
 
     // ---- sizes, as of a moment ago

@@ -227,7 +227,7 @@ public final class Conversation
         if (transaction != null) {
             transaction.fail();
         }
-        pipeline.refuseRequest(refusal);
+        pipeline.replies().refuseRequest(refusal);
     }
 
     private void afterJob() {
@@ -284,7 +284,7 @@ public final class Conversation
             // A browser or proxy that was made to talk to us: nothing of what it sent is run, and it learns nothing.
             end();
         } else {
-            pipeline.refuseInput("ERR Protocol error: " + error.getMessage());
+            pipeline.replies().refuseInput("ERR Protocol error: " + error.getMessage());
             stage = Stage.LINGERING;
         }
     }

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       tells what has become of the job.
  * </ol>
  */
-public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener {
-
+public final class Pipeline implements Job.Host, Lanes.Listener {
     private final JobLoop loop;
     private final Turns turns;
     private final Desk desk;
@@ -37,6 +36,7 @@ public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener
     private final ClientState client;
     private final ReplyMemory memory;
     private final ReplyWriter writer;
+    private final ClientReplies clientReplies;
     private final ReplyQueue replies;
     private final Lanes lanes;
 
@@ -58,7 +58,8 @@ public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener
         this.client = client;
         this.memory = memory;
         writer = new ReplyWriter(memory);
-        replies = new ReplyQueue(writer, client, this);
+        clientReplies = new ClientReplies(loop.delegates(), session, client, writer, this::lanesChanged);
+        replies = clientReplies.queue();
         lanes = new Lanes(loop, client, this);
     }
 
@@ -97,19 +98,6 @@ public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener
         head = job;
         job.runsAt(this);
         client.runs(job.attempt());
-    }
-
-    /** Answers bytes that are no request, even if the client has switched replies off. */
-    public void refuseInput(String error) {
-        writeError(error, Access.NONE);
-        replies.added(1);
-    }
-
-    /** Answers a request that was too large to be kept. */
-    public void refuseRequest(String error) {
-        int mark = writer.mark();
-        writeError(error, Access.NONE);
-        countReply(mark);
     }
 
     private void advance(Job job) {
@@ -182,25 +170,7 @@ public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener
         if (session != null && job.queued() != null) {
             session.endTransaction();
         }
-        countReply(mark);
-    }
-
-    private void countReply(int mark) {
-        if (isReplySent()) {
-            replies.added(1);
-        } else {
-            writer.rollback(mark);
-        }
-    }
-
-    /** Asked once for each job. */
-    private boolean isReplySent() {
-        return session == null || session.replyMode() == ReplyMode.ON || session.skipReply();
-    }
-
-    /** The head has been answered by pushed messages, and has written no reply. */
-    public void answeredByPush() {
-        replies.added(session != null && session.replyMode() == ReplyMode.ON ? -1 : 0);
+        clientReplies.countReply(mark);
     }
 
     /** The requests that had come are all run: what was fetched ahead and not asked for is let go. */
@@ -218,7 +188,7 @@ public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener
         }
         boolean staysHead = desk.holdsUpPipeline(job);
         job.leavePipeline();
-        replies.addGap(job, isReplySent());
+        replies.addGap(job, clientReplies.isReplySent());
         lanes.add(job, Objects.requireNonNull(job.destination()));
         head = staysHead ? job : null;
         client.runsNothing();
@@ -372,7 +342,7 @@ public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener
             @Override
             public void refused(String error) {
                 writer.rollback(0);
-                writeError(error, Access.WRITE);
+                clientReplies.writeError(error, Access.WRITE);
                 workDone(job, State.ANSWERED, 0);
             }
         };
@@ -382,7 +352,7 @@ public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener
         // A transaction that has committed its parts must not be refused.
         boolean isRefused = job.parts() == null;
         if (isRefused) {
-            writeError("ERR too many commands wait for the disk", Access.NONE);
+            clientReplies.writeError("ERR too many commands wait for the disk", Access.NONE);
         }
         turns.execute(() -> workDone(job, isRefused ? State.ANSWERED : State.POSTPONED, 0));
     }
@@ -405,22 +375,14 @@ public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener
 
     // ---- replies
 
-    private void writeError(String error, Access access) {
-        writer.error(error);
-        countError(error, access);
-    }
-
-    private void countError(String error, Access access) {
-        heldReplaced(access, Job.errorReply(error), 0);
+    public ClientReplies replies() {
+        return clientReplies;
     }
 
     /** The log has not taken the turn. If a job has written in it, each reply of the turn becomes this error. */
     public void refuseTurn(String error) {
         if (hasWrittenInTurn && state() != State.ON_WORKER) {
-            replies.refuse(error);
-            for (int i = 0; i < replies.count(); i++) {
-                countError(error, Access.WRITE);
-            }
+            clientReplies.refuseTurn(error);
         }
     }
 
@@ -444,26 +406,11 @@ public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener
         ByteBuf ready = replies.takeReady(allocator);
         HeldReply first = replies.first();
         if (ready == null && first != null) {
-            maybeRepeatReads(first);
+            clientReplies.maybeRepeatReads(first);
         } else if (ready != null && first == null && state() == State.BEHIND) {
             turns.execute(this::goOnBehind);
         }
         return ready;
-    }
-
-    /** Has the reads that other replicas did not confirm run again, at a quorum. */
-    private void maybeRepeatReads(HeldReply held) {
-        ShownReads shown = held.toRepeat();
-        if (shown == null) {
-            return;
-        }
-        client.unsettled.repeats(shown.group());
-        ShownReads.Doubtful doubtful = shown.doubtful();
-        loop.delegates().repeat(shown, doubtful.requests(), repeated -> {
-            // What was shown of these keys meanwhile may be older than what they are now known to be.
-            client.unsettled.repeats(shown.group());
-            held.repeated(doubtful.replyIndexes(), repeated);
-        });
     }
 
     /** Puts pushed messages behind all replies that are held. */
@@ -475,19 +422,6 @@ public final class Pipeline implements Job.Host, HeldReply.Owner, Lanes.Listener
     public Runnable holdReply(Job job) {
         HeldTurn.Waiter gate = replies.closeGate();
         return () -> turns.execute(gate::durable);
-    }
-
-    @Override
-    public void heldChanged() {
-        lanesChanged();
-    }
-
-    @Override
-    public void heldReplaced(Access access, byte[] reply, int offset) {
-        // The errors of other pipelines count when they reach a client's connection.
-        if (session != null) {
-            loop.delegates().countError(access, reply, offset);
-        }
     }
 
     /** Of this turn's replies; 0 while a worker writes them. */
