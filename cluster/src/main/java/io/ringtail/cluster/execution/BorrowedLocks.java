@@ -5,9 +5,9 @@ import io.ringtail.cluster.leader.Shard;
 import io.ringtail.cluster.leader.Shards;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.route.Places;
 import io.ringtail.cluster.view.KeyGuard;
 import io.ringtail.cluster.view.Restart;
-import io.ringtail.cluster.route.Places;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -63,15 +63,15 @@ final class BorrowedLocks implements KeyGuard {
     boolean covers(Key key) {
         ClientState client = execution.client;
         Fetched of = client.fetched;
-        boolean isLed = client.attempt.isLed || execution.isLed(key);
+        boolean isLed = client.placement.isLed() || execution.isLed(key);
         Loan.Wish wish = wish(isLed, key);
         if ((of.lockedSlot == wish.slot() && of.shard == wish.shard())
                 || (of.borrowed != null && of.borrowed.granted.contains(wish))) {
             return true;
         }
         Key kept = new Key().set(key.database(), key.userKey());
-        client.attempt.scripts().undeclared.putIfAbsent(wish, kept);
-        if (!of.isLocked() || isLed != client.attempt.isLed) {
+        client.findings().scripts().cameUpon(wish, kept);
+        if (!of.isLocked() || isLed != client.placement.isLed()) {
             throw Restart.Reason.LOCK.restart();
         }
         held(of).toTry.add(kept);
@@ -94,7 +94,7 @@ final class BorrowedLocks implements KeyGuard {
     public void writes(@Nullable Key key) {
         if (key != null) {
             reads(key);
-        } else if (!execution.client.attempt.clears) {
+        } else if (!execution.client.placement.clears()) {
             throw new QuorumException("ERR a script of a cluster cannot clear a database");
         }
     }
@@ -120,12 +120,13 @@ final class BorrowedLocks implements KeyGuard {
     /** Takes the locks of keys. {@code then} runs later, also if the command {@link Fetched#lacksLocks}. */
     void lock(ClientState client, List<Key> keys, boolean isFirst, Runnable then) {
         Held held = held(client.fetched);
-        Map<Long, List<Loan.Wish>> byLender = lenders(client, keys, isFirst && client.attempt.clears);
+        Map<Long, List<Loan.Wish>> byLender = lenders(client, keys, isFirst && client.placement.clears());
         if (byLender.containsKey(Places.NOBODY)) {
             client.fetched.lacksLocks = true;
             held.awaited++;
             peers.loop().execute(() -> told(client, held, then));
-        } else if (isFirst && (client.attempt.hasLackedLocks || client.attempt.clears || byLender.size() == 1)) {
+        } else if (isFirst
+                && (client.findings().has(Need.AWAITED_LOCKS) || client.placement.clears() || byLender.size() == 1)) {
             waitInTurn(client, held, byLender.entrySet().iterator(), then);
         } else {
             byLender.forEach((lender, wishes) -> borrow(client, held, lender, wishes, false, then));
@@ -137,7 +138,7 @@ final class BorrowedLocks implements KeyGuard {
         Set<Loan.Wish> wished = new HashSet<>();
         Forwarder forwarder = execution.forwarder();
         for (Key key : keys) {
-            Loan.Wish wish = wish(client.attempt.isLed, key);
+            Loan.Wish wish = wish(client.placement.isLed(), key);
             if (wished.add(wish)) {
                 wishesOf(byLender, forwarder.place(client, key)).add(wish);
             }

@@ -8,6 +8,7 @@ import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.ring.TokenRanges;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.view.Suspension;
+import io.ringtail.engine.record.WriteKind;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,10 +17,7 @@ import org.jspecify.annotations.Nullable;
  * and what its replies wait for. Confined to the thread that runs the job.
  */
 public final class ClientState {
-    private final Attempt noJob = new Attempt();
-    /** Of the job that is being run. */
-    public Attempt attempt = noJob;
-
+    public final JobPlacement placement = new JobPlacement();
     public final Unsettled unsettled = new Unsettled();
 
     final Fetched fetched = new Fetched();
@@ -31,6 +29,8 @@ public final class ClientState {
     @Nullable Suspension suspension;
     @Nullable Submission submission;
 
+    private final JobFindings noJob = new JobFindings();
+    private JobFindings findings = noJob;
     private @Nullable ConsistencyLevel readLevel;
     private @Nullable ConsistencyLevel writeLevel;
     private Supplier<@Nullable TokenRanges> answeredTokens = () -> null;
@@ -60,7 +60,7 @@ public final class ClientState {
 
     /** What the current command reads at. */
     @Nullable ConsistencyLevel fetchLevel() {
-        return attempt.readLevel != null ? attempt.readLevel : readLevel;
+        return placement.readLevel() != null ? placement.readLevel() : readLevel;
     }
 
     /** Whether the current job has the lock of a slot. */
@@ -98,14 +98,19 @@ public final class ClientState {
         trace = into;
     }
 
+    /** Of the job that is being run; in a group, of the first job. */
+    public JobFindings findings() {
+        return findings;
+    }
+
     /** Says which job is run next. */
-    public void runs(Attempt ofJob) {
-        attempt = ofJob;
+    public void runs(JobFindings ofJob) {
+        findings = ofJob;
     }
 
     /** The job has ended, or runs elsewhere from now on. */
     public void runsNothing() {
-        attempt = noJob;
+        findings = noJob;
     }
 
     /** This state is that of a slot's queue: the writes of its next group count for these clients. */
@@ -173,12 +178,6 @@ public final class ClientState {
      * had it: a later command is to see what others have written since.
      */
     public void nextCommand() {
-        attempt.nextCommand();
-        nextFetch();
-    }
-
-    /** The same for a job that is new. */
-    public void nextFetch() {
         writtenHlc = 0;
         if (fetched.count > 0 && --fetched.ahead < 0) {
             fetched.clear();
@@ -214,10 +213,15 @@ public final class ClientState {
         return fetched.pendingGathering() != null;
     }
 
+    /** What the job does to the size of the stores, with all that its scripts have called. */
+    WriteKind writeKind() {
+        return findings.withScripts(placement.kind());
+    }
+
     /** The writes of this turn. */
     WriteGroup writes() {
         unsettled.mayHaveChanges = true;
-        return group().writes(attempt.writeKind());
+        return group().writes(writeKind());
     }
 
     /** The same group, for messages to join. */

@@ -373,7 +373,7 @@ public final class Execution implements AutoCloseable {
     }
 
     /**
-     * Says that the job which is being placed here is {@linkplain Attempt#isLed led}.
+     * Says that the job which is being placed here is {@linkplain JobPlacement#isLed led}.
      *
      * @param clears whether it clears a database
      * @param writes whether it goes by the write level, or by the read level
@@ -424,9 +424,9 @@ public final class Execution implements AutoCloseable {
     /** Says that the command runs scripts, which may touch any key. Between {@link #enter} and {@link #admit}. */
     public void guardKeys() {
         overlay.guard(isDistributed ? fetcher().borrowed : node.claims());
-        if (client.attempt.isLong()) {
+        if (client.findings().isLong()) {
             if (client.suspension == null) {
-                Set<Long> touched = client.attempt.scripts().touched;
+                Set<Long> touched = client.findings().scripts().touched;
                 client.suspension = new Suspension(node.claims(), touched, section.nowMillis(), isDistributed);
             }
             attach(client.suspension);

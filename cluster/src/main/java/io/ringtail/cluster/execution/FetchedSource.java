@@ -39,13 +39,13 @@ final class FetchedSource implements Source {
     @Override
     public void read(Key key, Record into, ValuePart part) {
         ClientState client = execution.client;
-        Attempt attempt = client.attempt;
-        Fetched.Entry entry = attempt.isPlaced || !attempt.writes ? client.fetched.find(key) : null;
+        JobPlacement placement = client.placement;
+        Fetched.Entry entry = placement.isPlaced() || !placement.writes() ? client.fetched.find(key) : null;
         if (entry != null) {
             read(entry, into, part);
-        } else if (attempt.isPlaced) {
+        } else if (placement.isPlaced()) {
             if (!readGathered(client.fetched, key, into)) {
-                if (attempt.isLed) {
+                if (placement.isLed()) {
                     execution.fetcher().borrowed.reads(key);
                 }
                 entry = client.fetched.add(key);
@@ -54,19 +54,19 @@ final class FetchedSource implements Source {
                 }
                 read(entry, into, part);
             }
-        } else if (!attempt.showsReads
+        } else if (!placement.showsReads()
                 || client.unsettled.mayLackWrite(key)
                 || !quorums.readHere(
-                        key, client.fetchLevel(), into, part, client.unsettled.reads(), attempt.replyIndex)) {
+                        key, client.fetchLevel(), into, part, client.unsettled.reads(), placement.replyIndex())) {
             throw missing(part);
         }
-        if (entry != null || !attempt.isPlaced) {
+        if (entry != null || !placement.isPlaced()) {
             moment.read(key, into, entry);
         }
     }
 
     private Restart missing(ValuePart part) {
-        execution.client.attempt.wanted = part == ValuePart.ALL || part == ValuePart.NONE ? part : ValuePart.WARM;
+        execution.client.placement.want(part == ValuePart.ALL || part == ValuePart.NONE ? part : ValuePart.WARM);
         return Restart.Reason.FETCH.restart();
     }
 
@@ -81,7 +81,7 @@ final class FetchedSource implements Source {
             into.clear().merge(entry.record);
         } else if (!quorums.readHeld(entry.key, into, part) || !haveSameVersions(into, entry.record)) {
             // Only the versions were fetched, and this node does not have that value in memory.
-            throw execution.client.attempt.isPlaced ? Restart.Reason.LATER.restart() : missing(part);
+            throw execution.client.placement.isPlaced() ? Restart.Reason.LATER.restart() : missing(part);
         }
     }
 
@@ -107,10 +107,10 @@ final class FetchedSource implements Source {
     @Override
     public boolean expect(Key key) {
         ClientState client = execution.client;
-        if (client.attempt.isLed && !execution.fetcher().borrowed.covers(key)) {
+        if (client.placement.isLed() && !execution.fetcher().borrowed.covers(key)) {
             return false;
         }
-        Fetched.Entry entry = client.attempt.isPlaced ? client.fetched.add(key) : null;
+        Fetched.Entry entry = client.placement.isPlaced() ? client.fetched.add(key) : null;
         return entry == null || entry.state != Fetched.State.AWAITED || execution.fetcher().readAtLeader(client, entry);
     }
 
@@ -130,10 +130,10 @@ final class FetchedSource implements Source {
 
     private List<byte[]> gatherOutside(Key key, Record header, long fromHash, int wanted, boolean toChange) {
         ClientState client = execution.client;
-        if (wanted > GATHERED_UNLOCKED_MAX && !client.attempt.writes && !client.staysOnLoop) {
+        if (wanted > GATHERED_UNLOCKED_MAX && !client.placement.writes() && !client.staysOnLoop) {
             throw Restart.Reason.WORKER.restart();
         }
-        if (client.attempt.isPlaced) {
+        if (client.placement.isPlaced()) {
             for (MemberGathering gathering : client.fetched.gatherings) {
                 if (gathering.isDone() && gathering.isOf(key, wanted, toChange)) {
                     moment.walked();

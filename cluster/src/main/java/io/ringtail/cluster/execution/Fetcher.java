@@ -82,12 +82,12 @@ public final class Fetcher {
         Fetched of = client.fetched;
         of.clear();
         memory.addKeys(of, count);
-        client.attempt.isPlaced = true;
+        client.placement.place();
         of.resume = resume;
         for (int i = 0; i < count; i++) {
             of.add(keys[i]);
         }
-        of.shard = client.attempt.isLed ? leadership.shards().of(keys[0]) : null;
+        of.shard = client.placement.isLed() ? leadership.shards().of(keys[0]) : null;
         return (slot < 0 || lock(client, slot)) && askLocked(client);
     }
 
@@ -96,9 +96,10 @@ public final class Fetcher {
         Fetched of = client.fetched;
         of.clear();
         memory.addKeys(of, count);
-        client.attempt.isPlaced = true;
+        client.placement.place();
         of.resume = resume;
-        for (int i = 0; i < count && (!client.attempt.readsNothing || client.attempt.readLevel != null); i++) {
+        boolean reads = !client.findings().has(Need.NO_RECORDS) || client.placement.readLevel() != null;
+        for (int i = 0; i < count && reads; i++) {
             of.add(keys[i]);
         }
         borrowed.lock(client, Arrays.asList(keys).subList(0, count), true, () -> {
@@ -258,7 +259,7 @@ public final class Fetcher {
     /** Whether this node leads a key for the command, and nothing but its entries can have changed the key. */
     private boolean leads(ClientState client, Key key) {
         Fetched of = client.fetched;
-        return of.shard != null && of.lockedSlot == key.slot() && client.attempt.missedPages == 0
+        return of.shard != null && of.lockedSlot == key.slot() && client.findings().missedPages() == 0
                 && leadership.shards().of(key) == of.shard
                         && leadership.shards().isPlain(key, client.fetchLevel(), false);
     }
@@ -290,7 +291,7 @@ public final class Fetcher {
     private boolean assume(ClientState client, Key key) {
         Fetched of = client.fetched;
         // A trace is to show the replicas, and a page that this node lacks has to come from them.
-        if (client.attempt.distrustsStore || client.trace() != null || FreedPages.isPage(key)) {
+        if (client.findings().has(Need.QUORUM_READS) || client.trace() != null || FreedPages.isPage(key)) {
             return false;
         }
         ReadGroup group = of.assumed == null ? new ReadGroup() : of.assumed;
@@ -331,9 +332,10 @@ public final class Fetcher {
         int first = of.asked;
         of.asked = of.count;
         // A command that had to start again gets whole values, and so do the keys that follow the first ones.
-        ValuePart wanted = first == 0 && client.attempt.retries == 0 ? client.attempt.wanted : ValuePart.ALL;
+        ValuePart wanted =
+                first == 0 && client.findings().retryCount() == 0 ? client.placement.wanted() : ValuePart.ALL;
         boolean versionsOnly = wanted == ValuePart.NONE
-                && (!of.isLocked() || (client.attempt.isLed && (of.count > 1 || of.shard == null)));
+                && (!of.isLocked() || (client.placement.isLed() && (of.count > 1 || of.shard == null)));
         boolean mayLeave = versionsOnly || (of.isLocked() && wanted != ValuePart.ALL && of.count == 1);
         long nowNanos = loop.nanoTime();
         // One more than there are, so that none of the answers that come at once is taken for the last.
@@ -465,7 +467,7 @@ public final class Fetcher {
 
     /** A read has ended. Its records stay for the commands that they were read ahead for. */
     public void leave(ClientState client) {
-        client.attempt.isPlaced = false;
+        client.placement.end();
         client.fetched.gatherings.clear();
     }
 
@@ -477,7 +479,7 @@ public final class Fetcher {
             leadership.currentKeys().forget(slot);
         }
         // The locks of a led command that has written are with its entry.
-        WriteGroup writes = client.attempt.isLed ? null : client.unsettled.group;
+        WriteGroup writes = client.placement.isLed() ? null : client.unsettled.group;
         if (slot >= 0 && (of.isHeldHere || writes == null || writes.isDone())) {
             if (writes != null && releasedEarly.peekLast() != writes) {
                 releasedEarly.add(writes);
@@ -491,12 +493,11 @@ public final class Fetcher {
         client.endSuspension();
         of.lockedSlot = -1;
         of.shard = null;
-        client.attempt.hasLackedLocks |= of.lacksLocks;
-        client.attempt.isLed = false;
-        client.attempt.clears = false;
-        client.attempt.readLevel = null;
+        if (of.lacksLocks) {
+            client.findings().add(Need.AWAITED_LOCKS);
+        }
+        client.placement.end();
         of.clear();
-        client.attempt.isPlaced = false;
     }
 
     void endTurn() {

@@ -28,10 +28,14 @@ public final class Forwarder {
      * @throws QuorumException when too few of the key's replicas can be reached
      */
     long place(ClientState client, Key key) {
+        return place(client, key, client.placement.isLed());
+    }
+
+    private long place(ClientState client, Key key, boolean isLed) {
         Places places = placesOf(client);
-        return client.attempt.isLed && peers.leaders().node.isActive()
+        return isLed && peers.leaders().node.isActive()
                 ? places.leader(key)
-                : places.primary(key, client.attempt.needsReplica);
+                : places.primary(key, client.findings().has(Need.REPLICA));
     }
 
     /**
@@ -40,11 +44,10 @@ public final class Forwarder {
      */
     public void afterLockHolders(Key key, Runnable then) {
         Leadership leadership = peers.leaders().node;
-        ClientState nobody = new ClientState();
-        nobody.attempt.isLed = leadership.isActive() && leadership.shards().isStrict(key, null, true);
+        boolean isLed = leadership.isActive() && leadership.shards().isStrict(key, null, true);
         long lender;
         try {
-            lender = place(nobody, key);
+            lender = place(new ClientState(), key, isLed);
         } catch (QuorumException e) {
             lender = Places.NOBODY;
         }
@@ -52,7 +55,7 @@ public final class Forwarder {
             then.run();
             return;
         }
-        Loan.Wish wish = new Loan.Wish(key.slot(), nobody.attempt.isLed ? leadership.shards().of(key) : null);
+        Loan.Wish wish = new Loan.Wish(key.slot(), isLed ? leadership.shards().of(key) : null);
         List<Loan> loans = new ArrayList<>(1);
         loans.add(peers.forwarding().borrow(lender == 0 ? peers.selfId() : lender, List.of(wish), true, _ -> {
             // A loan whose answer could not be read is told twice.
@@ -70,12 +73,8 @@ public final class Forwarder {
 
     /** Whether a command that has found no leader, or no lock, is to try again. */
     public boolean isPatient(ClientState client) {
-        long nowNanos = peers.loop().nanoTime();
-        Attempt attempt = client.attempt;
-        if (attempt.leaderDueNanos == 0) {
-            attempt.leaderDueNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(peers.leaders().patienceMillis());
-        }
-        return nowNanos - attempt.leaderDueNanos < 0;
+        long patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis());
+        return client.findings().retriesForLeader(peers.loop().nanoTime(), patienceNanos);
     }
 
     /** How long a job may wait for a leader, or for its answer. */
@@ -97,7 +96,7 @@ public final class Forwarder {
      * @throws QuorumException when none of the key's replicas can be reached
      */
     public long primary(ClientState client, Key key) {
-        return new ClientPlaces(peers, client).firstInReach(key, client.attempt.needsReplica);
+        return new ClientPlaces(peers, client).firstInReach(key, client.findings().has(Need.REPLICA));
     }
 
     /** How many nodes have a client's write of a key when the write is answered. */

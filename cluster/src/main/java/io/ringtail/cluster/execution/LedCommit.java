@@ -13,12 +13,12 @@ import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.view.ChangeSink;
 import io.ringtail.cluster.view.Changes;
 import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Restart;
-import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -65,23 +65,20 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
     /** See {@link Execution#lead}. */
     void lead(List<Key> keys, boolean clears, boolean writes) {
         ClientState client = execution.client;
-        Attempt attempt = client.attempt;
         Shards shards = leadership.shards();
         ConsistencyLevel readLevel = null;
         for (int i = 0; i < keys.size(); i++) {
             Key key = keys.get(i);
             boolean isOfKey = shards.isStrict(key, writes ? client.writeLevel() : client.readLevel(), writes);
-            if (attempt.readsNothing && isOfKey && !shards.isPlain(key, client.writeLevel(), true)) {
+            if (client.findings().has(Need.NO_RECORDS) && isOfKey && !shards.isPlain(key, client.writeLevel(), true)) {
                 // Its versions have to be above those of writes that went past the leader.
                 readLevel = shards.level(key, client.writeLevel(), true);
-                attempt.wanted = ValuePart.NONE;
+                client.placement.want(ValuePart.NONE);
             } else if (readLevel == null && isOfKey && !shards.isStrict(key, client.readLevel(), false)) {
                 readLevel = ConsistencyLevel.QUORUM;
             }
         }
-        attempt.isLed = true;
-        attempt.clears = clears;
-        attempt.readLevel = readLevel;
+        client.placement.lead(clears, readLevel);
         if (clears) {
             quorums.checkClearable();
         }
@@ -95,7 +92,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
     boolean commit(Overlay overlay) {
         ClientState client = execution.client;
         Changes changes = overlay.changes();
-        if (client.attempt.isLed) {
+        if (client.placement.isLed()) {
             propose(client, overlay);
             return true;
         }
@@ -103,7 +100,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
                 || !(changes.hasKey(isLed) || (changes.clears() && !leadership.shards().allStrict().isEmpty()))) {
             return false;
         }
-        if (client.attempt.isPlaced) {
+        if (client.placement.isPlaced()) {
             // Leaders have come since it was placed.
             throw Restart.Reason.LATER.restart();
         }
@@ -111,8 +108,8 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
             return false;
         }
         Key sole = changes.ofSoleRegister();
-        if (sole == null || client.attempt.writesHere || changes.encodedBytes() > Submission.RECORD_BYTES_MAX) {
-            client.attempt.readsNothing = true;
+        if (sole == null || client.placement.writesHere() || changes.encodedBytes() > Submission.RECORD_BYTES_MAX) {
+            client.findings().add(Need.NO_RECORDS);
             throw Restart.Reason.FETCH.restart();
         }
         if (followsEarlier(client, sole)) {
@@ -128,7 +125,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
     @Override
     public boolean trySubmit(Key key, Record register) {
         ClientState client = execution.client;
-        boolean isSimple = !client.attempt.isPlaced && !client.attempt.writesHere && execution.isLed(key)
+        boolean isSimple = !client.placement.isPlaced() && !client.placement.writesHere() && execution.isLed(key)
                 && register.valueSize() <= Changes.COPIED_BYTES_MAX && !followsEarlier(client, key)
                 && !leadership.has(Flaw.BLIND_WRITE_UNLED);
         if (isSimple) {
@@ -143,7 +140,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
     }
 
     private void submit(ClientState client, Key key, Record register) {
-        submission(client).add(key, register, client.attempt.replyIndex);
+        submission(client).add(key, register, client.placement.replyIndex());
         client.unsettled.wrote(key, false, false);
         client.synced.changedElsewhere();
         if (client.hasFetched()) {
@@ -179,14 +176,14 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
         if (changes.encodedBytes() > entryBytesMax()) {
             if (of.assumed != null) {
                 // These writes could not be taken back.
-                client.attempt.distrustsStore = true;
+                client.findings().add(Need.QUORUM_READS);
                 throw Restart.Reason.LATER.restart();
             }
             writeDirectly(client, overlay, ending);
             return;
         }
         Draft entry = ending.draft(client.writeLevel());
-        entry.kind(client.attempt.writeKind());
+        entry.kind(client.writeKind());
         draft = entry;
         // The client has writes under way from now on, or it would forget their keys.
         ending.group.began();
@@ -221,7 +218,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
 
     /** Has the reply of a led command wait for an empty entry, unless it has made an entry. */
     void confirm(ClientState client) {
-        if (client.attempt.isLed && client.fetched.isLocked() && !leadership.has(Flaw.UNCHANGED_UNCONFIRMED)) {
+        if (client.placement.isLed() && client.fetched.isLocked() && !leadership.has(Flaw.UNCHANGED_UNCONFIRMED)) {
             Ending ending = new Ending(client);
             ending.propose(ending.draft(null));
             ending.takeLocks(client.fetched);
@@ -289,7 +286,7 @@ final class LedCommit implements ChangeSink, Overlay.Submitter {
 
         Ending(ClientState client) {
             group = client.writes();
-            replyIndex = client.attempt.replyIndex;
+            replyIndex = client.placement.replyIndex();
             slot = client.fetched.lockedSlot;
             shard = client.fetched.shard;
             term = client.fetched.term;

@@ -39,7 +39,7 @@ final class Moment {
     }
 
     void begin(boolean watches) {
-        isWatching = watches && leadership.isActive() && !execution.client.attempt.writes;
+        isWatching = watches && leadership.isActive() && !execution.client.placement.writes();
         changesBefore = leadership.changeCount();
         shownCount = 0;
         firstFetched = null;
@@ -55,9 +55,9 @@ final class Moment {
     /** The command has read a record: from this node's store if the entry is null. */
     void read(Key key, Record record, Fetched.@Nullable Entry entry) {
         ClientState client = execution.client;
-        if (record.hasEnds() && (client.attempt.isLed || isWatched(key)) && hasExpired(key, record)) {
+        if (record.hasEnds() && (client.placement.isLed() || isWatched(key)) && hasExpired(key, record)) {
             hasEnded = true;
-            if (client.attempt.isLed && entry != null) {
+            if (client.placement.isLed() && entry != null) {
                 client.fetched.ended.add(entry.key);
             }
         }
@@ -91,7 +91,7 @@ final class Moment {
             return;
         }
         if (hasEnded || (hasSeveral && hasChanged)) {
-            client.attempt.locksReads = true;
+            client.findings().add(Need.LOCKED_READS);
             throw Restart.Reason.LOCK.restart();
         }
         boolean isTorn = shownCount > 1 && !execution.section.isHeld()

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * on, the command keeps writers out, then asks more replicas, and then fails.
  */
 final class PageFetches implements PageSource {
-    static final int MISSED_UNTIL_LOCKED = 2;
     private static final int MISSED_UNTIL_QUORUM = 3;
     private static final int MISSED_UNTIL_ALL = 5;
     private static final int MISSED_MAX = 6;
@@ -37,7 +36,7 @@ final class PageFetches implements PageSource {
 
     /** The level at which the client's command fetches records now. */
     static @Nullable ConsistencyLevel readLevel(ClientState client) {
-        int missed = client.attempt.missedPages;
+        int missed = client.findings().missedPages();
         if (missed < MISSED_UNTIL_QUORUM || Objects.equals(client.fetchLevel(), ConsistencyLevel.ALL)) {
             return client.fetchLevel();
         }
@@ -47,27 +46,27 @@ final class PageFetches implements PageSource {
     @Override
     public void read(Key collection, Key page, Record into) {
         Overlay overlay = execution.overlay;
-        Attempt attempt = execution.client.attempt;
+        JobFindings findings = execution.client.findings();
+        JobPlacement placement = execution.client.placement;
         CriticalSection section = execution.section;
         if (overlay.changes().touch(page)) {
             overlay.read(page, into, ValuePart.ALL);
         } else if (overlay.isAlone()) {
             boolean othersWait = section.mayBlock() && section.isHeld();
-            if (othersWait && attempt.fetchedPages < FETCHED_SINGLY_MAX && !readHere(page, into, false)) {
-                attempt.fetchedPages++;
+            if (othersWait && findings.fetchedPages() < FETCHED_SINGLY_MAX && !readHere(page, into, false)) {
+                findings.countFetchedPage();
                 section.doOutside(page, cold -> readHere(cold, new Record(), true));
             }
             overlay.read(page, into, ValuePart.ALL);
         } else if (!readHere(page, into, section.mayBlock())) {
-            boolean isScan = section.mayBlock() || attempt.fetchedPages > FETCHED_SINGLY_MAX;
-            if (isScan && !attempt.writes && !attempt.isOvertaken() && !execution.isReplicaOf(collection)) {
-                // It goes to the primary, as a read does that writers overtake.
-                attempt.missedPages = MISSED_UNTIL_LOCKED;
+            boolean isScan = section.mayBlock() || findings.fetchedPages() > FETCHED_SINGLY_MAX;
+            if (isScan && !placement.writes() && !findings.isOvertaken() && !execution.isReplicaOf(collection)) {
+                findings.lacksPages();
                 throw Restart.Reason.LATER.restart();
             }
-            if (!section.mayBlock() && !(attempt.isPlaced && overlay.expect(page))) {
-                attempt.fetchedPages++;
-                attempt.wanted = ValuePart.ALL;
+            if (!section.mayBlock() && !(placement.isPlaced() && overlay.expect(page))) {
+                findings.countFetchedPage();
+                placement.want(ValuePart.ALL);
                 throw Restart.Reason.FETCH.restart();
             }
             overlay.read(page, into, ValuePart.ALL);
@@ -85,19 +84,20 @@ final class PageFetches implements PageSource {
 
     @Override
     public boolean fetchesTogether() {
-        return !execution.overlay.isAlone() && execution.client.attempt.fetchedPages > FETCHED_SINGLY_MAX;
+        return !execution.overlay.isAlone() && execution.client.findings().fetchedPages() > FETCHED_SINGLY_MAX;
     }
 
     @Override
     public void readsMuch() {
-        if (!execution.client.attempt.writes && !execution.client.staysOnLoop && !execution.section.isHeld()) {
+        if (!execution.client.placement.writes() && !execution.client.staysOnLoop && !execution.section.isHeld()) {
             execution.section.checkMayWait();
         }
     }
 
     @Override
     public RuntimeException missing() {
-        if (++execution.client.attempt.missedPages < MISSED_MAX
+        execution.client.findings().countMissedPage();
+        if (execution.client.findings().missedPages() < MISSED_MAX
                 && !(execution.overlay.isAlone() && execution.section.isHeld())) {
             return Restart.Reason.LATER.restart();
         }

@@ -45,15 +45,17 @@ public final class Publication {
      * @param mayLock false while a member is up that would run a forwarded command without its events
      */
     public void order(boolean mayLock) {
-        Attempt attempt = client.attempt;
+        JobFindings findings = client.findings();
         boolean lacksLocks =
-                mayLock && !attempt.needsLocks && execution.overlay.hasChanges() && !client.fetched.isLocked();
+                mayLock && !findings.has(Need.LOCKS) && execution.overlay.hasChanges() && !client.fetched.isLocked();
         if (lacksLocks) {
-            attempt.needsLocks = true;
-            attempt.readsNothing |= !attempt.isPlaced;
+            findings.add(Need.LOCKS);
+            if (!client.placement.isPlaced()) {
+                findings.add(Need.NO_RECORDS);
+            }
         }
         if (lacksLocks || !client.unsettled.mayPublish()) {
-            attempt.isHeard = true;
+            findings.add(Need.EARLIER_WRITES);
             throw Restart.Reason.ORDER.restart();
         }
         isOrdered = true;
@@ -77,7 +79,7 @@ public final class Publication {
      */
     public void whenWritten(Consumer<WriteGroup> send) {
         WriteGroup group = client.group();
-        if (isOrdered && (client.attempt.isLed || client.fetched.isLocked())) {
+        if (isOrdered && (client.placement.isLed() || client.fetched.isLocked())) {
             keepsLocks = true;
             client.fetched.isHeldHere = false;
             client.unsettled.barrier = group;

@@ -48,7 +48,7 @@ final class ReplicaCommit implements Commit {
         }
         if (key != null) {
             quorums.checkWritable(key, execution.client.writeLevel());
-            if (execution.client.attempt.isLed && !execution.fetcher().borrowed.covers(key)) {
+            if (execution.client.placement.isLed() && !execution.fetcher().borrowed.covers(key)) {
                 throw Restart.Reason.FETCH.restart();
             }
         }
@@ -58,7 +58,7 @@ final class ReplicaCommit implements Commit {
     public void checkState(Key key) {
         Fetched fetched = execution.client.fetched;
         execution.overlay.guardRead(key);
-        if (execution.client.attempt.isLed) {
+        if (execution.client.placement.isLed()) {
             // Its quorum read has shown all earlier entries, so any node may make the next state.
             check(key);
             return;
@@ -67,7 +67,7 @@ final class ReplicaCommit implements Commit {
             throw (fetched.isLocked() ? Restart.Reason.PARTS : Restart.Reason.LOCK).restart();
         }
         check(key);
-        execution.storeCommit.checkStore(execution.client.attempt.writeKind());
+        execution.storeCommit.checkStore(execution.client.writeKind());
         if (!execution.isReplicaOf(key)) {
             throw new QuorumException("NOREPLICAS this node carries the command out and is no replica of one of its"
                     + " keys, whose siblings are kept or which is a set; nothing was written to that");
@@ -80,7 +80,7 @@ final class ReplicaCommit implements Commit {
             return held.clear();
         }
         // The fetch brings the record into memory, if it asks this node. The loop waits only when that keeps failing.
-        boolean mayWait = execution.client.attempt.retries >= CriticalSection.REPEATED_MAX;
+        boolean mayWait = execution.client.findings().retryCount() >= CriticalSection.REPEATED_MAX;
         if (!execution.reader.tryRead(key, held, ValuePart.ALL, mayWait)) {
             throw Restart.Reason.LATER.restart();
         }
@@ -121,7 +121,7 @@ final class ReplicaCommit implements Commit {
     /** A led command is committed as one entry. */
     @Override
     public boolean isAtomic() {
-        return execution.client.attempt.isLed;
+        return execution.client.placement.isLed();
     }
 
     /** What has gone to replicas cannot be taken back, so nothing is committed early: too much is refused. */
@@ -162,7 +162,7 @@ final class ReplicaCommit implements Commit {
     public void write(Key key, Record record, boolean isWhole) {
         ClientState client = execution.client;
         Fetched.Entry entry = client.fetched.find(key);
-        int replyIndex = client.attempt.replyIndex;
+        int replyIndex = client.placement.replyIndex();
         client.writtenHlc = record.maxHlc();
         execution.storeCommit.noteWrite();
         // An element without an entry was met by a walk, or belongs to a collection that had no such records.
@@ -207,7 +207,7 @@ final class ReplicaCommit implements Commit {
         execution.storeCommit.noteWrite();
         if (steps == null
                 && isComputed(entry, patch.hlc())
-                && quorums.patch(key, patch, client.writeLevel(), client.writes(), client.attempt.replyIndex)) {
+                && quorums.patch(key, patch, client.writeLevel(), client.writes(), client.placement.replyIndex())) {
             client.unsettled.wrote(key, true, true);
             entry.record = readHeld(key, ValuePart.NONE).detach();
             return;
@@ -230,7 +230,7 @@ final class ReplicaCommit implements Commit {
     public void clear(int database, long hlc) {
         ClientState client = execution.client;
         execution.storeCommit.noteWrite();
-        quorums.clear(database, hlc, client.writes(), client.attempt.replyIndex);
+        quorums.clear(database, hlc, client.writes(), client.placement.replyIndex());
         client.unsettled.barrier = client.writes();
         for (int i = 0; i < client.fetched.count; i++) {
             if (client.fetched.entries[i].key.database() == database) {

@@ -52,7 +52,7 @@ final class SteppedWrites {
         this.client = execution.client.writes();
         this.kind = client.kind();
         this.level = execution.client.writeLevel();
-        this.replyIndex = execution.client.attempt.replyIndex;
+        this.replyIndex = execution.client.placement.replyIndex();
     }
 
     void add(Key key, Record record, boolean isComputed) {

@@ -44,7 +44,11 @@ class LeftValuesTest {
     private void begin(boolean isAwaited) {
         world.node(1).beginTurn();
         assertThat(execution.begin(client)).isTrue();
-        client.attempt.isPlaced = isAwaited;
+        if (isAwaited) {
+            client.placement.place();
+        } else {
+            client.placement.end();
+        }
     }
 
     /** Has a command that asks whether keys are there wait for that. */

@@ -254,7 +254,7 @@ class PatchedValuesTest {
         begin();
         assertThatThrownBy(() -> execution.view().read(KEY, new Record(), new ValuePart().bytes(0, 9)))
                 .isSameAs(Restart.Reason.LATER.restart());
-        assertThat(client.attempt.retries()).isTrue();
+        assertThat(client.findings().retries()).isTrue();
         execution.fetcher().release(client);
         WriteGroup written = append("one");
         world.pass(5);

@@ -48,7 +48,7 @@ class ReplicatedSetsTest {
     private void begin(QuorumWorld.Node node, String... names) {
         node.beginTurn();
         node.execution.begin(client);
-        client.attempt.writes = true;
+        client.placement.intend(true, false);
         Key[] keys = new Key[names.length + 1];
         keys[0] = key;
         for (int i = 0; i < names.length; i++) {

@@ -1,7 +1,7 @@
 package io.ringtail.server.job;
 
-import io.ringtail.cluster.execution.Attempt;
 import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.execution.JobFindings;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
@@ -69,7 +69,7 @@ public final class Job implements CurrentJob {
         Runnable holdReply(Job job);
     }
 
-    private final Attempt attempt = new Attempt();
+    private final JobFindings findings = new JobFindings();
     private final Origin origin;
 
     private State state = State.ANSWERED;
@@ -125,6 +125,7 @@ public final class Job implements CurrentJob {
         isAnnounced = false;
         hasWritten = false;
         parts = null;
+        findings.clear();
     }
 
     /** The same command as a new job, without a session. */
@@ -183,9 +184,8 @@ public final class Job implements CurrentJob {
         request = copy;
     }
 
-    /** What its runs have found out. */
-    public Attempt attempt() {
-        return attempt;
+    public JobFindings findings() {
+        return findings;
     }
 
     // ---- what it is
@@ -228,7 +228,7 @@ public final class Job implements CurrentJob {
 
     /** Whether it is a read that goes to a slot's queue only to follow other jobs, and could as well run elsewhere. */
     public boolean isBriefRead() {
-        return isRead() && !attempt.isOvertaken();
+        return isRead() && !findings.isOvertaken();
     }
 
     /** About what the job takes of the heap while it waits. */

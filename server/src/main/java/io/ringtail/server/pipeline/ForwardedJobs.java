@@ -1,5 +1,6 @@
 package io.ringtail.server.pipeline;
 
+import io.ringtail.cluster.execution.Need;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
@@ -120,7 +121,8 @@ final class ForwardedJobs {
         }
         Job job = Job.of(Origin.CLIENT, caller, command, sent.requests().getFirst(), null);
         if (job.isRead() && !sent.isBriefRead()) {
-            job.attempt().keepWritersOut();
+            job.findings().add(Need.LOCKED_READS);
+            job.findings().add(Need.REPLICA);
         }
         return new Received(job, null);
     }

@@ -1,6 +1,7 @@
 package io.ringtail.server.pipeline;
 
 import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.execution.Need;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.route.Places;
@@ -131,7 +132,7 @@ final class Lane {
             case TOO_LONG -> runAside(entries.element().job.again());
             case IN_PARTS -> {
                 Job again = entries.element().job.again();
-                again.attempt().needsParts = true;
+                again.findings().add(Need.PARTS);
                 runAside(again);
             }
         }

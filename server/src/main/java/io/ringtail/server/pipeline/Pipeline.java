@@ -90,22 +90,21 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     void run(Job job) {
         take(job);
         writer.protocolVersion(job.caller().protocolVersion());
-        client.nextFetch();
+        client.nextCommand();
         advance(job);
     }
 
     private void take(Job job) {
         head = job;
         job.runsAt(this);
-        client.runs(job.attempt());
+        client.runs(job.findings());
     }
 
     private void advance(Job job) {
         int mark = writer.mark();
         int shownBefore = client.unsettled.shownInTurn();
         boolean isHeard = session == null || session.replyMode() == ReplyMode.ON;
-        job.attempt().replyIndex = isHeard ? replies.count() : -1;
-        job.attempt().showsReads = isHeard && session != null && replies.mayShow(job);
+        client.placement.repliesAt(isHeard ? replies.count() : -1, isHeard && session != null && replies.mayShow(job));
         memory.begins(job);
         State state = session == null && job.isCancelled() ? findNothing() : desk.admit(job, writer);
         if (state == State.READY) {
@@ -311,7 +310,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     }
 
     private void postpone(Job job) {
-        long millis = Math.clamp(loop.delegates().pauseMillis(), job.attempt().retryMillis(), 1000);
+        long millis = Math.clamp(loop.delegates().pauseMillis(), job.findings().retryMillis(), 1000);
         turns.schedule(this::retry, session == null ? Math.min(millis, ReplyMemory.LOOK_MILLIS) : millis);
     }
 

@@ -47,7 +47,8 @@ final class RemoteQueues {
         for (int i = 0; i < batch.jobs.size(); i++) {
             timeoutMillis = Math.max(
                     timeoutMillis,
-                    links.leaders().patienceMillis() + batch.jobs.get(i).attempt().extraMillis);
+                    links.leaders().patienceMillis()
+                            + batch.jobs.get(i).findings().extraMillis());
         }
         boolean isSent;
         try {

@@ -2,6 +2,7 @@ package io.ringtail.server.pipeline;
 
 import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.Need;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.WriteGroup;
@@ -169,7 +170,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
             case WAITING -> stage = Stage.WAITING;
             case POSTPONED, BEHIND -> {
                 stage = Stage.WAITING;
-                around.turns.schedule(this::resume, job.attempt().retryMillis());
+                around.turns.schedule(this::resume, job.findings().retryMillis());
             }
             case FOR_OWNER -> handBackAll();
             case IN_PARTS, FOR_WORKER -> {
@@ -184,9 +185,8 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
     private void begin(Job job, JobBatch batch) {
         first = job;
         job.runsAt(this);
-        job.attempt().replyIndex = 0;
-        job.attempt().showsReads = false;
-        client.runs(job.attempt());
+        client.placement.repliesAt(0, false);
+        client.runs(job.findings());
         client.readLevel(batch.client.readLevel());
         client.writeLevel(batch.client.writeLevel());
         client.trace(batch.client.trace());
@@ -231,7 +231,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         group.add(job, itsBatch, around.out.writer);
         stage = Stage.STAGING;
         if (client.isLocked() && client.trace() == null && isGroupable(job)) {
-            group.commitsAsEntry(job.attempt().isLed);
+            group.commitsAsEntry(client.placement.isLed());
             startNanos = around.turns.nanoTime();
             serveWaitingClients(job);
             addFollowers(itsBatch);
@@ -268,7 +268,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
     /** Whether the job's reply is complete before the commit. */
     private static boolean isGroupable(Job job) {
         Queued queued = job.queued();
-        return !job.attempt().isLong() && (queued == null || !queued.any(Queued::isDeferred));
+        return !job.findings().isLong() && (queued == null || !queued.any(Queued::isDeferred));
     }
 
     private boolean isFull() {
@@ -385,7 +385,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
             case null -> group.answer();
             case Failure.Unconfirmed _ -> {
                 sendGuestsBack();
-                group.jobs().forEach(job -> job.attempt().distrustsStore = true);
+                group.jobs().forEach(job -> job.findings().add(Need.QUORUM_READS));
             }
             case Failure.Moved _ -> {
                 sendGuestsBack();

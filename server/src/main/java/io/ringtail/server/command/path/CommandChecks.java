@@ -122,7 +122,7 @@ final class CommandChecks {
     private State checkNode(Job job, ReplyWriter reply, boolean isDistributed) {
         Command command = job.command();
         Queued queued = job.queued();
-        boolean isPlaced = job.attempt().isPlaced();
+        boolean isPlaced = job.client().placement.isPlaced();
         if (isPlaced && !isDistributed) {
             // The other nodes have left while it waited for them.
             execution.abandon(job.client());
@@ -133,7 +133,7 @@ final class CommandChecks {
                 || (queued != null && queued.transaction().writes());
         if (writes || queued != null || command.has(CommandFlag.SCRIPT)) {
             WriteKind kind = kinds.of(job);
-            job.attempt().commandKind = kind;
+            job.client().placement.kind(kind);
             boolean mayAdd = writes || queued == null;
             if (mayAdd && open == null && !job.isAnnounced() && services.data().asksToWait(kind)) {
                 return State.POSTPONED;
@@ -144,7 +144,7 @@ final class CommandChecks {
                 return reject(job, command, reply, refusal);
             }
         } else {
-            job.attempt().commandKind = WriteKind.REMOVES;
+            job.client().placement.kind(WriteKind.REMOVES);
         }
         // A placed job may have locks, which others wait for.
         if (services.pause().holds(writes)

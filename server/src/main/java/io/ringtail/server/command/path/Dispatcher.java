@@ -2,6 +2,8 @@ package io.ringtail.server.command.path;
 
 import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.JobPlacement;
+import io.ringtail.cluster.execution.Need;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
@@ -236,7 +238,9 @@ public final class Dispatcher implements Desk {
     @Override
     public @Nullable Destination route(Job job, ClientState client) {
         try {
-            return execution.begin(client) ? routes.destination(job, client, routes.route(job, client, false)) : null;
+            return execution.begin(client)
+                    ? routes.destination(job, client, routes.routeToQueue(job, client, false))
+                    : null;
         } catch (QuorumException e) {
             // The job meets this again, and is answered so.
             return null;
@@ -299,8 +303,8 @@ public final class Dispatcher implements Desk {
             execution.abandon(job.client());
             return runner.fail(job, job.command(), reply, String.valueOf(e.getMessage()));
         }
-        job.attempt().needsLocks = true;
-        job.attempt().commandKind = kinds.of(job);
+        job.findings().add(Need.LOCKS);
+        job.client().placement.kind(kinds.of(job));
         return driver.run(job, reply, followers);
     }
 
@@ -310,13 +314,14 @@ public final class Dispatcher implements Desk {
      */
     public boolean follow(Job job, Job first, ReplyWriter reply, long stagedBytesMax) {
         WriteKind kind = kinds.of(job);
-        job.attempt().needsLocks = true;
-        boolean sharesRoom = !execution.mayLackRoom()
-                || (kind == first.attempt().commandKind && !job.hasScripts() && !first.hasScripts());
+        job.findings().add(Need.LOCKS);
+        JobPlacement placement = first.client().placement;
+        boolean sharesRoom =
+                !execution.mayLackRoom() || (kind == placement.kind() && !job.hasScripts() && !first.hasScripts());
         if (!sharesRoom || !driver.mayFollow(job, first) || !runner.follow(job, reply, stagedBytesMax)) {
             return false;
         }
-        first.attempt().commandKind = first.attempt().commandKind.and(kind);
+        placement.kind(placement.kind().and(kind));
         return true;
     }
 

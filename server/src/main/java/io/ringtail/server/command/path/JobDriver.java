@@ -1,9 +1,11 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.Attempt;
 import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.Fetcher;
+import io.ringtail.cluster.execution.JobFindings;
+import io.ringtail.cluster.execution.JobPlacement;
+import io.ringtail.cluster.execution.Need;
 import io.ringtail.cluster.execution.Unsettled;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
@@ -68,7 +70,7 @@ final class JobDriver {
             case SUSPENDED -> leave(job);
             case CALLBACK -> job.parts() == null ? State.WAITING : State.IN_PARTS;
             case LATER ->
-                job.attempt().retries() ? State.POSTPONED : runner.fail(job, job.command(), reply, RING_CHANGES);
+                job.findings().retries() ? State.POSTPONED : runner.fail(job, job.command(), reply, RING_CHANGES);
             case FETCH, LOCK, PARTS, ORDER, LONG_WORK ->
                 throw new IllegalStateException(job.command().fullName() + ": " + reason);
         };
@@ -90,7 +92,7 @@ final class JobDriver {
      */
     State run(Job job, ReplyWriter reply, Followers followers) {
         try {
-            State state = job.attempt().isPlaced() ? State.READY : begin(job, followers);
+            State state = job.client().placement.isPlaced() ? State.READY : begin(job, followers);
             while (state == State.READY) {
                 state = attempt(job, reply, followers);
             }
@@ -104,40 +106,42 @@ final class JobDriver {
         }
     }
 
-    /** Notes what the table tells of a job. Returns false if the job has to be postponed. */
-    private boolean describe(Job job) {
-        Attempt attempt = job.attempt();
-        attempt.writes = job.command().has(CommandFlag.WRITE) || job.queued() != null || attempt.needsLocks;
-        Tracker tracker = job.tracker();
-        attempt.writesHere = tracker != null && tracker.noLoop;
+    /** Notes what the scripts of a job need. Returns false if the job has to be postponed. */
+    private boolean describeScripts(Job job) {
         if (!job.hasScripts()) {
             return true;
         }
         runner.services.messaging().checkAllUpgraded("a script");
-        attempt.writes = true;
-        attempt.needsReplica = true;
-        attempt.extraMillis = runner.services.scripts().timeLimitMillis();
+        job.findings().add(Need.REPLICA);
+        job.findings().mayTakeMillis(runner.services.scripts().timeLimitMillis());
         Session session = job.session();
         return session == null || session.unannouncedScripts().get() == 0;
     }
 
     /** Routes a job as far as the table tells. */
     private State begin(Job job, Followers followers) {
-        Attempt attempt = job.attempt();
+        JobFindings findings = job.findings();
+        JobPlacement placement = job.client().placement;
         Command command = job.command();
-        if (!describe(job)) {
+        boolean writes =
+                command.has(CommandFlag.WRITE) || job.queued() != null || findings.has(Need.LOCKS) || job.hasScripts();
+        Tracker tracker = job.tracker();
+        placement.intend(writes, tracker != null && tracker.noLoop);
+        if (!describeScripts(job)) {
             return State.POSTPONED;
         }
-        attempt.showsReads &= command.has(CommandFlag.READONLY) && !command.has(CommandFlag.NO_MULTI);
-        if (!attempt.writes && attempt.isOvertaken()) {
+        if (!command.has(CommandFlag.READONLY) || command.has(CommandFlag.NO_MULTI)) {
+            placement.showNoReads();
+        }
+        if (!writes && findings.isOvertaken()) {
             keepWritersOut(job);
         }
         Unsettled unsettled = job.client().unsettled;
-        if (attempt.isHeard && !unsettled.mayPublish()) {
+        if (findings.has(Need.EARLIER_WRITES) && !unsettled.mayPublish()) {
             return State.BEHIND;
         }
         Queued queued = job.queued();
-        if (!attempt.writes || (queued != null && queued.transaction().failed())) {
+        if (!placement.writes() || (queued != null && queued.transaction().failed())) {
             // Until they have ended, no store shows a clearing, and nobody counts the copies of a write.
             boolean needsAll = command.firstKey() == 0 && command.name().startsWith("wait");
             return (needsAll ? unsettled.hasWrites() : unsettled.hasBarrier()) ? State.BEHIND : State.READY;
@@ -146,11 +150,11 @@ final class JobDriver {
         if (unsettled.hasBarrier() || (Plan.clears(command) && unsettled.hasWrites())) {
             return State.BEHIND;
         }
-        attempt.wanted = attempt.needsReplica ? ValuePart.ALL : Plan.wanted(command);
+        placement.want(findings.has(Need.REPLICA) ? ValuePart.ALL : Plan.wanted(command));
         if (queued != null
-                || attempt.needsReplica
-                || attempt.needsLocks
-                || attempt.needsParts
+                || findings.has(Need.REPLICA)
+                || findings.has(Need.LOCKS)
+                || findings.has(Need.PARTS)
                 || Plan.readsThenWrites(command)) {
             return place(job, followers);
         }
@@ -161,33 +165,34 @@ final class JobDriver {
 
     /** A read keeps writers out as a write does: under its locks. */
     private void keepWritersOut(Job job) {
-        Attempt attempt = job.attempt();
+        JobPlacement placement = job.client().placement;
         Places places = execution.forwarder().placesOf(job.client());
-        attempt.writes = Router.haveOneSlot(plan.keysOf(job)) || plan.any(key -> places.isLed(key, false));
-        attempt.needsReplica = true;
-        attempt.showsReads = false;
+        boolean locks = Router.haveOneSlot(plan.keysOf(job)) || plan.any(key -> places.isLed(key, false));
+        placement.intend(locks, placement.writesHere());
+        placement.showNoReads();
+        job.findings().add(Need.REPLICA);
         execution.fetcher().release(job.client());
     }
 
     private State attempt(Job job, ReplyWriter reply, Followers followers) {
         ClientState client = job.client();
-        Attempt attempt = job.attempt();
+        JobPlacement placement = client.placement;
         Fetcher fetcher = execution.fetcher();
         if (client.lacksLocks()) {
-            boolean isFirst = !attempt.hasLackedLocks;
+            boolean isFirst = !job.findings().has(Need.AWAITED_LOCKS);
             fetcher.release(client);
             return isFirst ? place(job, followers) : awaitLeader(client);
         }
-        if (attempt.isPlaced() && job.queued() != null) {
+        if (placement.isPlaced() && job.queued() != null) {
             fetcher.checkAllRead(client);
         }
         int shownBefore = client.unsettled.shownInTurn();
         Restart.Reason reason = runner.run(job, job.origin(), reply, followers);
         if (reason == null) {
-            if (attempt.isPlaced() && attempt.writes) {
+            if (placement.isPlaced() && placement.writes()) {
                 execution.confirm();
                 fetcher.release(client);
-            } else if (attempt.isPlaced()) {
+            } else if (placement.isPlaced()) {
                 fetcher.leave(client);
             }
             return State.ANSWERED;
@@ -196,13 +201,13 @@ final class JobDriver {
             return leave(job);
         }
         client.unsettled.unshow(shownBefore);
-        if (reason == Restart.Reason.FETCH && attempt.isPlaced()) {
+        if (reason == Restart.Reason.FETCH && placement.isPlaced()) {
             return fetcher.fetchMissing(client) ? State.READY : State.WAITING;
         }
         fetcher.release(client);
         return switch (reason) {
             case FETCH -> place(job, followers);
-            case LOCK -> attempt.writes ? placeAtReplica(job, followers) : begin(job, followers);
+            case LOCK -> placement.writes() ? placeAtReplica(job, followers) : begin(job, followers);
             case ORDER -> begin(job, followers);
             case PARTS -> inParts(job, followers);
             case WORKER, CALLBACK, LATER, LONG_WORK, BUSY, SUSPENDED -> await(reason, job, reply);
@@ -210,12 +215,11 @@ final class JobDriver {
     }
 
     private State placeAtReplica(Job job, Followers followers) {
-        Attempt attempt = job.attempt();
-        if (attempt.needsReplica && plan.keysOf(job).isEmpty()) {
+        if (job.findings().has(Need.REPLICA) && plan.keysOf(job).isEmpty()) {
             throw new IllegalStateException(job.command().fullName() + " changes a collection and names no key");
         }
-        attempt.needsReplica = true;
-        attempt.wanted = ValuePart.ALL;
+        job.findings().add(Need.REPLICA);
+        job.client().placement.want(ValuePart.ALL);
         return place(job, followers);
     }
 
@@ -224,7 +228,9 @@ final class JobDriver {
         ClientState client = job.client();
         boolean isQueued = followers != Followers.NONE;
         execution.fetcher().release(client);
-        job.attempt().needsReplica |= job.command().has(CommandFlag.CHANGES_COLLECTION);
+        if (job.command().has(CommandFlag.CHANGES_COLLECTION)) {
+            job.findings().add(Need.REPLICA);
+        }
         Route route = routes.route(job, client, isQueued);
         if (overtakesUnsettled(job)) {
             return State.BEHIND;
@@ -267,13 +273,11 @@ final class JobDriver {
 
     /** See {@link io.ringtail.server.job.Desk#queueAt}. */
     boolean queueAt(Job job, int slot, boolean needsLeader) {
-        Attempt attempt = job.attempt();
         ClientState client = job.client();
         boolean leaves = false;
-        attempt.needsLocks = true;
         try {
-            if (describe(job) && !client.unsettled.hasBarrier()) {
-                Route route = routes.route(job, client, false);
+            if (describeScripts(job) && !client.unsettled.hasBarrier()) {
+                Route route = routes.routeToQueue(job, client, true);
                 leaves = route instanceof Route.AtOwner owner
                         && owner.slot() == slot
                         && (owner.isLed() || !needsLeader)
@@ -284,8 +288,8 @@ final class JobDriver {
             // The job meets this again when its turn has come.
             leaves = false;
         }
-        attempt.needsLocks = leaves;
         if (leaves) {
+            job.findings().add(Need.LOCKS);
             // What was read ahead may not show what the job writes.
             execution.fetcher().release(client);
         }
@@ -295,13 +299,14 @@ final class JobDriver {
     /** Whether a job may join the group of a job that has its locks. */
     boolean mayFollow(Job job, Job first) {
         try {
-            boolean ignored = describe(job);
+            boolean ignored = describeScripts(job);
+            boolean isGroupLed = first.client().placement.isLed();
             // Each key of a led job is checked against the locks when the job comes to it.
             return switch (routes.route(job, first.client(), true)) {
                 case Route.AtOwner owner ->
-                    owner.isLed() == first.attempt().isLed
+                    owner.isLed() == isGroupLed
                             && (owner.isLed() || first.client().holdsLock(owner.slot()));
-                case Route.UnderLocks(boolean isLed) -> isLed && first.attempt().isLed && !Plan.clears(job);
+                case Route.UnderLocks(boolean isLed) -> isLed && isGroupLed && !Plan.clears(job);
                 case Route.QuorumRead _, Route.InParts _, Route.NoLeader _ -> false;
             };
         } catch (QuorumException | CommandException e) {

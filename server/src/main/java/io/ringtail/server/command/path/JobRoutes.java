@@ -1,8 +1,9 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.Attempt;
 import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.JobFindings;
+import io.ringtail.cluster.execution.Need;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.cluster.route.Route;
 import io.ringtail.cluster.route.Router;
@@ -18,6 +19,7 @@ import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Queued;
 import io.ringtail.server.messaging.Messaging;
+import io.ringtail.server.session.Tracker;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -51,12 +53,25 @@ final class JobRoutes {
 
     /** @param isQueued whether the job is in a slot's queue */
     Route route(Job job, ClientState client, boolean isQueued) {
+        describe(job);
+        note(Trait.QUEUED, isQueued);
+        note(Trait.EXCLUDES_WRITERS, client.placement.writes());
+        return Router.route(plan, traits, execution.forwarder().placesOf(client));
+    }
+
+    /** Routes a job that has left its pipeline, or that has to queue behind one that has. */
+    Route routeToQueue(Job job, ClientState client, boolean needsLocks) {
+        describe(job);
+        traits.add(Trait.EXCLUDES_WRITERS);
+        note(Trait.NEEDS_LOCKS, needsLocks);
+        return Router.route(plan, traits, execution.forwarder().placesOf(client));
+    }
+
+    private void describe(Job job) {
         Command command = job.command();
-        Attempt attempt = job.attempt();
+        JobFindings findings = job.findings();
         plan.keysOf(job);
         traits.clear();
-        note(Trait.QUEUED, isQueued);
-        note(Trait.EXCLUDES_WRITERS, attempt.writes);
         note(Trait.READ, job.isRead());
         note(Trait.TRANSACTION, job.queued() != null);
         note(Trait.SCRIPT, command.has(CommandFlag.SCRIPT));
@@ -64,17 +79,16 @@ final class JobRoutes {
         note(Trait.KEYWISE, command.has(CommandFlag.KEYWISE));
         note(Trait.FIRST_KEY, command.has(CommandFlag.FIRST_KEY));
         note(Trait.LAST_KEY, command.has(CommandFlag.LAST_KEY));
-        note(Trait.NEEDS_LOCKS, attempt.needsLocks);
-        note(Trait.NEEDS_REPLICA, attempt.needsReplica || command.has(CommandFlag.CHANGES_COLLECTION));
-        note(Trait.UNDECLARED_KEYS, !attempt.undeclaredKeys().isEmpty());
-        note(Trait.NEEDS_PARTS, attempt.needsParts);
-        note(Trait.STAYS, attempt.readsNothing || stays(job));
+        note(Trait.NEEDS_LOCKS, findings.has(Need.LOCKS));
+        note(Trait.NEEDS_REPLICA, findings.has(Need.REPLICA) || command.has(CommandFlag.CHANGES_COLLECTION));
+        note(Trait.UNDECLARED_KEYS, !findings.undeclaredKeys().isEmpty());
+        note(Trait.NEEDS_PARTS, findings.has(Need.PARTS));
+        note(Trait.STAYS, findings.has(Need.NO_RECORDS) || stays(job));
         note(
                 Trait.CONTENDED,
                 plan.size() > 1
                         && (command.has(CommandFlag.BLOCKING)
                                 || isBusy(plan.getFirst().slot())));
-        return Router.route(plan, traits, execution.forwarder().placesOf(client));
     }
 
     private void note(Trait trait, boolean isSo) {
@@ -96,8 +110,8 @@ final class JobRoutes {
             return watchesMissingKey(job);
         }
         // What a client tracks is noted where it is connected.
-        boolean tracks = job.tracker() != null
-                && (job.attempt().writesHere || job.command().has(CommandFlag.READONLY));
+        Tracker tracker = job.tracker();
+        boolean tracks = tracker != null && (tracker.noLoop || job.command().has(CommandFlag.READONLY));
         return tracks || watchesMissingKey(job);
     }
 

@@ -17,7 +17,7 @@ final class LongRead {
     static void step(RunContext here, Job job, Command command) {
         Suspension suspension = job.client().suspension();
         if (suspension == null) {
-            job.client().attempt.scripts().isLong = true;
+            job.client().findings().scripts().takesLong();
             throw Restart.Reason.LONG_WORK.restart();
         }
         BackgroundRun background = suspension.part(

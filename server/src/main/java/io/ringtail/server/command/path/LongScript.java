@@ -44,7 +44,7 @@ final class LongScript extends ScriptCalls {
         super(here, job, command, invocation, here.call.request().copy());
         this.suspension = suspension;
         messages = here.call.messages();
-        randomSeed = attempts.randomSeed
+        randomSeed = findings.randomSeed
                 + suspension.part(AtomicLong.class, AtomicLong::new).incrementAndGet();
         BackgroundRun.Kind kind =
                 invocation.function() == null ? BackgroundRun.Kind.SCRIPT : BackgroundRun.Kind.FUNCTION;

@@ -79,8 +79,8 @@ final class Plan extends AbstractList<Key> implements RandomAccess {
                 add(queued.command(i), queued.request(i), database, withElements);
             }
         }
-        if (!job.attempt().undeclaredKeys().isEmpty()) {
-            for (Key key : job.attempt().undeclaredKeys()) {
+        if (!job.findings().undeclaredKeys().isEmpty()) {
+            for (Key key : job.findings().undeclaredKeys()) {
                 addKey(key.database(), key.bytes(), key.userKeyOffset(), key.userKeySize());
             }
         }

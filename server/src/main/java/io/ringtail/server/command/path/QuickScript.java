@@ -47,6 +47,6 @@ final class QuickScript extends ScriptCalls {
 
     @Override
     public long randomSeed() {
-        return attempts.randomSeed + runNumber;
+        return findings.randomSeed + runNumber;
     }
 }

@@ -77,7 +77,7 @@ final class Runner implements StepRunner {
             // One huge allocation that failed leaves the heap as it was, and others may give theirs back.
             if (e instanceof OutOfMemoryError
                     && command.has(CommandFlag.READONLY)
-                    && job.client().attempt.retriesForMemory()) {
+                    && job.client().findings().retriesForMemory()) {
                 return Restart.Reason.LATER;
             }
             error = context.errorOf(command, e);
@@ -120,7 +120,7 @@ final class Runner implements StepRunner {
         if (!writes
                 && !isLocked
                 && !command.has(CommandFlag.EXCLUSIVE)
-                && !job.client().attempt.isOvertaken()) {
+                && !job.client().findings().isOvertaken()) {
             read(job, command);
             return true;
         }

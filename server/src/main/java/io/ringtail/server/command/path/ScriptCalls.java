@@ -1,6 +1,6 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.ScriptAttempts;
+import io.ringtail.cluster.execution.ScriptFindings;
 import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.engine.record.WriteKind;
 import io.ringtail.protocol.ReplyWriter;
@@ -35,7 +35,7 @@ abstract class ScriptCalls implements LoggingHost {
     final Invocation invocation;
     final Caller caller;
     final Origin origin;
-    final ScriptAttempts attempts;
+    final ScriptFindings findings;
     /** Errors count at once only if the reply goes straight to a client. */
     private final boolean countsErrors;
     final Request request;
@@ -56,7 +56,7 @@ abstract class ScriptCalls implements LoggingHost {
         this.request = request;
         caller = job.caller();
         origin = job.origin();
-        attempts = job.client().attempt.scripts();
+        findings = job.client().findings().scripts();
         countsErrors = job.session() != null;
         tracker = job.tracker();
         database = here.call.database();
@@ -159,7 +159,7 @@ abstract class ScriptCalls implements LoggingHost {
         if (refusal != null) {
             throw new WriteRefusedException(refusal);
         }
-        attempts.writeKind = attempts.writeKind.and(kind);
+        findings.called(kind);
         hasWritten = true;
     }
 

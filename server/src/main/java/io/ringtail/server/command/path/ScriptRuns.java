@@ -1,6 +1,6 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.ScriptAttempts;
+import io.ringtail.cluster.execution.ScriptFindings;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.lua.ScriptException;
@@ -115,9 +115,11 @@ final class ScriptRuns {
                     quick.invocation.run(here.interpreter(), scripts.cache(), quick.request, quick, call.reply());
             quick.ended(here, error);
         } catch (Restart e) {
-            ScriptAttempts attempts = job.client().attempt.scripts();
-            attempts.isLong = e.reason() == Restart.Reason.WORKER
-                    || (e.reason() == Restart.Reason.FETCH && ++attempts.fetches > FETCHES_MAX);
+            ScriptFindings found = job.client().findings().scripts();
+            if (e.reason() == Restart.Reason.WORKER
+                    || (e.reason() == Restart.Reason.FETCH && found.countFetch() > FETCHES_MAX)) {
+                found.takesLong();
+            }
             throw e.reason() == Restart.Reason.WORKER ? Restart.Reason.LONG_WORK.restart() : e;
         } finally {
             announce(quick);

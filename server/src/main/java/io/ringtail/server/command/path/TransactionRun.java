@@ -101,7 +101,7 @@ final class TransactionRun {
                 ? plan(queued, isDistributed)
                 : suspension.part(Progress.class, () -> plan(queued, isDistributed));
         steps = progress.steps;
-        defers = progress.defers || client.attempt.isLong();
+        defers = progress.defers || client.findings().isLong();
         if (progress.needsWorker && !call.execution().mayBlock()) {
             throw Restart.Reason.WORKER.restart();
         }
@@ -192,7 +192,7 @@ final class TransactionRun {
             }
             if (client.awaitsElements()) {
                 // They may be too many for an event loop. As a part of its own, the command can go to a worker.
-                boolean mayPart = !client.attempt.isLed;
+                boolean mayPart = !client.placement.isLed();
                 throw mayPart && Preparation.elementsWanted(command, request) > 1 ? Restart.Reason.PARTS.restart() : e;
             }
             if (e.reason() != Restart.Reason.FETCH || progress.hasScripts) {
