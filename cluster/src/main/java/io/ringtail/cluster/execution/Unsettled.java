@@ -58,11 +58,6 @@ public final class Unsettled {
         return !unsettled.isEmpty();
     }
 
-    /** The writes of this turn; null when there are none. */
-    public @Nullable WriteGroup writesInTurn() {
-        return group;
-    }
-
     public boolean isEmpty() {
         return !hasWrites() && !hasReads();
     }

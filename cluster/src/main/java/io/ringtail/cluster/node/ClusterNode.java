@@ -772,10 +772,6 @@ public final class ClusterNode implements RingView {
         return begun;
     }
 
-    public Gossiper gossiper() {
-        return gossiper;
-    }
-
     public Liveness liveness() {
         return gossiper.liveness();
     }

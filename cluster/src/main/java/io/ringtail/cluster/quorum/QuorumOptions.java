@@ -30,8 +30,4 @@ public record QuorumOptions(
     public QuorumOptions(int writeTimeoutMillis, int readTimeoutMillis, long maxPendingBytes, Set<Flaw> flaws) {
         this(writeTimeoutMillis, readTimeoutMillis, maxPendingBytes, MemoryBudget.UNLIMITED, flaws);
     }
-
-    public QuorumOptions withFlaws(Set<Flaw> planted) {
-        return new QuorumOptions(writeTimeoutMillis, readTimeoutMillis, maxPendingBytes, memory, planted);
-    }
 }

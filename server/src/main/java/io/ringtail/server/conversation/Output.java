@@ -118,7 +118,7 @@ final class Output {
 
     private boolean holdsPushesBack() {
         Tracker tracker = session.tracker();
-        boolean isReading = tracker != null && tracker.holdsBack && !pipeline.isFree();
+        boolean isReading = tracker != null && tracker.holdsBack() && !pipeline.isFree();
         // A job that waits for all held output would wait for ever behind a stream of messages.
         return isReading || pipeline.state() == Job.State.BEHIND;
     }

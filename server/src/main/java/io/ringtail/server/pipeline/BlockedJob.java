@@ -155,7 +155,7 @@ final class BlockedJob implements Delegates.Blocked {
         isRunning = isSo;
         Tracker tracker = client.tracker();
         if (tracker != null) {
-            tracker.holdsBack = isSo;
+            tracker.holdsBack(isSo);
             // Sends those that have waited.
             client.connection().push(new byte[0]);
         }

@@ -33,15 +33,42 @@ public final class Tracker {
     public volatile boolean isKnown;
 
     /** Whether {@code CLIENT CACHING} has made an exception of the next command. */
-    public boolean excepts;
+    private boolean excepts;
 
     /** Whether the keys that the current command reads are remembered. */
-    public boolean remembers;
+    private boolean remembers;
 
     /** Whether invalidations wait for the reply to the current command, which may hold what they invalidate. */
-    public boolean holdsBack;
+    private boolean holdsBack;
 
     public Tracker(Session session) {
         this.session = session;
+    }
+
+    /** {@code CLIENT CACHING} makes an exception of the next command. */
+    public void excepts(boolean isSo) {
+        excepts = isSo;
+    }
+
+    public boolean excepts() {
+        return excepts;
+    }
+
+    /** A command begins, and uses up the exception. */
+    public void beginCommand(boolean remembersKeys) {
+        remembers = remembersKeys;
+        excepts = false;
+    }
+
+    public boolean remembers() {
+        return remembers;
+    }
+
+    public void holdsBack(boolean isSo) {
+        holdsBack = isSo;
+    }
+
+    public boolean holdsBack() {
+        return holdsBack;
     }
 }

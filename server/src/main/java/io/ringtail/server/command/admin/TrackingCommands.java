@@ -160,7 +160,7 @@ final class TrackingCommands {
             throw new CommandException("ERR CLIENT CACHING " + (isYes ? "YES" : "NO")
                     + " is only valid when tracking is enabled in " + needed + " mode.");
         }
-        tracker.excepts = call.session().transaction() == null;
+        tracker.excepts(call.session().transaction() == null);
         call.reply().ok();
     }
 
@@ -185,7 +185,7 @@ final class TrackingCommands {
         if (tracker.mode != Tracker.Mode.READS) {
             words.add(tracker.mode.name().toLowerCase(Locale.ROOT));
         }
-        if (tracker.excepts) {
+        if (tracker.excepts()) {
             words.add(tracker.mode == Tracker.Mode.OPTIN ? "caching-yes" : "caching-no");
         }
         if (tracker.noLoop) {

@@ -73,7 +73,7 @@ abstract class ScriptCalls implements LoggingHost {
             uncounted.add(new Called(command, called, database, -1, refusal));
             return ByteBuffer.wrap(("-" + refusal + "\r\n").getBytes(StandardCharsets.US_ASCII));
         }
-        if (tracker != null && tracker.remembers && command.has(CommandFlag.READONLY)) {
+        if (tracker != null && tracker.remembers() && command.has(CommandFlag.READONLY)) {
             if (!hasRead) {
                 hasRead = true;
                 services.messaging().tracking().remember(tracker, outer, request);

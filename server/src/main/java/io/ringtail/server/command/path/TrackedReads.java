@@ -22,20 +22,20 @@ final class TrackedReads {
     /** Once for each command, before it reads anything. */
     static void begin(Services services, Tracker tracker, Job job, boolean isDistributed) {
         Command command = job.command();
-        tracker.holdsBack = true;
+        tracker.holdsBack(true);
         if (command.name().equals("multi") || command.fullName().startsWith("client|")) {
             return;
         }
         Queued queued = job.queued();
         Transaction transaction = queued == null ? null : queued.transaction();
-        tracker.remembers = switch (tracker.mode) {
+        boolean remembers = switch (tracker.mode) {
             case READS -> true;
-            case OPTIN -> tracker.excepts || (transaction != null && optsIn(services.table(), transaction));
-            case OPTOUT -> !tracker.excepts;
+            case OPTIN -> tracker.excepts() || (transaction != null && optsIn(services.table(), transaction));
+            case OPTOUT -> !tracker.excepts();
             case BCAST -> false;
         };
-        tracker.excepts = false;
-        if (!tracker.remembers) {
+        tracker.beginCommand(remembers);
+        if (!remembers) {
             return;
         }
         Tracking tracking = services.messaging().tracking();
@@ -54,7 +54,7 @@ final class TrackedReads {
     /** A transaction is committed, and still in the exclusive section: its own writes invalidate no later read. */
     static void committed(Services services, Tracker tracker, Transaction transaction) {
         readKeys(services.table(), transaction, false).forEach((key, isWrittenLater) -> {
-            if (tracker.remembers && !isWrittenLater) {
+            if (tracker.remembers() && !isWrittenLater) {
                 services.messaging().tracking().remember(tracker, key);
             }
         });
