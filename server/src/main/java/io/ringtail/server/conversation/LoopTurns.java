@@ -5,7 +5,6 @@ import io.netty.channel.SingleThreadEventLoop;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.view.WriteRefusedException;
-import io.ringtail.server.command.path.CommandErrors;
 import io.ringtail.server.command.path.Dispatcher;
 import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.command.service.LoopData;
@@ -227,7 +226,7 @@ final class LoopTurns implements Turns {
         try {
             position = Math.max(position, execution.endTurn());
         } catch (WriteRefusedException e) {
-            refusal = CommandErrors.writeRefused(e);
+            refusal = e.reply();
         }
         List<TurnMember> ended = answered;
         answered = answeredBefore;

@@ -3,7 +3,6 @@ package io.ringtail.server.pipeline;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.protocol.ReplyWriter;
-import io.ringtail.server.command.path.CommandErrors;
 import io.ringtail.server.command.path.Dispatcher;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
@@ -87,7 +86,7 @@ public final class WorkerPool {
             long position = here.data().endTurn();
             loop.execute(() -> listener.done(state, position));
         } catch (WriteRefusedException e) {
-            loop.execute(() -> listener.refused(CommandErrors.writeRefused(e)));
+            loop.execute(() -> listener.refused(e.reply()));
         } catch (RuntimeException | Error e) {
             // The pipeline waits for its worker and must be told. That comes first, because what has kept the job from
             // running may keep the log from being written too.

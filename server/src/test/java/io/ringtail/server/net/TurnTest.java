@@ -193,7 +193,7 @@ class TurnTest {
 
     @Test
     void refusedTurnAnswersEveryCommandOfWhoeverWroteInItWithTheReason() throws IOException {
-        server.data.refuseTurns = "the disk is full";
+        server.data.refuseTurns = "MISCONF the disk is full";
         try (RawClient client = new RawClient(server.port)) {
             client.send("PING\r\nSET a 1\r\nGET a\r\n");
             for (int i = 0; i < 3; i++) {
@@ -208,7 +208,7 @@ class TurnTest {
     @Test
     void refusedWriteOnAWorkerIsAnsweredWithTheReason() throws IOException {
         server.data.coldPrefix = "cold";
-        server.data.refuseTurns = "the disk is full";
+        server.data.refuseTurns = "MISCONF the disk is full";
         try (RawClient client = new RawClient(server.port)) {
             assertThat(client.ask("APPEND", "cold", "x")).isEqualTo("-MISCONF the disk is full");
         }

@@ -1,6 +1,5 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
@@ -41,15 +40,6 @@ public final class CommandErrors {
 
     public static String wrongArity(Command command) {
         return "ERR wrong number of arguments for '" + command.fullName() + "' command";
-    }
-
-    /** What a client is told when the log did not take a write: the reason, with a prefix if it has none. */
-    public static String writeRefused(WriteRefusedException refusal) {
-        String message = String.valueOf(refusal.getMessage());
-        int space = message.indexOf(' ');
-        String first = space < 0 ? message : message.substring(0, space);
-        boolean prefixed = !first.isEmpty() && first.chars().allMatch(c -> c >= 'A' && c <= 'Z');
-        return prefixed ? message : "MISCONF " + message;
     }
 
     /** An argument's first bytes, up to a zero byte, with line breaks made spaces. */
