@@ -15,7 +15,6 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandTable;
-import io.ringtail.server.command.path.CommandErrors;
 import io.ringtail.server.command.path.Dispatcher;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
@@ -76,7 +75,7 @@ final class ForwardedJobs {
         List<Job> jobs = new ArrayList<>(count);
         String refusal = null;
         for (int i = 0; i < count; i++) {
-            Received received = read(JobMessages.readProtocolVersion(in), in.readByte(), in);
+            Received received = read(JobMessages.readProtocolVersion(in), JobMessages.readDatabase(in), in);
             refusal = i == 0 ? received.refusal : refusal;
             // A job that is refused goes back until it is the first of its batch.
             if (jobs.size() == i && (i == 0 || (refusal == null && received.refusal == null))) {
@@ -90,7 +89,7 @@ final class ForwardedJobs {
     private void forward(ReplyPath from, long id, MessageReader in) {
         Acceptances acceptances = links.acceptances(from.memberId(), in.readLong());
         int protocolVersion = JobMessages.readProtocolVersion(in);
-        int database = in.readByte();
+        int database = JobMessages.readDatabase(in);
         ConsistencyLevel readLevel = JobMessages.readLevel(in);
         JobBatch.Client client = new JobBatch.Client(readLevel, JobMessages.readLevel(in), acceptances, null);
         Received received = read(protocolVersion, database, in);
@@ -109,9 +108,8 @@ final class ForwardedJobs {
         Command command = null;
         for (Request request : sent.requests()) {
             command = table.resolve(request);
-            if (command == null || !command.takes(request.count())) {
-                String error =
-                        command == null ? CommandErrors.unknownCommand(request) : CommandErrors.wrongArity(command);
+            String error = ForwardedCommands.refusal(command, request, sent.isTransaction());
+            if (error != null) {
                 return new Received(Job.of(Origin.CLIENT, caller, table.require(Job.EXEC), Job.EXEC, null), error);
             }
         }
@@ -161,14 +159,8 @@ final class ForwardedJobs {
     /** @param sentCount the batch lacks the jobs from a refused one on */
     private void answerJobs(ReplyPath to, long id, JobBatch batch, int sentCount) {
         boolean isCut = batch.rest() == JobBatch.Rest.NONE && batch.jobs.size() < sentCount;
-        beginAnswer(MessageType.JOBS_REPLY, id, batch)
-                .writeByte((isCut ? JobBatch.Rest.FULL : batch.rest()).ordinal())
-                .writeBoolean(batch.hasKnownOutcome())
-                .writeVarint(batch.answeredCount());
-        for (int i = 0; i < batch.answeredCount(); i++) {
-            Job job = batch.jobs.get(i);
-            out.writeBytes(job.replyArray(), job.replyOffset(), job.replySize());
-        }
+        JobBatch.Rest rest = isCut ? JobBatch.Rest.FULL : batch.rest();
+        JobReplies.write(beginAnswer(MessageType.JOBS_REPLY, id, batch), batch, rest);
         send(to);
     }
 

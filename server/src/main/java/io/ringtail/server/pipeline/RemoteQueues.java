@@ -17,8 +17,6 @@ import io.ringtail.server.job.Job;
  */
 final class RemoteQueues {
 
-    private static final JobBatch.Rest[] RESTS = JobBatch.Rest.values();
-
     private final DataLoop links;
     private final Turns turns;
     private final MessageWriter out = new MessageWriter();
@@ -88,12 +86,14 @@ final class RemoteQueues {
         private final Destination to;
         private final ClientState client;
         private final long timeoutMillis;
+        private final MessageType answerType;
 
         Sent(JobBatch batch, Destination to, ClientState client, long timeoutMillis) {
             this.batch = batch;
             this.to = to;
             this.client = client;
             this.timeoutMillis = timeoutMillis;
+            this.answerType = takesBatches(to.memberId()) ? MessageType.JOBS_REPLY : MessageType.FORWARD_REPLY;
         }
 
         @Override
@@ -104,39 +104,17 @@ final class RemoteQueues {
         @Override
         public void replied(long memberId, MessageType type, MessageReader in) {
             turns.beginTurn();
+            if (type != answerType) {
+                throw new MalformedMessageException(type + " in place of " + answerType);
+            }
             // What this node's clients write next comes after what the jobs wrote.
             links.node().clock().observe(in.readLong());
             byte[] body = new byte[in.remaining()];
             System.arraycopy(in.array(), in.skip(body.length), body, 0, body.length);
-            if (type == MessageType.JOBS_REPLY) {
-                readReplies(new MessageReader().wrap(body, 0, body.length));
-            } else if (body.length == 0 || batch.jobs.size() > 1) {
-                throw new MalformedMessageException(type + " with " + body.length + " bytes answers jobs");
-            } else if (ForwardReplies.restOf(body) == JobBatch.Rest.NONE) {
-                batch.next().answer(body);
-                end(1, ReplyKind.of(body) != ReplyKind.UNKNOWN_OUTCOME, JobBatch.Rest.NONE);
-            } else {
-                end(0, false, ForwardReplies.restOf(body));
-            }
-        }
-
-        private void readReplies(MessageReader in) {
-            JobBatch.Rest rest = RESTS[in.readVarint(RESTS.length - 1)];
-            boolean isOutcomeKnown = in.readBoolean();
-            int count = in.readVarint(batch.jobs.size());
-            for (int i = 0; i < count; i++) {
-                int size = in.readVarint(in.remaining());
-                if (size < "_\r\n".length()) {
-                    throw new MalformedMessageException("a job's reply of " + size + " bytes");
-                }
-                batch.jobs.get(i).answer(in.array(), in.skip(size), size);
-            }
-            in.finish();
-            if ((rest == JobBatch.Rest.NONE) != (count == batch.jobs.size())
-                    || (rest == JobBatch.Rest.FULL && count == 0)) {
-                throw new MalformedMessageException(count + " of " + batch.jobs.size() + " jobs answered, and " + rest);
-            }
-            end(count, isOutcomeKnown, rest);
+            JobReplies.Summary summary = type == MessageType.JOBS_REPLY
+                    ? JobReplies.read(body, batch.jobs)
+                    : JobReplies.readForward(body, batch.next());
+            end(summary.answeredCount(), summary.isOutcomeKnown(), summary.rest());
         }
 
         private void end(int answered, boolean isOutcomeKnown, JobBatch.Rest rest) {

@@ -80,7 +80,7 @@ final class RunContext {
         return switch (thrown) {
             case CommandException _, ScriptAbort _ -> String.valueOf(thrown.getMessage());
             case QuorumException e -> String.valueOf(e.getMessage());
-            case WriteRefusedException e -> CommandErrors.writeRefused(e);
+            case WriteRefusedException e -> e.reply();
             case UncheckedIOException e -> {
                 String reason = (e.getCause() == null ? e : e.getCause()).getMessage();
                 // Damage is told once a second, however often it is met.
