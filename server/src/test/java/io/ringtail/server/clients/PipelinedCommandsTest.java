@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands that run as a series are answered, counted and checked as if each had come alone. */
-final class SeriesTest {
+/** The commands of a pipeline are answered, counted and checked as if each had come alone. */
+final class PipelinedCommandsTest {
     private static List<String> pipeline(WireClient client, String lines) throws IOException {
         List<String> requests = List.of(lines.split(";", -1));
         requests.forEach(line -> client.add(line.split(" ", -1)));
