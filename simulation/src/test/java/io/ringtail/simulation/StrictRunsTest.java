@@ -60,10 +60,17 @@ class StrictRunsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"HOT_KEYS, SequenceOrder", "QUEUES, QueueOrder"})
-    void aLeaderThatMissesCommittedChangesIsFound(Kind workload, String checker) {
+    @CsvSource({
+        "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder",
+        "LEADER_READS_ALONE, QUEUES, QueueOrder",
+        "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder",
+        "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder",
+        "FAILED_JOB_KEPT, HOT_KEYS, SequenceOrder",
+        "FAILED_JOB_KEPT, QUEUES, QueueOrder"
+    })
+    void aFlawOfTheLeaderIsFoundOnBusyKeys(Flaw flaw, Kind workload, String checker) {
         SimulationResult bad =
-                firstBad(300, BRIEF.withWorkloads(Set.of(workload)).withFlaws(Set.of(Flaw.LEADER_READS_ALONE)));
+                firstBad(300, BRIEF.withWorkloads(Set.of(workload)).withFlaws(Set.of(flaw)));
 
         assertThat(bad).isNotNull();
         assertThat(bad.violations()).extracting(Violation::checker).contains(checker);

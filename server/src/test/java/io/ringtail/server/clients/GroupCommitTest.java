@@ -38,8 +38,19 @@ class GroupCommitTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        cluster = LocalCluster.start(directory, NODES, "partitions", "16", "keyspace", "sloppy: quorum sloppy",
-                "read-timeout", "30000", "write-timeout", "30000", "peer-timeout", "30000");
+        cluster = LocalCluster.start(
+                directory,
+                NODES,
+                "partitions",
+                "16",
+                "keyspace",
+                "sloppy: quorum sloppy",
+                "read-timeout",
+                "30000",
+                "write-timeout",
+                "30000",
+                "peer-timeout",
+                "30000");
         cluster.awaitLeaders();
     }
 
@@ -107,7 +118,10 @@ class GroupCommitTest {
     @ParameterizedTest
     @EnumSource
     void aTransactionKeepsWhatRedisWouldKeep(At at) throws IOException {
-        check(at, "transaction", "INCR #;MULTI;INCR #;LPUSH # a;INCR #;EXEC;INCR #",
+        check(
+                at,
+                "transaction",
+                "INCR #;MULTI;INCR #;LPUSH # a;INCR #;EXEC;INCR #",
                 "1;OK;QUEUED;QUEUED;QUEUED;[2 -WRONGTYPE 3];4");
     }
 
@@ -115,7 +129,10 @@ class GroupCommitTest {
     @EnumSource
     void aTransactionThatMeetsALimitLeavesNothingInItsGroup(At at) throws IOException {
         String tooLong = "HSET {#}hash " + "f".repeat(70_000) + " 1";
-        check(at, "limit", "RPUSH # a;MULTI;RPUSH # b;" + tooLong + ";EXEC;RPUSH # c;LRANGE # 0 -1",
+        check(
+                at,
+                "limit",
+                "RPUSH # a;MULTI;RPUSH # b;" + tooLong + ";EXEC;RPUSH # c;LRANGE # 0 -1",
                 "1;OK;QUEUED;QUEUED;-ERR;2;[a c]");
     }
 
@@ -123,9 +140,11 @@ class GroupCommitTest {
     @EnumSource
     void aScriptKeepsItsChangesAfterItsOwnErrorAndNoneAfterALimit(At at) throws IOException {
         String script = "EVAL redis.call('INCR',KEYS[1])";
-        check(at, "script",
-                "INCR #;" + script + "error('halfway') 1 #;INCR #;"
-                        + script + "redis.call('GET',string.rep('k',70000)) 1 #;INCR #",
+        check(
+                at,
+                "script",
+                "INCR #;" + script + "error('halfway') 1 #;INCR #;" + script
+                        + "redis.call('GET',string.rep('k',70000)) 1 #;INCR #",
                 "1;-ERR;3;-ERR;4");
     }
 
@@ -180,13 +199,16 @@ class GroupCommitTest {
     @EnumSource
     void aHugeReadKeepsItsPlaceBetweenWrites(At at) throws IOException {
         String key = "huge" + at;
-        String elements = IntStream.range(0, 5000).mapToObj(i -> i + "x".repeat(400)).collect(Collectors.joining(" "));
+        String elements =
+                IntStream.range(0, 5000).mapToObj(i -> i + "x".repeat(400)).collect(Collectors.joining(" "));
         try (WireClient client = connect(at, key)) {
             assertThat(pipeline(client, key, "RPUSH # " + elements)).containsExactly("5000");
 
             List<String> replies = pipeline(client, key, "RPUSH # before;LRANGE # 0 -1;RPUSH # after;LINDEX # -1");
 
-            assertThat(replies.remove(1).equals("[" + elements + " before]")).as("the range is whole").isTrue();
+            assertThat(replies.remove(1).equals("[" + elements + " before]"))
+                    .as("the range is whole")
+                    .isTrue();
             assertThat(replies).containsExactly("5001", "5002", "after");
         }
     }
@@ -194,14 +216,19 @@ class GroupCommitTest {
     @ParameterizedTest
     @EnumSource
     void commandsBehindATransactionUseTheDatabaseThatItSelects(At at) throws IOException {
-        check(at, "selected", "INCR #;MULTI;INCR #;SELECT 1;INCR #;EXEC;INCR #;SELECT 0;INCR #",
+        check(
+                at,
+                "selected",
+                "INCR #;MULTI;INCR #;SELECT 1;INCR #;EXEC;INCR #;SELECT 0;INCR #",
                 "1;OK;QUEUED;QUEUED;QUEUED;[2 OK 1];2;OK;3");
     }
 
     @ParameterizedTest
     @EnumSource
     void aRestrictedUserIsCheckedInEachCommandOfAGroup(At at) throws IOException {
-        check(at, "restricted",
+        check(
+                at,
+                "restricted",
                 "ACL SETUSER # on >secret ~# +@all -decr;AUTH # secret;INCR #;DECR #;INCR {#}other;INCR #;"
                         + "EVAL return(redis.pcall('DECR',KEYS[1]).err~=nil) 1 #;INCR #",
                 "OK;OK;1;-NOPERM;-NOPERM;2;1;3");
@@ -228,7 +255,8 @@ class GroupCommitTest {
     private void notifyOf(String events) throws IOException {
         for (int node = 0; node < NODES; node++) {
             try (WireClient client = new WireClient(cluster.port(node))) {
-                assertThat(client.text("CONFIG", "SET", "notify-keyspace-events", events)).isEqualTo("OK");
+                assertThat(client.text("CONFIG", "SET", "notify-keyspace-events", events))
+                        .isEqualTo("OK");
             }
         }
     }
@@ -238,7 +266,8 @@ class GroupCommitTest {
         for (int node = 0; node < NODES; node++) {
             try (WireClient client = new WireClient(cluster.port(node))) {
                 String key = "sloppy:" + node;
-                assertThat(pipeline(client, key, "INCR #;".repeat(99) + "INCR #")).isEqualTo(oneTo(100));
+                assertThat(pipeline(client, key, "INCR #;".repeat(99) + "INCR #"))
+                        .isEqualTo(oneTo(100));
                 assertThat(pipeline(client, key, "INCR #;LPUSH # a;SET # 7;INCR #;GET #;DEL #;RPUSH # a b;LPOP #"))
                         .containsExactly("101", "-WRONGTYPE", "OK", "8", "8", "1", "2", "a");
             }
