@@ -62,7 +62,7 @@ class GroupCommitTest {
     }
 
     private WireClient connect(At at, String key) throws IOException {
-        return new WireClient(cluster.port((cluster.leaderOf(key) + at.ordinal()) % NODES));
+        return new WireClient(cluster.port((cluster.leaderOf(key) + (at == At.LEADER ? 0 : 1)) % NODES));
     }
 
     private static String text(Reply reply) {
