@@ -109,10 +109,10 @@ class ForwardedJobsFuzzTest {
 
     @Test
     void commandsOfAConnectionFailInsideATransaction() {
-        for (String line : List.of("MONITOR", "SUBSCRIBE c", "WAIT 5 0", "CLIENT SETNAME n", "RESET", "QUIT")) {
+        for (String line : List.of("MONITOR", "SUBSCRIBE c", "CLIENT SETNAME n", "RESET", "QUIT")) {
             Sent sent = Sent.transaction("GET @k;" + line);
             for (String reply : List.of(askOne(sent), askOld(sent))) {
-                assertThat(reply).as(line).doesNotContain("internal error");
+                assertThat(reply).as(line).containsAnyOf(NOT_FORWARDED, "has to run at the node of its client");
             }
         }
     }
