@@ -39,6 +39,11 @@ class ArchitectureTest {
     private static final List<String> ROOMS =
             List.of("cluster.scan", "cluster.view", "cluster.store", "cluster.collection");
 
+    /** The packages whose classes form no cycle. */
+    private static final List<String> ACYCLIC = Stream.concat(
+                    ROOMS.stream(), Stream.of("cluster.fetch", "cluster.strict", "cluster.sloppy", "cluster.execution"))
+            .toList();
+
     private static final String ROOT = "io.ringtail";
 
     private static final JavaClasses CODE = new ClassFileImporter()
@@ -93,6 +98,20 @@ class ArchitectureTest {
                     List.of("engine", "engine.record", "engine.tree", "cluster.message", "cluster.quorum",
                             "cluster.replica", "cluster.scan", "cluster.view")),
             Map.entry(
+                    "cluster.fetch",
+                    List.of("cluster.flaw", "cluster.leader", "cluster.memory", "cluster.message", "cluster.quorum",
+                            "cluster.replica", "cluster.ring", "cluster.route", "cluster.scan", "cluster.store",
+                            "cluster.topology", "cluster.transport", "cluster.view", "engine", "engine.record")),
+            Map.entry(
+                    "cluster.strict",
+                    List.of("cluster.fetch", "cluster.flaw", "cluster.leader", "cluster.memory", "cluster.replica",
+                            "cluster.quorum", "cluster.ring", "cluster.route", "cluster.store", "cluster.topology",
+                            "cluster.transport", "cluster.view", "engine", "engine.record")),
+            Map.entry(
+                    "cluster.sloppy",
+                    List.of("cluster.fetch", "cluster.quorum", "cluster.replica", "cluster.store", "cluster.topology",
+                            "cluster.transport", "cluster.view", "engine", "engine.record")),
+            Map.entry(
                     "cluster.leader",
                     List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.memory",
                             "cluster.message",
@@ -125,7 +144,7 @@ class ArchitectureTest {
                     List.of("protocol", "engine.record", "cluster.execution", "cluster.gossip", "cluster.message",
                             "cluster.node", "cluster.quorum", "cluster.replica", "cluster.ring", "cluster.topology",
                             "cluster.transport", "cluster.watch", "server.command", "server.config", "server.loop",
-                            "server.session")),
+                            "server.session", "cluster.fetch")),
             Map.entry(
                     "server.script",
                     List.of("protocol", "lua", "cluster.clock", "cluster.execution", "cluster.view", "cluster.gossip",
@@ -141,15 +160,15 @@ class ArchitectureTest {
             Map.entry("server.metrics", List.of()),
             Map.entry(
                     "server.session",
-                    List.of("protocol", "engine.record", "cluster.collection", "cluster.execution", "cluster.view",
-                            "cluster.message", "cluster.quorum")),
+                    List.of("protocol", "engine.record", "cluster.collection", "cluster.view", "cluster.message",
+                            "cluster.quorum", "cluster.fetch")),
             Map.entry(
                     "server.collection",
                     List.of("protocol", "engine.record", "engine.tree", "cluster.collection", "cluster.view")),
             Map.entry(
                     "server.waiting",
                     List.of("engine", "engine.record", "cluster.execution", "cluster.message", "cluster.node",
-                            "cluster.quorum", "cluster.transport", "server.loop")),
+                            "cluster.quorum", "cluster.transport", "server.loop", "cluster.fetch")),
             Map.entry(
                     "server.command",
                     List.of("protocol", "engine.record", "cluster.collection", "cluster.execution", "cluster.scan",
@@ -161,9 +180,9 @@ class ArchitectureTest {
             Map.entry(
                     "server.command.data",
                     List.of("engine.tree", "server.collection", "server.command.list", "server.command.sorted",
-                            "server.command.stream", "protocol", "engine.record", "cluster.clock",
-                            "cluster.collection", "cluster.execution", "cluster.scan", "cluster.view", "cluster.ring",
-                            "server.command", "server.command.dump", "server.session")),
+                            "server.command.stream", "protocol", "engine.record", "cluster.clock", "cluster.collection",
+                            "cluster.execution", "cluster.scan", "cluster.view", "cluster.ring", "server.command",
+                            "server.command.dump", "server.session", "cluster.fetch")),
             Map.entry(
                     "server.command.path",
                     List.of("server.collection", "server.waiting", "protocol", "protocol.client", "engine.record",
@@ -171,7 +190,7 @@ class ArchitectureTest {
                             "cluster.quorum", "cluster.topology", "server.command", "server.command.service",
                             "server.config", "lua", "server.messaging", "server.metrics", "server.script",
                             "server.security", "server.session", "server.job", "cluster.route", "cluster.flaw",
-                            "cluster.node", "cluster.ring")),
+                            "cluster.node", "cluster.ring", "cluster.fetch", "cluster.strict")),
             Map.entry("cluster.route", List.of("engine.record")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
@@ -183,7 +202,7 @@ class ArchitectureTest {
                     List.of("protocol", "protocol.client", "cluster.execution", "cluster.memory", "cluster.quorum",
                             "cluster.transport", "server.config", "server.loop", "server.metrics", "server.session",
                             "server.command.service", "server.conversation", "server.command", "server.security",
-                            "server.pipeline", "server.tls")));
+                            "server.pipeline", "server.tls", "cluster.fetch")));
 
     /** What {@code docs/architecture.md} draws: a module knows those its arrows lead to. */
     private static final Map<String, Set<String>> MODULES = Map.of(
@@ -245,18 +264,18 @@ class ArchitectureTest {
     }
 
     @Test
-    void theClassesOfViewsAndCollectionsDependOnEachOtherInOneDirectionOnly() {
+    void theClassesThatRunJobsDependOnEachOtherInOneDirectionOnly() {
         SliceAssignment byFile = new SliceAssignment() {
             @Override
             public SliceIdentifier getIdentifierOf(JavaClass type) {
-                return ROOMS.stream().anyMatch(room -> type.getPackageName().equals(ROOT + "." + room))
+                return ACYCLIC.stream().anyMatch(room -> type.getPackageName().equals(ROOT + "." + room))
                         ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
                         : SliceIdentifier.ignore();
             }
 
             @Override
             public String getDescription() {
-                return "the files of " + ROOMS;
+                return "the files of " + ACYCLIC;
             }
         };
         slices().assignedFrom(byFile).should().beFreeOfCycles().check(CODE);

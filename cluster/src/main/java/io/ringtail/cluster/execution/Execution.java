@@ -1,16 +1,23 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.collection.CollectionView;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.Fetcher;
+import io.ringtail.cluster.fetch.KnownSynced;
+import io.ringtail.cluster.fetch.Peers;
+import io.ringtail.cluster.fetch.RunContext;
+import io.ringtail.cluster.fetch.SlotOwners;
+import io.ringtail.cluster.fetch.SyncedCopies;
 import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.message.ProtocolVersion;
-import io.ringtail.cluster.message.VersionGate.Verdict;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.ring.Ring;
-import io.ringtail.cluster.scan.KeyFilter;
 import io.ringtail.cluster.store.StoreCommit;
 import io.ringtail.cluster.store.StoreReader;
 import io.ringtail.cluster.store.StoreSource;
+import io.ringtail.cluster.strict.BorrowedLocks;
+import io.ringtail.cluster.strict.EntryCommit;
+import io.ringtail.cluster.strict.SnapshotCheck;
 import io.ringtail.cluster.view.Commit;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.DataView;
@@ -21,13 +28,10 @@ import io.ringtail.cluster.view.Source;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.StoreSession;
-import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -45,14 +49,13 @@ public final class Execution implements AutoCloseable {
     /** The most keys that {@link #prefetch} takes. */
     public static final int PREFETCH_MAX = ReplicaData.PREFETCH_MAX;
 
-    final LocalCoordinator node;
-    final CriticalSection section;
-    final StoreSession store;
-    final StoreReader reader;
-    final StoreCommit storeCommit;
-    ClientState client = new ClientState();
-
-    final Overlay overlay;
+    private final LocalCoordinator node;
+    private final CriticalSection section;
+    private final StoreSession store;
+    private final StoreCommit storeCommit;
+    private final RunContext context;
+    private final WorkAhead ahead;
+    private final Overlay overlay;
     private final StoreSource storeSource;
     private final CollectionView elements;
     private final DataView view;
@@ -64,12 +67,11 @@ public final class Execution implements AutoCloseable {
     private Source clusterSource;
     private Commit clusterCommit;
     private @Nullable Fetcher fetcher;
-    private @Nullable Forwarder forwarder;
-    private @Nullable ReplicaWaits waits;
-    private @Nullable Moment moment;
-    private @Nullable LedCommit led;
-    /** As the command began. */
-    private @Nullable Ring ring;
+    private @Nullable SlotOwners owners;
+    private @Nullable BorrowedLocks borrowed;
+    private @Nullable SnapshotCheck snapshot;
+    private @Nullable EntryCommit entries;
+    private @Nullable ClusterCommit loopCommit;
     private boolean isDistributed;
 
     private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock, LongConsumer pause) {
@@ -77,7 +79,7 @@ public final class Execution implements AutoCloseable {
         this.peers = peers;
         section = new CriticalSection(node.lock(), node.wallClock(), mayBlock);
         store = node.store().session();
-        reader = new StoreReader(store, section);
+        StoreReader reader = new StoreReader(store, section);
         storeSource = new StoreSource(node.store(), reader, section, node.knownMembers(), node.census());
         storeCommit = new StoreCommit(node.store(), store, reader, section, pause);
         aloneSource = storeSource;
@@ -85,7 +87,9 @@ public final class Execution implements AutoCloseable {
         clusterSource = storeSource;
         clusterCommit = storeCommit;
         overlay = new Overlay(section, storeSource, storeCommit);
-        elements = new CollectionView(node.collections(), overlay, new PageFetches(this));
+        context = new RunContext(node.store(), node.clock(), node::keepsSiblings, reader, storeCommit, overlay);
+        ahead = new WorkAhead(context, storeSource);
+        elements = new CollectionView(node.collections(), overlay, new PageFetches(context, store, this::isReplicaOf));
         view = new DataView(overlay, node.clock(), node.store().actor(), node.siblingWriter(), node.census(), elements);
         node.opened(view);
     }
@@ -98,13 +102,15 @@ public final class Execution implements AutoCloseable {
     /** For the event loop of {@code peers}. */
     public static Execution onLoop(LocalCoordinator node, Peers peers) {
         Execution made = new Execution(node, peers, false, peers.loop()::pause);
-        made.fetcher = new Fetcher(made, peers);
-        made.forwarder = new Forwarder(peers);
-        made.waits = new ReplicaWaits(peers);
-        made.moment = new Moment(made, peers.leaders().node);
-        made.clusterSource = new FetchedSource(made, peers.quorums(), made.moment);
-        made.led = new LedCommit(made, peers);
-        made.clusterCommit = new ReplicaCommit(made, peers);
+        RunContext context = made.context;
+        made.fetcher = new Fetcher(context, made.store, peers);
+        made.owners = new SlotOwners(peers);
+        made.borrowed = new BorrowedLocks(context, peers, made.fetcher, made.owners);
+        made.snapshot = new SnapshotCheck(context, peers.leaders().node);
+        made.entries = new EntryCommit(context, peers);
+        made.loopCommit = new ClusterCommit(context, peers, made.owners, made.borrowed, made.entries);
+        made.clusterSource = new FetchedSource(context, peers.quorums(), made.fetcher, made.borrowed, made.snapshot);
+        made.clusterCommit = made.loopCommit;
         return made;
     }
 
@@ -115,7 +121,7 @@ public final class Execution implements AutoCloseable {
      */
     public static Execution onWorker(LocalCoordinator node, Peers peers, long timeoutMillis) {
         Execution made = new Execution(node, peers, true, LockSupport::parkNanos);
-        made.clusterSource = new QuorumSource(made, peers, timeoutMillis);
+        made.clusterSource = new QuorumSource(made.context, node, peers, timeoutMillis);
         return made;
     }
 
@@ -128,7 +134,7 @@ public final class Execution implements AutoCloseable {
 
     /** Whose command is being run. */
     public ClientState client() {
-        return client;
+        return context.client();
     }
 
     public DataView view() {
@@ -139,23 +145,29 @@ public final class Execution implements AutoCloseable {
         return elements;
     }
 
-    /** Only on an event loop of a cluster. */
+    /** This and the next three exist only on an event loop of a cluster. */
     public Fetcher fetcher() {
         return Objects.requireNonNull(fetcher);
     }
 
-    /** Only on an event loop of a cluster. */
-    public Forwarder forwarder() {
-        return Objects.requireNonNull(forwarder);
+    public SlotOwners owners() {
+        return Objects.requireNonNull(owners);
+    }
+
+    public BorrowedLocks borrowedLocks() {
+        return Objects.requireNonNull(borrowed);
+    }
+
+    public EntryCommit entries() {
+        return Objects.requireNonNull(entries);
+    }
+
+    Overlay overlay() {
+        return overlay;
     }
 
     public boolean isReplicaOf(Key key) {
-        Peers others = peers;
-        return others == null || others.anyReplica(ring(), key, id -> id == others.selfId());
-    }
-
-    Ring ring() {
-        return Objects.requireNonNull(ring);
+        return peers == null || peers.isReplicaOf(context.ring(), key);
     }
 
     /** Whether this thread may wait for a disk or for other nodes. */
@@ -172,8 +184,8 @@ public final class Execution implements AutoCloseable {
      * @throws QuorumException when this node is no member of its cluster
      */
     public boolean begin(ClientState of) {
-        client = of;
-        of.synced.begins();
+        context.runFor(of);
+        of.synced().begins();
         if (peers == null) {
             return false;
         }
@@ -182,9 +194,9 @@ public final class Execution implements AutoCloseable {
             throw new QuorumException(refusal);
         }
         Ring now = peers.ringView().ring();
-        if (now != ring) {
+        if (!context.isOn(now)) {
             boolean isAlone = now.hasOnly(peers.selfId());
-            ring = now;
+            context.runOn(now);
             isDistributed = !isAlone;
             overlay.use(isAlone ? aloneSource : clusterSource, isAlone ? aloneCommit : clusterCommit, isAlone);
         }
@@ -221,13 +233,13 @@ public final class Execution implements AutoCloseable {
         if (!section.isHeld()) {
             throw new IllegalStateException("a command is to write outside of the exclusive section");
         }
-        if (peers != null && (peers.ringView().isFrozen() || peers.ringView().ring() != ring)) {
+        if (peers != null && (peers.ringView().isFrozen() || !context.isOn(peers.ringView().ring()))) {
             throw Restart.Reason.LATER.restart();
         }
         if (!node.claims().isEmpty() && !overlay.isGuarded() && !isDistributed) {
             overlay.guard(node.claims());
         }
-        overlay.admit(readsFirst, readsFirst && isDistributed ? led : null);
+        overlay.admit(readsFirst);
     }
 
     /**
@@ -238,24 +250,14 @@ public final class Execution implements AutoCloseable {
         overlay.holdsChanges(holds && section.mayBlock());
     }
 
-    /** One command of a transaction has ended well: {@link #rollBack} goes back no further. */
-    public void keep() {
-        overlay.keep(Savepoint.COMMAND);
+    /** A command of a transaction, or a job of a group, has ended well: {@link #rollBack} goes back no further. */
+    public void keep(Savepoint savepoint) {
+        overlay.keep(savepoint);
     }
 
-    /** One command of a transaction has failed: its staged changes are dropped. */
-    public void rollBack() {
-        overlay.rollBack(Savepoint.COMMAND);
-    }
-
-    /** One job of a group has ended well: neither {@link #rollBackJob} nor {@link #rollBack} goes back further. */
-    public void keepJob() {
-        overlay.keep(Savepoint.JOB);
-    }
-
-    /** One job of a group has failed: all that it has staged is dropped, also what {@link #keep} has kept. */
-    public void rollBackJob() {
-        overlay.rollBack(Savepoint.JOB);
+    /** A command or a job has failed: all that it has staged is dropped. */
+    public void rollBack(Savepoint savepoint) {
+        overlay.rollBack(savepoint);
     }
 
     /** About how many bytes the staged changes take in a message. */
@@ -281,7 +283,9 @@ public final class Execution implements AutoCloseable {
         if (isDistributed) {
             overlay.prepareCommit();
         }
-        if (!isDistributed || led == null || !led.commit(overlay)) {
+        if (isDistributed && loopCommit != null) {
+            loopCommit.commitStaged();
+        } else {
             overlay.commitChanges();
         }
     }
@@ -304,8 +308,8 @@ public final class Execution implements AutoCloseable {
 
     private boolean endCommand() {
         boolean hasCommitted = overlay.end();
-        if (hasCommitted && client.synced.changedHere()) {
-            changed.add(client.synced);
+        if (hasCommitted && client().synced().changedHere()) {
+            changed.add(client().synced());
         }
         return hasCommitted;
     }
@@ -346,76 +350,28 @@ public final class Execution implements AutoCloseable {
         }
     }
 
-    /** Throws if a write of a key would be refused now. Only on an event loop of a cluster. */
-    public void checkWritable(Key key) {
-        Objects.requireNonNull(peers).quorums().checkWritable(key, client.writeLevel());
-        long ignored = forwarder().primary(client, key);
-    }
-
-    /** Throws unless all nodes can read collections of a type. Only on an event loop of a cluster. */
-    public void checkVersion(CollectionType type) {
-        switch (Objects.requireNonNull(peers).versions().reach(ProtocolVersion.leastFor(type))) {
-            case Verdict.Reached _ -> {}
-            case Verdict.TooOld(String reason) ->
-                    throw new QuorumException("ERR a " + type.title() + " cannot be written: " + reason);
-            case Verdict.Unknown(String reason) -> throw forwarder().isPatient(client)
-                    ? Restart.Reason.LATER.restart()
-                    : new QuorumException("CLUSTERDOWN a " + type.title() + " cannot be written: " + reason);
-        }
-    }
-
     // ---- leaders
-
-    /** Whether the client's writes of a key go through its leader. */
-    boolean isLed(Key key) {
-        return peers != null && peers.leaders().node.isActive()
-                && peers.leaders().node.shards().isStrict(key, client.writeLevel(), true);
-    }
-
-    /**
-     * Says that the job which is being placed here is {@linkplain JobPlacement#isLed led}.
-     *
-     * @param clears whether it clears a database
-     * @param writes whether it goes by the write level, or by the read level
-     */
-    public void lead(List<Key> keys, boolean clears, boolean writes) {
-        Objects.requireNonNull(led).lead(keys, clears, writes);
-    }
 
     /** Whether a disk may be full, so that writes which add data must not share their fate with other writes. */
     public boolean mayLackRoom() {
         return node.store().refusal() != null || (peers != null && peers.leaders().node.mayLackRoom());
     }
 
-    /** The bytes of the largest changes that go in one entry. Only on an event loop of a cluster. */
-    public long entryBytesMax() {
-        return Objects.requireNonNull(led).entryBytesMax();
-    }
-
     public boolean has(Flaw flaw) {
         return peers != null && peers.leaders().node.has(flaw);
     }
 
-    /**
-     * A command has been answered, perhaps with an error. If it was led, the reply waits until its terms are proven.
-     */
-    public void confirm() {
-        if (led != null) {
-            led.confirm(client);
-        }
-    }
-
     /** Before a handler runs: whether it only reads, and {@link #endReading} may restart it. */
     public void beginReading(boolean isRead) {
-        if (moment != null) {
-            moment.begin(isRead);
+        if (snapshot != null) {
+            snapshot.begin(isRead);
         }
     }
 
     /** Restarts a read whose records may not be of one moment. */
     public void endReading() {
-        if (isDistributed && moment != null) {
-            moment.end();
+        if (isDistributed && snapshot != null) {
+            snapshot.end();
         }
     }
 
@@ -423,13 +379,9 @@ public final class Execution implements AutoCloseable {
 
     /** Says that the command runs scripts, which may touch any key. Between {@link #enter} and {@link #admit}. */
     public void guardKeys() {
-        overlay.guard(isDistributed ? fetcher().borrowed : node.claims());
-        if (client.findings().isLong()) {
-            if (client.suspension == null) {
-                Set<Long> touched = client.findings().scripts().touched;
-                client.suspension = new Suspension(node.claims(), touched, section.nowMillis(), isDistributed);
-            }
-            attach(client.suspension);
+        overlay.guard(isDistributed ? borrowedLocks() : node.claims());
+        if (client().findings().isLong()) {
+            attach(client().suspend(node.claims(), section.nowMillis(), isDistributed));
         }
     }
 
@@ -439,7 +391,7 @@ public final class Execution implements AutoCloseable {
             throw Restart.Reason.LATER.restart();
         }
         overlay.attach(suspension);
-        overlay.guard(isDistributed && fetcher != null ? fetcher.borrowed : suspension);
+        overlay.guard(isDistributed && borrowed != null ? borrowed : suspension);
     }
 
     /** A script's thread has run a command. Threads that wait for the exclusive section go first. */
@@ -458,7 +410,7 @@ public final class Execution implements AutoCloseable {
 
     /** The node that changes the collection at a key for a client; 0 for this node. Throws if none can be reached. */
     public long primaryOf(ClientState of, Key key) {
-        return forwarder == null ? 0 : forwarder.placesOf(of).primary(key, true);
+        return owners == null ? 0 : owners.placesOf(of).primary(key, true);
     }
 
     // ---- ahead of a command
@@ -466,7 +418,7 @@ public final class Execution implements AutoCloseable {
     /** Brings what the next commands will read closer to the processor. */
     public void prefetch(Key[] keys, int count) {
         // Writes that go to a leader reach the store in a later turn.
-        if (!client.hasFetched() && (client.submission == null || !client.submission.isOpen())) {
+        if (!client().hasFetched() && client().openSubmission() == null) {
             store.prefetch(keys, count, true);
         }
     }
@@ -476,26 +428,8 @@ public final class Execution implements AutoCloseable {
         return section.mayBlock() && !isDistributed;
     }
 
-    /** Does the long work for which the last attempt has ended, if any. */
-    public void workAhead() {
-        section.workAhead();
-    }
-
-    /** Finds elements of a large collection now, if that takes long. */
-    public void gatherAhead(Key key, Record header, int wanted) {
-        storeSource.members.gatherAhead(key, header, wanted);
-    }
-
-    /** Copies a large value to where it can grow to {@code size} bytes in place. */
-    public void copyAhead(Key key, Record read, int size) {
-        if (!read.isCausal() && !node.keepsSiblings(key)) {
-            boolean ignored = storeCommit.preparePatch(key, read, 0, size);
-        }
-    }
-
-    /** Finds keys now, so that {@link DataView#eachKey} reads only the slots that have changed since. */
-    public void keysAhead(int database, KeyFilter filter) {
-        storeSource.keys.find(database, filter);
+    public WorkAhead ahead() {
+        return ahead;
     }
 
     // ---- after commands
@@ -509,7 +443,9 @@ public final class Execution implements AutoCloseable {
      * @param resume called when the command is to start again
      */
     public int awaitReplicas(long wanted, long timeoutMillis, Runnable resume) {
-        return waits == null ? 0 : waits.awaitReplicas(client, wanted, timeoutMillis, resume);
+        return fetcher == null || peers == null
+                ? 0
+                : client().replicaWait(peers).awaitReplicas(wanted, timeoutMillis, resume);
     }
 
     /**
@@ -519,19 +455,13 @@ public final class Execution implements AutoCloseable {
      * @param timeoutMillis negative: nobody is asked, and the answer is what is known of earlier commands
      */
     public SyncedCopies awaitSynced(boolean here, long wanted, long timeoutMillis, Runnable resume) {
-        if (waits != null && timeoutMillis >= 0) {
-            return waits.awaitSynced(client, here, wanted, timeoutMillis, resume);
+        if (fetcher == null || peers == null) {
+            return client().synced().known(node.store().durablePosition(), 0);
         }
-        return client.synced.known(node.store().durablePosition(), waits == null ? 0 : waits.others(Integer.MAX_VALUE));
+        return timeoutMillis >= 0
+                ? client().replicaWait(peers).awaitSynced(here, wanted, timeoutMillis, resume)
+                : client().synced().known(node.store().durablePosition(), peers.others(Integer.MAX_VALUE));
     }
-
-    /**
-     * Who has synced what a client has written.
-     *
-     * @param here whether this node's log has been synced
-     * @param others how many nodes beyond the first have synced all of it
-     */
-    public record SyncedCopies(boolean here, int others) {}
 
     /** Whether so much waits for other nodes that this loop's clients should not be read from for a while. */
     public boolean isCongested() {

@@ -1,17 +1,19 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.collection.PageSource;
+import io.ringtail.cluster.fetch.JobFindings;
+import io.ringtail.cluster.fetch.JobPlacement;
+import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.quorum.QuorumException;
-import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import java.io.UncheckedIOException;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
  * Finds pages for the command that a thread runs. Confined to that thread.
@@ -21,34 +23,27 @@ import org.jspecify.annotations.Nullable;
  * on, the command keeps writers out, then asks more replicas, and then fails.
  */
 final class PageFetches implements PageSource {
-    private static final int MISSED_UNTIL_QUORUM = 3;
-    private static final int MISSED_UNTIL_ALL = 5;
     private static final int MISSED_MAX = 6;
 
     /** A command that has waited for more pages is a scan. It fetches them in batches, and keeps the section. */
     private static final int FETCHED_SINGLY_MAX = 12;
 
-    private final Execution execution;
+    private final RunContext context;
+    private final StoreSession store;
+    private final Predicate<Key> isReplica;
 
-    PageFetches(Execution execution) {
-        this.execution = execution;
-    }
-
-    /** The level at which the client's command fetches records now. */
-    static @Nullable ConsistencyLevel readLevel(ClientState client) {
-        int missed = client.findings().missedPages();
-        if (missed < MISSED_UNTIL_QUORUM || Objects.equals(client.fetchLevel(), ConsistencyLevel.ALL)) {
-            return client.fetchLevel();
-        }
-        return missed < MISSED_UNTIL_ALL ? ConsistencyLevel.QUORUM : ConsistencyLevel.ALL;
+    PageFetches(RunContext context, StoreSession store, Predicate<Key> isReplica) {
+        this.context = context;
+        this.store = store;
+        this.isReplica = isReplica;
     }
 
     @Override
     public void read(Key collection, Key page, Record into) {
-        Overlay overlay = execution.overlay;
-        JobFindings findings = execution.client.findings();
-        JobPlacement placement = execution.client.placement;
-        CriticalSection section = execution.section;
+        Overlay overlay = context.overlay;
+        JobFindings findings = context.client().findings();
+        JobPlacement placement = context.client().placement;
+        CriticalSection section = context.section;
         if (overlay.changes().touch(page)) {
             overlay.read(page, into, ValuePart.ALL);
         } else if (overlay.isAlone()) {
@@ -60,7 +55,7 @@ final class PageFetches implements PageSource {
             overlay.read(page, into, ValuePart.ALL);
         } else if (!readHere(page, into, section.mayBlock())) {
             boolean isScan = section.mayBlock() || findings.fetchedPages() > FETCHED_SINGLY_MAX;
-            if (isScan && !placement.writes() && !findings.isOvertaken() && !execution.isReplicaOf(collection)) {
+            if (isScan && !placement.writes() && !findings.isOvertaken() && !isReplica.test(collection)) {
                 findings.lacksPages();
                 throw Restart.Reason.LATER.restart();
             }
@@ -75,7 +70,7 @@ final class PageFetches implements PageSource {
 
     private boolean readHere(Key page, Record into, boolean mayWait) {
         try {
-            return execution.reader.tryRead(page, into, ValuePart.ALL, mayWait) && into.isLive(0);
+            return context.reader.tryRead(page, into, ValuePart.ALL, mayWait) && into.isLive(0);
         } catch (UncheckedIOException e) {
             // The read that follows asks other replicas, or reports the damage.
             return false;
@@ -84,31 +79,31 @@ final class PageFetches implements PageSource {
 
     @Override
     public boolean fetchesTogether() {
-        return !execution.overlay.isAlone() && execution.client.findings().fetchedPages() > FETCHED_SINGLY_MAX;
+        return !context.overlay.isAlone() && context.client().findings().fetchedPages() > FETCHED_SINGLY_MAX;
     }
 
     @Override
     public void readsMuch() {
-        if (!execution.client.placement.writes() && !execution.client.staysOnLoop && !execution.section.isHeld()) {
-            execution.section.checkMayWait();
+        if (!context.client().placement.writes() && !context.client().staysOnLoop() && !context.section.isHeld()) {
+            context.section.checkMayWait();
         }
     }
 
     @Override
     public RuntimeException missing() {
-        execution.client.findings().countMissedPage();
-        if (execution.client.findings().missedPages() < MISSED_MAX
-                && !(execution.overlay.isAlone() && execution.section.isHeld())) {
+        context.client().findings().countMissedPage();
+        if (context.client().findings().missedPages() < MISSED_MAX
+                && !(context.overlay.isAlone() && context.section.isHeld())) {
             return Restart.Reason.LATER.restart();
         }
         return new QuorumException(
-                execution.overlay.isAlone()
+                context.overlay.isAlone()
                         ? "ERR a part of this key's value is missing from the store"
                         : "NOREPLICAS none of the replicas that answer has a part of this key's value");
     }
 
     @Override
     public long floor(int database) {
-        return execution.store.floor(database);
+        return store.floor(database);
     }
 }

@@ -1,6 +1,11 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.HeldLocks;
+import io.ringtail.cluster.fetch.JobFindings;
+import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import java.util.function.Consumer;
@@ -22,21 +27,21 @@ import java.util.function.Consumer;
  * <p>Sorting messages by time at the subscriber would not do. Two pipelines may commit on two keys in opposite orders,
  * and then no order of their events is right for both the keys and the clients.
  */
-public final class Publication {
-    private final Execution execution;
+public final class Publication implements HeldLocks.Publisher {
+    private final Overlay overlay;
     private final ClientState client;
 
     /** Whether the command is committed, and rule 3 holds for it. */
-    boolean keepsLocks;
+    private boolean keepsLocks;
 
     /** Whether the command's entry will never take effect. */
-    boolean isVoid;
+    private boolean isVoid;
 
     private boolean isOrdered;
 
     public Publication(Execution execution) {
-        this.execution = execution;
-        this.client = execution.client;
+        this.overlay = execution.overlay();
+        this.client = execution.client();
     }
 
     /**
@@ -46,30 +51,29 @@ public final class Publication {
      */
     public void order(boolean mayLock) {
         JobFindings findings = client.findings();
-        boolean lacksLocks =
-                mayLock && !findings.has(Need.LOCKS) && execution.overlay.hasChanges() && !client.fetched.isLocked();
+        boolean lacksLocks = mayLock && !findings.has(Need.LOCKS) && overlay.hasChanges() && !client.isLocked();
         if (lacksLocks) {
             findings.add(Need.LOCKS);
             if (!client.placement.isPlaced()) {
                 findings.add(Need.NO_RECORDS);
             }
         }
-        if (lacksLocks || !client.unsettled.mayPublish()) {
+        if (lacksLocks || !client.pending.mayPublish()) {
             findings.add(Need.EARLIER_WRITES);
             throw Restart.Reason.ORDER.restart();
         }
         isOrdered = true;
-        client.fetched.publication = this;
+        client.locks.publishes(this);
     }
 
     /** Before the commit. A key may come several times, may be an element, and is valid during the call. */
     public void eachChangedKey(Consumer<Key> consumer) {
-        execution.overlay.eachChangedKey(consumer);
+        overlay.eachChangedKey(consumer);
     }
 
     /** Before the commit: whether the command clears a database. */
     public boolean clears() {
-        return execution.overlay.changes().clears();
+        return overlay.changes().clears();
     }
 
     /**
@@ -79,10 +83,10 @@ public final class Publication {
      */
     public void whenWritten(Consumer<WriteGroup> send) {
         WriteGroup group = client.group();
-        if (isOrdered && (client.placement.isLed() || client.fetched.isLocked())) {
+        if (isOrdered && (client.placement.isLed() || client.isLocked())) {
             keepsLocks = true;
-            client.fetched.isHeldHere = false;
-            client.unsettled.barrier = group;
+            client.locks.keepUntilWritten();
+            client.pending.raiseBarrier(group);
         }
         if (waits()) {
             group.beforeDone(() -> send.accept(group));
@@ -93,7 +97,17 @@ public final class Publication {
 
     /** After the commit: whether writes of the client are under way. */
     public boolean waits() {
-        return !client.unsettled.mayPublish();
+        return !client.pending.mayPublish();
+    }
+
+    @Override
+    public boolean keepsLocks() {
+        return keepsLocks;
+    }
+
+    @Override
+    public void voided() {
+        isVoid = true;
     }
 
     /** Whether it is certain that the command has changed nothing, and is answered with an error. */

@@ -1,5 +1,7 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.fetch.Peers;
+import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.scan.MemberCursor;
 import io.ringtail.cluster.topology.ConsistencyLevel;
@@ -18,21 +20,23 @@ import java.util.concurrent.CompletableFuture;
  * <p>Invariant: the worker does not hold the exclusive section, which the event loops need to make the answer.
  */
 final class QuorumSource implements Source {
-    private final Execution execution;
+    private final RunContext context;
+    private final LocalCoordinator node;
     private final Peers peers;
     private final long timeoutMillis;
 
-    QuorumSource(Execution execution, Peers peers, long timeoutMillis) {
-        this.execution = execution;
+    QuorumSource(RunContext context, LocalCoordinator node, Peers peers, long timeoutMillis) {
+        this.node = node;
+        this.context = context;
         this.peers = peers;
         this.timeoutMillis = timeoutMillis;
     }
 
     @Override
     public void read(Key key, Record into, ValuePart part) {
-        execution.node.checkMayWait();
+        node.checkMayWait();
         Key copied = new Key().setEncoded(key.bytes(), 0, key.size());
-        ConsistencyLevel level = PageFetches.readLevel(execution.client);
+        ConsistencyLevel level = context.client().recordLevel();
         CompletableFuture<Record> answer = new CompletableFuture<>();
         peers.loop().execute(() -> {
             try {
@@ -54,7 +58,7 @@ final class QuorumSource implements Source {
     public MemberCursor members(Key key, Record header, long fromHash) {
         byte[] behind = MemberKeys.before(key, header.causal().type(), fromHash);
         ClusterWalk records = scan(key.database(), key.token(), key.token()).ofMembers(behind);
-        return new MemberCursor(records, key, header, fromHash, execution.section.nowMillis());
+        return new MemberCursor(records, key, header, fromHash, context.section.nowMillis());
     }
 
     @Override
@@ -73,14 +77,14 @@ final class QuorumSource implements Source {
 
     @Override
     public boolean gathersAll(Key key) {
-        return FetchedSource.readsMeetWrites(execution, key);
+        return context.readsMeetWrites(key);
     }
 
     @Override
     public ClusterWalk scan(int database, long fromToken, long throughToken) {
-        execution.node.checkMayWait();
+        node.checkMayWait();
         return new ClusterWalk(peers.quorums(), peers.loop(), database, fromToken, throughToken,
-                execution.client.readLevel(), execution.section.nowMillis(), timeoutMillis);
+                context.client().readLevel(), context.section.nowMillis(), timeoutMillis);
     }
 
     @Override

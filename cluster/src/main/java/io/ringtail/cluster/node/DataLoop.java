@@ -3,9 +3,9 @@ package io.ringtail.cluster.node;
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.RepairServer;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.Forwarding;
-import io.ringtail.cluster.execution.Loan;
-import io.ringtail.cluster.execution.Peers;
+import io.ringtail.cluster.fetch.LockGrant;
+import io.ringtail.cluster.fetch.PeerRequests;
+import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.membership.SpokenVersions;
 import io.ringtail.cluster.message.MalformedMessageException;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The loop runs turns: it hands in messages and commands, then calls {@link #sendRequests}, hands what was written
  * to the log, calls {@link #endTurn} with what came of that, and flushes its transport. Confined to the loop.
  */
-public final class DataLoop implements TransportListener, Forwarding {
+public final class DataLoop implements TransportListener, PeerRequests {
     /** A client forgotten is told of what its writes were answered for. */
     private static final int CLIENTS_MAX = 4096;
 
@@ -309,7 +309,7 @@ public final class DataLoop implements TransportListener, Forwarding {
     }
 
     @Override
-    public Loan borrow(long memberId, List<Loan.Wish> wishes, boolean waits, Consumer<Boolean> told) {
+    public LockGrant borrow(long memberId, List<LockGrant.Request> wishes, boolean waits, Consumer<Boolean> told) {
         return lentLocks.borrow(memberId, wishes, waits, told);
     }
 

@@ -1,7 +1,7 @@
 package io.ringtail.cluster.node;
 
-import io.ringtail.cluster.execution.Fetcher;
-import io.ringtail.cluster.execution.Loan;
+import io.ringtail.cluster.fetch.Fetcher;
+import io.ringtail.cluster.fetch.LockGrant;
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.leader.Shard;
 import io.ringtail.cluster.leader.SlotLocks;
@@ -60,7 +60,7 @@ final class LentLocks {
     // ---- the borrower
 
     /** See {@link Forwarding#borrow}. */
-    Loan borrow(long memberId, List<Loan.Wish> wishes, boolean waits, Consumer<Boolean> told) {
+    LockGrant borrow(long memberId, List<LockGrant.Request> wishes, boolean waits, Consumer<Boolean> told) {
         if (memberId == node.selfId()) {
             Lent lent = new Lent(wishes, waits, (_, isGranted) -> links.loop().execute(() -> told.accept(isGranted)));
             lent.goOn();
@@ -68,7 +68,7 @@ final class LentLocks {
         }
         Borrowed loan = new Borrowed(memberId, wishes.size(), told);
         MessageWriter out = loan.begin(waits ? WAIT : TRY);
-        for (Loan.Wish wish : wishes) {
+        for (LockGrant.Request wish : wishes) {
             Shard shard = wish.shard();
             out.writeVarint(wish.slot()).writeBoolean(shard != null).writeLong(shard == null ? 0 : shard.id);
         }
@@ -80,7 +80,7 @@ final class LentLocks {
         return loan;
     }
 
-    private final class Borrowed implements Loan, Calls.Callback {
+    private final class Borrowed implements LockGrant, Calls.Callback {
         private final long number = ++borrowed;
         private final long memberId;
         private final long[] terms;
@@ -146,13 +146,13 @@ final class LentLocks {
             end(name, operation == END && isSound);
             return;
         }
-        List<Loan.Wish> wishes = new ArrayList<>();
+        List<LockGrant.Request> wishes = new ArrayList<>();
         while (in.remaining() > 0) {
             int slot = in.readVarint(HashSlot.COUNT - 1);
             boolean isLed = in.readBoolean();
             Shard shard = leadership.shards().of(in.readLong());
             isSound &= (!isLed || shard != null) && (wishes.isEmpty() || wishes.getLast().slot() <= slot);
-            wishes.add(new Loan.Wish(slot, isLed ? shard : null));
+            wishes.add(new LockGrant.Request(slot, isLed ? shard : null));
         }
         Lent lent = new Lent(wishes, operation == WAIT, (loan, isGranted) -> {
             List<DataLoop> earlier = loan.isLed() ? List.of() : node.dataLoops();
@@ -183,8 +183,8 @@ final class LentLocks {
         }
     }
 
-    private final class Lent implements Loan {
-        private final List<Wish> wishes;
+    private final class Lent implements LockGrant {
+        private final List<Request> wishes;
         private final long[] terms;
         private final boolean waits;
         private final BiConsumer<Lent, Boolean> told;
@@ -195,7 +195,7 @@ final class LentLocks {
         private boolean isEnded;
         private boolean isTold;
 
-        Lent(List<Wish> wishes, boolean waits, BiConsumer<Lent, Boolean> told) {
+        Lent(List<Request> wishes, boolean waits, BiConsumer<Lent, Boolean> told) {
             this.wishes = wishes;
             this.terms = new long[wishes.size()];
             this.waits = waits;
@@ -255,7 +255,7 @@ final class LentLocks {
         public void end(boolean isSettled) {
             isEnded = true;
             while (taken > 0) {
-                Wish wish = wishes.get(--taken);
+                Request wish = wishes.get(--taken);
                 if (wish.shard() != null) {
                     leadership.currentKeys().forget(wish.slot());
                     leadership.doubt(wish.shard(), isSettled ? 0 : terms[taken]);

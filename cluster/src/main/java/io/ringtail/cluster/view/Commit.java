@@ -73,6 +73,11 @@ public interface Commit extends ChangeSink {
         return true;
     }
 
+    /** Commits the only change of a command. False, and nothing done, if the change has to be staged. */
+    default boolean writeUnstaged(Key key, Record register) {
+        return false;
+    }
+
     /** Whether so many changes of so many bytes may stay staged. If not, they are committed early. */
     boolean hasRoom(int count, long bytes);
 

@@ -43,19 +43,13 @@ public final class Overlay implements RecordSink {
 
     private @Nullable KeyGuard guard;
     private @Nullable Suspension suspension;
-    private @Nullable Submitter submitter;
     private Source source;
     private Commit commit;
     private boolean isAlone = true;
     private boolean commitsAtOnce;
+    private boolean mayWriteUnstaged;
     private boolean holdsChanges;
     private boolean hasCommitted;
-
-    /** Commits the only change of a command without staging it. */
-    public interface Submitter {
-        /** False, and nothing done, if the change has to be staged. */
-        boolean trySubmit(Key key, Record register);
-    }
 
     public Overlay(CriticalSection section, Source source, Commit commit) {
         this.section = section;
@@ -106,11 +100,10 @@ public final class Overlay implements RecordSink {
      * Lets a command write.
      *
      * @param readsFirst whether it neither fails nor needs anything new after its first change
-     * @param direct null unless it is a command of a cluster that is no part of a transaction or a script
      */
-    public void admit(boolean readsFirst, @Nullable Submitter direct) {
+    public void admit(boolean readsFirst) {
         commitsAtOnce = readsFirst && mayCommitEarly();
-        submitter = direct;
+        mayWriteUnstaged = readsFirst && !isAlone;
     }
 
     public boolean isGuarded() {
@@ -231,7 +224,7 @@ public final class Overlay implements RecordSink {
 
     /** {@link #write} as a command's last use of the data. Its only change need not be staged. */
     void writeLast(Key key, Record register) {
-        if (submitter != null && !hasChanges() && submitter.trySubmit(key, register)) {
+        if (mayWriteUnstaged && !hasChanges() && commit.writeUnstaged(key, register)) {
             hasCommitted = true;
         } else {
             write(key, register, false);
@@ -402,7 +395,7 @@ public final class Overlay implements RecordSink {
         hasCommitted = false;
         commitsAtOnce = false;
         holdsChanges = false;
-        submitter = null;
+        mayWriteUnstaged = false;
         changes.clear();
         deferred.rollBack(Savepoint.COMMIT);
         return committed;

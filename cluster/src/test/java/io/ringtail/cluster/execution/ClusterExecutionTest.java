@@ -5,6 +5,8 @@ import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.SyncedCopies;
 import io.ringtail.cluster.quorum.Acceptances;
 import io.ringtail.cluster.quorum.MemberSet;
 import io.ringtail.cluster.quorum.QuorumException;
@@ -160,7 +162,7 @@ class ClusterExecutionTest {
         assertThat(fetch(third, "a", slot, "third")).isFalse();
         world.pass(20);
         assertThat(resumed).containsExactly("first");
-        assertThat(client.fetched.isLocked()).isTrue();
+        assertThat(client.isLocked()).isTrue();
         begin(client);
         execution.fetcher().release(client);
         world.pass(20);
@@ -177,7 +179,7 @@ class ClusterExecutionTest {
     private WriteGroup increment(ClientState of) {
         begin(of);
         set(of, "a", Integer.toString(Integer.parseInt(read("a")) + 1));
-        WriteGroup written = Objects.requireNonNull(of.unsettled.takeGroup());
+        WriteGroup written = Objects.requireNonNull(of.pending.takeGroup());
         execution.fetcher().release(of);
         return written;
     }
@@ -238,7 +240,7 @@ class ClusterExecutionTest {
         assertThat(fetch(client, "a", key("a").slot(), "rename")).isFalse();
         world.pass(5);
         set(client, "b", "renamed");
-        WriteGroup written = Objects.requireNonNull(client.unsettled.takeGroup());
+        WriteGroup written = Objects.requireNonNull(client.pending.takeGroup());
         execution.fetcher().release(client);
         world.pass(50);
         assertThat(written.isDone()).isTrue();
@@ -304,11 +306,11 @@ class ClusterExecutionTest {
     void aKeysPrimaryIsItsFirstReplicaThatCanBeReached() {
         begin(client);
         Key key = world.keyOf("k", 2, 3, 1);
-        assertThat(execution.forwarder().primary(client, key)).isEqualTo(2);
+        assertThat(execution.owners().primary(client, key)).isEqualTo(2);
         world.unreachable(1, 2);
-        assertThat(execution.forwarder().primary(client, key)).isEqualTo(3);
+        assertThat(execution.owners().primary(client, key)).isEqualTo(3);
         world.unreachable(1, 3);
-        assertThat(execution.forwarder().primary(client, key)).as("this node").isZero();
+        assertThat(execution.owners().primary(client, key)).as("this node").isZero();
     }
 
     @Test
@@ -398,8 +400,8 @@ class ClusterExecutionTest {
 
     private void carryOutAt2() {
         begin(client);
-        assertThat(execution.forwarder().primary(client, world.keyOf("k", 2))).isEqualTo(2);
-        client.wroteAt(2, execution.forwarder().copiesOf(client, world.keyOf("k", 2)));
+        assertThat(execution.owners().primary(client, world.keyOf("k", 2))).isEqualTo(2);
+        client.wroteAt(2, execution.owners().copiesOf(client, world.keyOf("k", 2)));
         client.wroteElsewhere();
     }
 
@@ -427,7 +429,7 @@ class ClusterExecutionTest {
     private String awaitSynced(ClientState of, boolean here, int replicas, long timeoutMillis) {
         begin(of);
         try {
-            Execution.SyncedCopies synced =
+            SyncedCopies synced =
                     execution.awaitSynced(here, replicas, timeoutMillis, () -> resumed.add("resumed"));
             return (synced.here() ? "here and " : "not here, ") + synced.others();
         } catch (Restart e) {
@@ -485,7 +487,7 @@ class ClusterExecutionTest {
             execution.commit();
             execution.exit();
         }
-        Execution.SyncedCopies synced = execution.awaitSynced(true, 2, -1, () -> resumed.add("resumed"));
+        SyncedCopies synced = execution.awaitSynced(true, 2, -1, () -> resumed.add("resumed"));
         return (synced.here() ? "here and " : "not here, ") + synced.others();
     }
 

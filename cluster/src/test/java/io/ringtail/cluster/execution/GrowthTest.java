@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.collection.CollectionWriter;
 import io.ringtail.cluster.collection.OpenCollection;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.topology.ConsistencyLevel;

@@ -158,7 +158,7 @@ class LocalCoordinatorTest {
             set("key" + i, new byte[1], i == 7 ? SOON : 0);
         }
         KeyFilter ofTens = (array, offset, size) -> array[offset + size - 1] == '0';
-        execution.keysAhead(0, ofTens);
+        execution.ahead().findKeys(0, ofTens);
         try (Execution another = Execution.alone(coordinator, true)) {
             another.enter();
             another.view().delete(key("key10"));

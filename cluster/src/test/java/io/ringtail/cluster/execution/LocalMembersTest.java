@@ -120,7 +120,7 @@ class LocalMembersTest {
         assertThat(stepsOutside).isZero();
         assertThat(stepsWithin).as("steps with everybody waiting").isLessThanOrEqualTo(LocalMembers.LOOKED_AT_WITHIN_MAX / KnownMembers.PASSED_MIN + 1);
         stepsWithin = 0;
-        worker.workAhead();
+        worker.ahead().finish();
         assertThat(stepsWithin).isZero();
         assertThat(stepsOutside).isGreaterThan(PASSED / KnownMembers.PASSED_MIN / 2);
         stepsOutside = 0;
@@ -142,7 +142,7 @@ class LocalMembersTest {
             change(loop, true, List.of("new" + step));
             change(loop, false, step % 2 == 0 ? List.of("new" + step) : List.of("stays" + step));
         });
-        worker.workAhead();
+        worker.ahead().finish();
         coordinator.knownMembers().whileScanning(look);
         assertThat(steps[0]).isGreaterThan(20);
         TreeSet<String> expected = new TreeSet<>(names("stays", 10));
@@ -169,7 +169,7 @@ class LocalMembersTest {
             loop.exit();
             change(loop, true, List.of("first", "second"));
         });
-        worker.workAhead();
+        worker.ahead().finish();
         assertThat(gatherWithin(loop, CANDIDATES)).containsExactlyInAnyOrder("first", "second");
     }
 
@@ -184,7 +184,7 @@ class LocalMembersTest {
             change(worker, false, names("round" + round + "passed", PASSED));
         }
         letGo(wanted);
-        worker.workAhead();
+        worker.ahead().finish();
         stepsWithin = 0;
         for (int popped = 0; popped < 100; popped++) {
             List<String> near = gatherWithin(loop, wanted);
@@ -200,7 +200,7 @@ class LocalMembersTest {
         int stays = 3 * KnownMembers.MEMBERS_MAX;
         pass(stays);
         letGo(Integer.MAX_VALUE);
-        worker.workAhead();
+        worker.ahead().finish();
         change(loop, true, List.of("added since"));
         change(loop, false, List.of("stays0"));
         stepsWithin = 0;
@@ -216,7 +216,7 @@ class LocalMembersTest {
         pass(stays);
         Record header = new Record();
         assertThat(worker.view().readRecord(queue, header)).isTrue();
-        worker.gatherAhead(queue, header, Integer.MAX_VALUE);
+        worker.ahead().gather(queue, header, Integer.MAX_VALUE);
         assertThat(stepsWithin).isZero();
         worker.enter();
         try {
@@ -248,7 +248,7 @@ class LocalMembersTest {
         pass(10);
         for (int time = 0; time <= CriticalSection.REPEATED_MAX; time++) {
             letGo(CANDIDATES);
-            worker.workAhead();
+            worker.ahead().finish();
             // Deleted and made again by others, each time when it has just been walked; what was known is not right any
             // more.
             change(loop, true, List.of("another"));

@@ -3,6 +3,7 @@ package io.ringtail.cluster.execution;
 import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.view.Restart;

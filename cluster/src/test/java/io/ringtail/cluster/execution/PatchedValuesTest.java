@@ -5,6 +5,7 @@ import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
@@ -85,7 +86,7 @@ class PatchedValuesTest {
         } finally {
             execution.exit();
         }
-        WriteGroup written = Objects.requireNonNull(client.unsettled.takeGroup());
+        WriteGroup written = Objects.requireNonNull(client.pending.takeGroup());
         execution.fetcher().release(client);
         return written;
     }
@@ -126,10 +127,10 @@ class PatchedValuesTest {
         begin();
         execution.enter();
         for (int i = 0; i < 2; i++) {
-            assertThat(client.fetched.entries[i].record.isPart()).isTrue();
-            assertThat(execution.view().exists(client.fetched.entries[i].key)).isTrue();
-            execution.view().delete(client.fetched.entries[i].key);
-            assertThat(execution.view().exists(client.fetched.entries[i].key)).as("named twice").isFalse();
+            assertThat(client.fetched.entry(i).record().isPart()).isTrue();
+            assertThat(execution.view().exists(client.fetched.entry(i).key)).isTrue();
+            execution.view().delete(client.fetched.entry(i).key);
+            assertThat(execution.view().exists(client.fetched.entry(i).key)).as("named twice").isFalse();
         }
         execution.commit();
         execution.exit();
@@ -285,9 +286,9 @@ class PatchedValuesTest {
         } finally {
             execution.exit();
         }
-        assertThat(client.fetched.copy).isNotNull();
         resumed = false;
         execution.fetcher().fetchMissing(client);
+        assertThat(client.fetched.copyCount()).isPositive();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.topology.ConsistencyLevel;
@@ -33,6 +34,7 @@ class ReplicatedSetsTest {
     private final QuorumWorld world = new QuorumWorld(5, SLOPPY);
     private final Key key = world.keyOf("k", 1, 2, 3);
     private final ClientState client = new ClientState();
+    private boolean resumed;
 
     @AfterEach
     void nothingIsLeft() {
@@ -54,7 +56,7 @@ class ReplicatedSetsTest {
         for (int i = 0; i < names.length; i++) {
             keys[i + 1] = member(names[i]);
         }
-        if (!node.execution.fetcher().fetch(client, keys, keys.length, key.slot(), () -> {})) {
+        if (!node.execution.fetcher().fetch(client, keys, keys.length, key.slot(), () -> resumed = true)) {
             world.pass(50);
         }
     }
@@ -207,11 +209,10 @@ class ReplicatedSetsTest {
         assertThatThrownBy(() -> node.execution.elements().gather(key, header, 99, Integer.MAX_VALUE, true))
                 .isSameAs(Restart.Reason.FETCH.restart());
         assertThat(client.awaitsElements()).isTrue();
-        boolean[] resumed = new boolean[1];
-        client.fetched.resume = () -> resumed[0] = true;
+        resumed = false;
         assertThat(node.execution.fetcher().fetchMissing(client)).isFalse();
         world.pass(500);
-        assertThat(resumed[0]).isTrue();
+        assertThat(resumed).isTrue();
         List<String> gathered = node.execution.elements().gather(key, header, 12345, Integer.MAX_VALUE, true).stream()
                 .map(each -> new String(each, StandardCharsets.UTF_8))
                 .toList();

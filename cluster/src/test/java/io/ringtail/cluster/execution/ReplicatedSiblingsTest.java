@@ -4,6 +4,7 @@ import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.quorum.WriteGroup;
@@ -137,7 +138,7 @@ class ReplicatedSiblingsTest {
         QuorumWorld.Node node = world.node(4);
         begin(node);
         assertThatThrownBy(() -> write(node, "v", null)).isInstanceOf(QuorumException.class).hasMessageContaining("no replica");
-        assertThat(client.fetched.isLocked()).isFalse();
+        assertThat(client.isLocked()).isFalse();
     }
 
     @Test
@@ -151,7 +152,7 @@ class ReplicatedSiblingsTest {
         world.slow(1, 4, 200);
         world.slow(1, 5, 200);
         write(node, "first", null);
-        WriteGroup group = client.unsettled.takeGroup();
+        WriteGroup group = client.pending.takeGroup();
         assertThat(group).isNotNull();
         Record first = node.held(key);
         world.slow(1, 4, 0);

@@ -3,7 +3,7 @@ package io.ringtail.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringtail.cluster.execution.Forwarding;
+import io.ringtail.cluster.fetch.PeerRequests;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
@@ -103,7 +103,7 @@ class CopiesOverLinksTest {
     }
 
     private void ask(long memberId) {
-        data.ask(memberId, 7, false, new Forwarding.CopiesListener() {
+        data.ask(memberId, 7, false, new PeerRequests.CopiesListener() {
             @Override
             public void told(boolean synced, int copies, boolean settled, MemberSet acceptors) {
                 told.add(memberId + ": " + copies + " copies");

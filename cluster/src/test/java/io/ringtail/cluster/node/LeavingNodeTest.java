@@ -3,7 +3,7 @@ package io.ringtail.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.quorum.QuorumException;

@@ -4,7 +4,7 @@ import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.quorum.QuorumWorld.Result;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
@@ -248,7 +248,7 @@ class DatacenterLevelsTest {
         ClientState client = new ClientState();
         client.writeLevel(level);
         assertThat(world.node(node).execution.begin(client)).isTrue();
-        long primary = world.node(node).execution.forwarder().primary(client, of);
+        long primary = world.node(node).execution.owners().primary(client, of);
         return primary == 0 ? node : primary;
     }
 

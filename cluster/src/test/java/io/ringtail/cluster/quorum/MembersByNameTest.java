@@ -3,7 +3,7 @@ package io.ringtail.cluster.quorum;
 import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;

@@ -6,10 +6,10 @@ import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.RepairOptions;
 import io.ringtail.cluster.antientropy.RepairServer;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.Forwarding;
-import io.ringtail.cluster.execution.Loan;
 import io.ringtail.cluster.execution.LocalCoordinator;
-import io.ringtail.cluster.execution.Peers;
+import io.ringtail.cluster.fetch.LockGrant;
+import io.ringtail.cluster.fetch.PeerRequests;
+import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.hint.HintOptions;
 import io.ringtail.cluster.hint.HintStore;
@@ -337,7 +337,7 @@ public final class QuorumWorld implements AutoCloseable {
         /**
          * Members asked who has what was written, {@code "2 copies"} or {@code "2 sync"}, to be answered by the test.
          */
-        public final Map<String, Forwarding.CopiesListener> asked = new TreeMap<>();
+        public final Map<String, PeerRequests.CopiesListener> asked = new TreeMap<>();
 
         /**
          * Where hints are kept instead of in {@link #hints}, synced when the test says so; null until
@@ -398,14 +398,15 @@ public final class QuorumWorld implements AutoCloseable {
             }
         }
 
-        private final class TestForwarding implements Forwarding {
+        private final class TestForwarding implements PeerRequests {
             @Override
             public long newClientName() {
                 return 7;
             }
 
             @Override
-            public Loan borrow(long memberId, List<Loan.Wish> wishes, boolean waits, Consumer<Boolean> told) {
+            public LockGrant borrow(
+                    long memberId, List<LockGrant.Request> wishes, boolean waits, Consumer<Boolean> told) {
                 throw new UnsupportedOperationException("no scripts run here");
             }
 

@@ -1,6 +1,6 @@
 package io.ringtail.server.job;
 
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.session.Session;
 import org.jspecify.annotations.Nullable;

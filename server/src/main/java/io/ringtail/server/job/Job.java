@@ -1,7 +1,7 @@
 package io.ringtail.server.job;
 
-import io.ringtail.cluster.execution.ClientState;
-import io.ringtail.cluster.execution.JobFindings;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;

@@ -136,7 +136,7 @@ final class ExpiryEvents {
         Held next;
         while ((next = nextToAsk()) != null) {
             Held asked = next;
-            links.execution().forwarder().afterLockHolders(asked.key, () -> lockWasFree(asked));
+            links.execution().owners().afterLockHolders(asked.key, () -> lockWasFree(asked));
         }
     }
 

@@ -69,7 +69,7 @@ public final class Outgoing {
         }
         Publication publication = new Publication(execution);
         Outgoing outgoing = new Outgoing(messaging, loopIndex, tracker, staged, publication);
-        boolean needsOrder = writes || !execution.client().unsettled.mayPublish();
+        boolean needsOrder = writes || !execution.client().pending.mayPublish();
         if (needsOrder && staged.any(message -> messaging.receivers(message.topic()) > 0)) {
             publication.order(messaging.areAllUpgraded());
             if (messaging.audiences.hearsExpiries()) {

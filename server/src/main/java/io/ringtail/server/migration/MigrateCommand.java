@@ -81,7 +81,7 @@ public final class MigrateCommand {
                 tls(services.configuration()), timeoutMillis == 0 ? USUAL_TIMEOUT_MILLIS : timeoutMillis);
         Deque<byte[]> keys = new ArrayDeque<>();
         findKeys(call.request(), index -> keys.add(call.key(index).userKey()));
-        if (!call.execution().client().unsettled.isEmpty()) {
+        if (!call.execution().client().pending.isEmpty()) {
             throw Restart.Reason.BUSY.restart();
         }
         long clusterId = NodeIds.member(services).ring().topology().clusterId();

@@ -3,7 +3,7 @@ package io.ringtail.server.pipeline;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;

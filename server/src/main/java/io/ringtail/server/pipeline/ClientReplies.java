@@ -1,6 +1,6 @@
 package io.ringtail.server.pipeline;
 
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.metrics.ErrorCounts.Access;
@@ -90,11 +90,11 @@ public final class ClientReplies implements HeldReply.Owner {
         if (shown == null) {
             return;
         }
-        client.unsettled.repeats(shown.group());
+        client.pending.repeats(shown.group());
         ShownReads.Doubtful doubtful = shown.doubtful();
         delegates.repeat(shown, doubtful.requests(), repeated -> {
             // What was shown of these keys meanwhile may be older than what they are now known to be.
-            client.unsettled.repeats(shown.group());
+            client.pending.repeats(shown.group());
             held.repeated(doubtful.replyIndexes(), repeated);
         });
     }

@@ -1,6 +1,6 @@
 package io.ringtail.server.pipeline;
 
-import io.ringtail.cluster.execution.Need;
+import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;

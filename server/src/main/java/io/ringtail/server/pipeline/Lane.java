@@ -1,7 +1,7 @@
 package io.ringtail.server.pipeline;
 
-import io.ringtail.cluster.execution.ClientState;
-import io.ringtail.cluster.execution.Need;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.route.Places;

@@ -1,7 +1,7 @@
 package io.ringtail.server.pipeline;
 
 import io.netty.util.collection.IntObjectHashMap;
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;

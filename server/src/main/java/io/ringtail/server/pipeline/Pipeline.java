@@ -2,7 +2,7 @@ package io.ringtail.server.pipeline;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.job.Desk;
@@ -102,7 +102,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
 
     private void advance(Job job) {
         int mark = writer.mark();
-        int shownBefore = client.unsettled.shownInTurn();
+        int shownBefore = client.pending.shownInTurn();
         boolean isHeard = session == null || session.replyMode() == ReplyMode.ON;
         client.placement.repliesAt(isHeard ? replies.count() : -1, isHeard && session != null && replies.mayShow(job));
         memory.begins(job);
@@ -115,7 +115,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         hasWrittenInTurn |= job.hasWritten();
         if (memory.ended(state == State.ANSWERED)) {
             writer.rollback(mark);
-            client.unsettled.unshow(shownBefore);
+            client.pending.unshow(shownBefore);
             state = State.POSTPONED;
         }
         job.moveTo(state);
@@ -123,7 +123,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
             await(job);
             return;
         }
-        if (client.unsettled.shownInTurn() > shownBefore) {
+        if (client.pending.shownInTurn() > shownBefore) {
             replies.showed(job);
         }
         answered(job, mark);

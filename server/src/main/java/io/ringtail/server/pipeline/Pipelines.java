@@ -1,7 +1,7 @@
 package io.ringtail.server.pipeline;
 
-import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.protocol.ReplyWriter;
@@ -89,7 +89,7 @@ public final class Pipelines implements Owners, Delegates, Errands {
 
     @Override
     public long patienceMillis() {
-        return around.execution.forwarder().patienceMillis();
+        return around.execution.owners().patienceMillis();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.ringtail.server.pipeline;
 
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
@@ -50,7 +50,7 @@ final class RemoteQueues {
         }
         boolean isSent;
         try {
-            write(batch, links.execution().forwarder().nameOf(client), isWhole);
+            write(batch, links.execution().owners().nameOf(client), isWhole);
             isSent = links.calls().send(to.memberId(), out, timeoutMillis, new Sent(batch, to, client, timeoutMillis));
         } catch (OutOfMemoryError e) {
             isSent = false;

@@ -3,7 +3,7 @@ package io.ringtail.server.pipeline;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.protocol.ReplyWriter;
@@ -96,7 +96,7 @@ final class ReplyQueue {
         gaps = null;
         ByteBuf out = writer.drain(allocator);
         // Without replies, nobody is told of these writes.
-        WriteGroup writes = client.unsettled.takeGroup();
+        WriteGroup writes = client.pending.takeGroup();
         if (out == null) {
             if (ofTurn != null) {
                 hold(new HeldReply(owner, Unpooled.EMPTY_BUFFER, 0, null, null, ofTurn), null);
@@ -112,7 +112,7 @@ final class ReplyQueue {
     }
 
     private @Nullable ShownReads takeShown() {
-        ReadGroup group = client.unsettled.takeReads();
+        ReadGroup group = client.pending.takeReads();
         ShownReads reads = shown;
         shown = null;
         if (group == null || reads == null) {

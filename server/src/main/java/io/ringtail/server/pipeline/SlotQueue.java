@@ -1,8 +1,8 @@
 package io.ringtail.server.pipeline;
 
-import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.Need;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.WriteGroup;
@@ -163,7 +163,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
             return;
         }
         // A run that has got as far as its commit may have begun a group of writes.
-        WriteGroup ignored = client.unsettled.takeGroup();
+        WriteGroup ignored = client.pending.takeGroup();
         sendGuestsBack();
         stage = Stage.DUE;
         switch (state) {
@@ -261,7 +261,8 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         }
         job.runsAt(this);
         // The changes must never grow into the direct write of what is too large for an entry, which is not atomic.
-        long stagedBytesMax = Math.min(2L * BYTES_MAX, around.execution.entryBytesMax() / 2);
+        long stagedBytesMax =
+                Math.min(2L * BYTES_MAX, around.execution.entries().entryBytesMax() / 2);
         return around.dispatcher.follow(job, Objects.requireNonNull(first), around.out.writerFor(job), stagedBytesMax);
     }
 
@@ -341,7 +342,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
 
     @Override
     public void endTurn(@Nullable HeldTurn turn) {
-        WriteGroup begun = client.unsettled.takeGroup();
+        WriteGroup begun = client.pending.takeGroup();
         writes = around.execution.has(Flaw.REPLY_BEFORE_ENTRY) ? null : begun;
         if (writes != null && !writes.isDone()) {
             awaited++;

@@ -1,8 +1,8 @@
 package io.ringtail.server.waiting;
 
 import io.netty.channel.EventLoop;
-import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;

@@ -84,7 +84,7 @@ public final class CommandTester implements AutoCloseable {
 
     private boolean attempt(Command command, Request request, ReplyWriter reply) {
         Execution execution = call.execution();
-        execution.workAhead();
+        execution.ahead().finish();
         execution.enter();
         try {
             command.handler().run(call.begin(command, request, reply, database));

@@ -9,6 +9,7 @@ import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.view.Commit;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Source;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -178,7 +179,7 @@ class GroupedChangesTest {
         for (int i = 0; i < times; i++) {
             for (String line : lines) {
                 handle(line.replace("#", Integer.toString(i)));
-                execution.keepJob();
+                execution.keep(Savepoint.JOB);
             }
         }
         execution.commit();
@@ -224,7 +225,7 @@ class GroupedChangesTest {
         for (int i = 0; i < 10; i++) {
             handle("SET s " + "v".repeat(1000));
             handle("RPUSH l " + "v".repeat(1000));
-            execution.keepJob();
+            execution.keep(Savepoint.JOB);
         }
         assertThat(execution.stagedBytes()).isBetween(11_000L, 14_000L);
         execution.exit();
@@ -285,9 +286,9 @@ class GroupedChangesTest {
                 command(job);
             }
             if (random.nextInt(4) == 0) {
-                execution.rollBackJob();
+                execution.rollBack(Savepoint.JOB);
             } else {
-                execution.keepJob();
+                execution.keep(Savepoint.JOB);
                 kept.addAll(job);
             }
         }
@@ -307,14 +308,14 @@ class GroupedChangesTest {
                 execution.saveTrees();
             }
             if (random.nextInt(5) > 0) {
-                execution.keep();
+                execution.keep(Savepoint.COMMAND);
                 job.add(new Ran(line, reply));
                 return;
             }
         } catch (CommandException | Restart e) {
             // It is rolled back.
         }
-        execution.rollBack();
+        execution.rollBack(Savepoint.COMMAND);
     }
 
     private String fill(String template) {

@@ -2,7 +2,7 @@ package io.ringtail.server.pipeline;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.protocol.BufferMemory;

@@ -9,7 +9,7 @@ import static io.ringtail.server.command.CommandFlag.NO_MULTI;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
-import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.SyncedCopies;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
@@ -183,7 +183,7 @@ final class ServerCommands {
             throw new CommandException("ERR value is out of range, must be positive");
         }
         long timeoutMillis = timeout(call, 3);
-        Execution.SyncedCopies synced = call.execution()
+        SyncedCopies synced = call.execution()
                 .awaitSynced(
                         local == 1,
                         replicas,

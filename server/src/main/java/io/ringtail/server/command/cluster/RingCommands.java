@@ -10,7 +10,7 @@ import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.TRACES;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.gossip.MemberState;
 import io.ringtail.cluster.gossip.NodeLoad;

@@ -1,9 +1,9 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.JobPlacement;
-import io.ringtail.cluster.execution.Need;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobPlacement;
+import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
@@ -98,7 +98,7 @@ public final class Dispatcher implements Desk {
             return split.finish(context, runner, job, reply);
         }
         if (command.has(CommandFlag.PUBLISHES)) {
-            if (!job.client().unsettled.mayPublish()) {
+            if (!job.client().pending.mayPublish()) {
                 return State.BEHIND;
             }
             if (services.pause().holds(true)
@@ -111,7 +111,7 @@ public final class Dispatcher implements Desk {
         }
         if (command.has(CommandFlag.WORKER) && !execution.mayBlock()) {
             // No store shows a write before its leader has committed it.
-            return job.client().unsettled.hasWrites() ? State.BEHIND : State.FOR_WORKER;
+            return job.client().pending.hasWrites() ? State.BEHIND : State.FOR_WORKER;
         }
         return execution.isDistributed() ? runInCluster(job, reply) : runAlone(job, reply);
     }
@@ -146,7 +146,7 @@ public final class Dispatcher implements Desk {
             return SplitTransaction.begin(job);
         }
         if (mayWait(job)) {
-            return job.client().unsettled.isEmpty() ? State.BLOCKED_UNTRIED : State.BEHIND;
+            return job.client().pending.isEmpty() ? State.BLOCKED_UNTRIED : State.BEHIND;
         }
         return execution.mayBlock() ? driver.runHere(job, job.origin(), reply) : driver.run(job, reply, Followers.NONE);
     }
@@ -192,7 +192,7 @@ public final class Dispatcher implements Desk {
         if (refusal != null) {
             return checks.reject(job, job.command(), reply, refusal);
         }
-        if (!job.client().unsettled.isEmpty()) {
+        if (!job.client().pending.isEmpty()) {
             return State.BEHIND;
         }
         announce(job);

@@ -1,12 +1,12 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.Fetcher;
-import io.ringtail.cluster.execution.JobFindings;
-import io.ringtail.cluster.execution.JobPlacement;
-import io.ringtail.cluster.execution.Need;
-import io.ringtail.cluster.execution.Unsettled;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.Fetcher;
+import io.ringtail.cluster.fetch.JobFindings;
+import io.ringtail.cluster.fetch.JobPlacement;
+import io.ringtail.cluster.fetch.Need;
+import io.ringtail.cluster.fetch.PendingOperations;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.QuorumException;
@@ -136,18 +136,18 @@ final class JobDriver {
         if (!writes && findings.isOvertaken()) {
             keepWritersOut(job);
         }
-        Unsettled unsettled = job.client().unsettled;
-        if (findings.has(Need.EARLIER_WRITES) && !unsettled.mayPublish()) {
+        PendingOperations pending = job.client().pending;
+        if (findings.has(Need.EARLIER_WRITES) && !pending.mayPublish()) {
             return State.BEHIND;
         }
         Queued queued = job.queued();
         if (!placement.writes() || (queued != null && queued.transaction().failed())) {
             // Until they have ended, no store shows a clearing, and nobody counts the copies of a write.
             boolean needsAll = command.firstKey() == 0 && command.name().startsWith("wait");
-            return (needsAll ? unsettled.hasWrites() : unsettled.hasBarrier()) ? State.BEHIND : State.READY;
+            return (needsAll ? pending.hasWrites() : pending.hasBarrier()) ? State.BEHIND : State.READY;
         }
         // A clearing and a write may each be repeated with a later time, so one has to end before the other begins.
-        if (unsettled.hasBarrier() || (Plan.clears(command) && unsettled.hasWrites())) {
+        if (pending.hasBarrier() || (Plan.clears(command) && pending.hasWrites())) {
             return State.BEHIND;
         }
         placement.want(findings.has(Need.REPLICA) ? ValuePart.ALL : Plan.wanted(command));
@@ -159,14 +159,14 @@ final class JobDriver {
             return place(job, followers);
         }
         // It must not change what an earlier read has shown and may have to show again.
-        boolean overtakesRead = unsettled.hasReads() && (plan.keysOf(job).isEmpty() || plan.any(unsettled::hasRead));
+        boolean overtakesRead = pending.hasReads() && (plan.keysOf(job).isEmpty() || plan.any(pending::hasRead));
         return overtakesRead ? State.BEHIND : State.READY;
     }
 
     /** A read keeps writers out as a write does: under its locks. */
     private void keepWritersOut(Job job) {
         JobPlacement placement = job.client().placement;
-        Places places = execution.forwarder().placesOf(job.client());
+        Places places = execution.owners().placesOf(job.client());
         boolean locks = Router.haveOneSlot(plan.keysOf(job)) || plan.any(key -> places.isLed(key, false));
         placement.intend(locks, placement.writesHere());
         placement.showNoReads();
@@ -178,19 +178,19 @@ final class JobDriver {
         ClientState client = job.client();
         JobPlacement placement = client.placement;
         Fetcher fetcher = execution.fetcher();
-        if (client.lacksLocks()) {
+        if (client.locks.isLacking()) {
             boolean isFirst = !job.findings().has(Need.AWAITED_LOCKS);
             fetcher.release(client);
             return isFirst ? place(job, followers) : awaitLeader(client);
         }
         if (placement.isPlaced() && job.queued() != null) {
-            fetcher.checkAllRead(client);
+            client.fetched.checkAllRead();
         }
-        int shownBefore = client.unsettled.shownInTurn();
+        int shownBefore = client.pending.shownInTurn();
         Restart.Reason reason = runner.run(job, job.origin(), reply, followers);
         if (reason == null) {
             if (placement.isPlaced() && placement.writes()) {
-                execution.confirm();
+                execution.entries().confirm(client);
                 fetcher.release(client);
             } else if (placement.isPlaced()) {
                 fetcher.leave(client);
@@ -200,9 +200,10 @@ final class JobDriver {
         if (reason == Restart.Reason.SUSPENDED) {
             return leave(job);
         }
-        client.unsettled.unshow(shownBefore);
+        client.pending.unshow(shownBefore);
         if (reason == Restart.Reason.FETCH && placement.isPlaced()) {
-            return fetcher.fetchMissing(client) ? State.READY : State.WAITING;
+            boolean isHere = !execution.borrowedLocks().tryMissing(client) && fetcher.fetchMissing(client);
+            return isHere ? State.READY : State.WAITING;
         }
         fetcher.release(client);
         return switch (reason) {
@@ -232,7 +233,7 @@ final class JobDriver {
             job.findings().add(Need.REPLICA);
         }
         Route route = routes.route(job, client, isQueued);
-        if (overtakesUnsettled(job)) {
+        if (overtakesPending(job)) {
             return State.BEHIND;
         }
         return switch (route) {
@@ -247,25 +248,25 @@ final class JobDriver {
     }
 
     /** Whether a job of the plan's keys conflicts with reads or writes that its pipeline has made by itself. */
-    private boolean overtakesUnsettled(Job job) {
-        Unsettled unsettled = job.client().unsettled;
-        return !unsettled.isEmpty()
-                && (Plan.clears(job) || plan.any(key -> unsettled.hasWrite(key) || unsettled.hasRead(key)));
+    private boolean overtakesPending(Job job) {
+        PendingOperations pending = job.client().pending;
+        return !pending.isEmpty()
+                && (Plan.clears(job) || plan.any(key -> pending.hasWrite(key) || pending.hasRead(key)));
     }
 
     /** Gives a job its destination, unless reads or writes of its pipeline have to end first. */
     private boolean leavesFor(Job job, Route route) {
-        Unsettled unsettled = job.client().unsettled;
+        PendingOperations pending = job.client().pending;
         Destination destination = routes.destination(job, job.client(), route);
         if (destination == null) {
             return false;
         }
         // Without a leader, an earlier write may be given a later version than what the job writes.
-        if (!unsettled.isEmpty() && (routes.followsAll(job) || (!destination.isLed() && unsettled.hasWrites()))) {
+        if (!pending.isEmpty() && (routes.followsAll(job) || (!destination.isLed() && pending.hasWrites()))) {
             return false;
         }
         if (destination.isLed()) {
-            execution.forwarder().countOwnCommand();
+            execution.owners().countOwnCommand();
         }
         job.destination(destination);
         return true;
@@ -276,12 +277,12 @@ final class JobDriver {
         ClientState client = job.client();
         boolean leaves = false;
         try {
-            if (describeScripts(job) && !client.unsettled.hasBarrier()) {
+            if (describeScripts(job) && !client.pending.hasBarrier()) {
                 Route route = routes.routeToQueue(job, client, true);
                 leaves = route instanceof Route.AtOwner owner
                         && owner.slot() == slot
                         && (owner.isLed() || !needsLeader)
-                        && !overtakesUnsettled(job)
+                        && !overtakesPending(job)
                         && leavesFor(job, route);
             }
         } catch (QuorumException | CommandException e) {
@@ -305,7 +306,7 @@ final class JobDriver {
             return switch (routes.route(job, first.client(), true)) {
                 case Route.AtOwner owner ->
                     owner.isLed() == isGroupLed
-                            && (owner.isLed() || first.client().holdsLock(owner.slot()));
+                            && (owner.isLed() || first.client().locks.holds(owner.slot()));
                 case Route.UnderLocks(boolean isLed) -> isLed && isGroupLed && !Plan.clears(job);
                 case Route.QuorumRead _, Route.InParts _, Route.NoLeader _ -> false;
             };
@@ -319,7 +320,7 @@ final class JobDriver {
     }
 
     private State awaitLeader(ClientState client) {
-        if (!execution.forwarder().isPatient(client)) {
+        if (!execution.owners().isPatient(client)) {
             throw new QuorumException(FailureTexts.of(Failure.NO_LEADER));
         }
         return State.POSTPONED;
@@ -328,9 +329,9 @@ final class JobDriver {
     private State borrowLocks(Job job, boolean isLed) {
         planRecords(job, isLed);
         if (isLed && job.session() != null) {
-            execution.forwarder().countOwnCommand();
+            execution.owners().countOwnCommand();
         }
-        execution.fetcher().fetchLocked(job.client(), plan.keys(), plan.size(), job.host()::resume);
+        execution.borrowedLocks().fetch(job.client(), plan.keys(), plan.size(), job.host()::resume);
         return State.WAITING;
     }
 
@@ -344,7 +345,7 @@ final class JobDriver {
     private void planRecords(Job job, boolean isLed) {
         plan.recordsOf(job);
         if (isLed) {
-            execution.lead(plan, Plan.clears(job), !job.isRead());
+            execution.entries().lead(plan, Plan.clears(job), !job.isRead());
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.JobFindings;
-import io.ringtail.cluster.execution.Need;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings;
+import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.cluster.route.Route;
 import io.ringtail.cluster.route.Router;
@@ -56,7 +56,7 @@ final class JobRoutes {
         describe(job);
         note(Trait.QUEUED, isQueued);
         note(Trait.EXCLUDES_WRITERS, client.placement.writes());
-        return Router.route(plan, traits, execution.forwarder().placesOf(client));
+        return Router.route(plan, traits, execution.owners().placesOf(client));
     }
 
     /** Routes a job that has left its pipeline, or that has to queue behind one that has. */
@@ -64,7 +64,7 @@ final class JobRoutes {
         describe(job);
         traits.add(Trait.EXCLUDES_WRITERS);
         note(Trait.NEEDS_LOCKS, needsLocks);
-        return Router.route(plan, traits, execution.forwarder().placesOf(client));
+        return Router.route(plan, traits, execution.owners().placesOf(client));
     }
 
     private void describe(Job job) {
@@ -129,7 +129,7 @@ final class JobRoutes {
         boolean isWide = !Router.haveOneSlot(plan) || reachesEverything(job);
         return switch (route) {
             case Route.AtOwner(long memberId, int keyIndex, int slot, boolean isLed) -> {
-                int copies = memberId == Places.SELF ? 0 : execution.forwarder().copiesOf(client, plan.get(keyIndex));
+                int copies = memberId == Places.SELF ? 0 : execution.owners().copiesOf(client, plan.get(keyIndex));
                 yield new Destination(memberId, slot, isLed, copies, isWide);
             }
             case Route.NoLeader _ ->

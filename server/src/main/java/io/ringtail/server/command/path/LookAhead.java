@@ -1,7 +1,7 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.ClientState;
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestDecoder;

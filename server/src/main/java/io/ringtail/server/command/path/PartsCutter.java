@@ -32,7 +32,7 @@ final class PartsCutter {
     }
 
     Job.State begin(Job job) {
-        if (!job.client().unsettled.isEmpty()) {
+        if (!job.client().pending.isEmpty()) {
             return Job.State.BEHIND;
         }
         Queued queued = job.queued();
@@ -63,9 +63,13 @@ final class PartsCutter {
                 }
                 CollectionType type = TYPES_OF_GROUPS.get(command.group());
                 if (type != null) {
-                    call.execution().checkVersion(type);
+                    call.execution().owners().checkVersion(call.execution().client(), type);
                 }
-                written.begin().addKeys(command, queued.request(i), database).forEach(call.execution()::checkWritable);
+                written.begin()
+                        .addKeys(command, queued.request(i), database)
+                        .forEach(key -> call.execution()
+                                .owners()
+                                .checkWritable(call.execution().client(), key));
             }
             return true;
         } catch (Restart e) {

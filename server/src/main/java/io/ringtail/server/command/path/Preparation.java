@@ -25,7 +25,7 @@ final class Preparation {
 
     /** @param queued the transaction that the command runs; null when it runs none */
     static void prepare(Call call, Command command, @Nullable Queued queued) {
-        call.execution().workAhead();
+        call.execution().ahead().finish();
         try {
             if (queued == null) {
                 prepare(call, command, call.request(), call.database());
@@ -44,7 +44,7 @@ final class Preparation {
 
     private static void prepare(Call call, Command command, Request request, int database) {
         switch (command.fullName()) {
-            case "keys" -> call.execution().keysAhead(database, new GlobPattern(request.bytes(1)));
+            case "keys" -> call.execution().ahead().findKeys(database, new GlobPattern(request.bytes(1)));
             case "dbsize" -> call.data().countKeys(database);
             default -> KeyPositions.forEach(command, request, index -> {
                 if (request.size(index) <= Key.MAX_USER_KEY_SIZE) {
@@ -67,14 +67,14 @@ final class Preparation {
         if (record.showsCollection() && record.hasElementsOutside()) {
             int wanted = elementsWanted(command, request);
             if (wanted > 1 || (wanted == 1 && !record.isSurelyFilled())) {
-                call.execution().gatherAhead(key, record, wanted);
+                call.execution().ahead().gather(key, record, wanted);
             }
             NamedElements named = command.elements();
             if (named != null) {
                 named.forEach(key, request, Key::new, element -> call.data().readRecord(element, call.otherRecord()));
             }
         } else if (command.has(CommandFlag.CHANGES_PART)) {
-            call.execution().copyAhead(key, record, record.wholeValueSize() + request.size(request.count() - 1));
+            call.execution().ahead().copy(key, record, record.wholeValueSize() + request.size(request.count() - 1));
         }
     }
 

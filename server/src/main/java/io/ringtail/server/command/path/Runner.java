@@ -3,6 +3,7 @@ package io.ringtail.server.command.path;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
@@ -237,7 +238,7 @@ final class Runner implements StepRunner {
     }
 
     private void stage(Followers followers) {
-        execution.keepJob();
+        execution.keep(Savepoint.JOB);
         call.startClock();
         long startNanos = call.clockNanos();
         followers.stage();
@@ -283,7 +284,7 @@ final class Runner implements StepRunner {
             error = CommandErrors.isAsInRedis(e) ? context.errorOf(job.command(), e) : null;
         }
         if (isKept || execution.has(Flaw.FAILED_JOB_KEPT)) {
-            execution.keepJob();
+            execution.keep(Savepoint.JOB);
         }
         if (!isKept) {
             drop(reply, mark, published);
@@ -300,7 +301,7 @@ final class Runner implements StepRunner {
     }
 
     private void drop(ReplyWriter reply, int mark, int published) {
-        execution.rollBackJob();
+        execution.rollBack(Savepoint.JOB);
         List<Message> ignored = call.messages().takeFrom(published);
         reply.rollback(mark);
     }

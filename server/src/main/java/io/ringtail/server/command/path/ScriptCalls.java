@@ -1,6 +1,7 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.ScriptFindings;
+import io.ringtail.cluster.fetch.ScriptFindings;
+import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.engine.record.WriteKind;
 import io.ringtail.protocol.ReplyWriter;
@@ -132,10 +133,10 @@ abstract class ScriptCalls implements LoggingHost {
             }
             here.expectKeys(command, called, database);
             call.begin(command, called, out, database).run(command);
-            call.execution().keep();
+            call.execution().keep(Savepoint.COMMAND);
             database = call.database();
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            call.execution().rollBack();
+            call.execution().rollBack(Savepoint.COMMAND);
             List<Message> ignored = call.messages().takeFrom(published);
             out.release();
             if (!CommandErrors.isAsInRedis(e)) {

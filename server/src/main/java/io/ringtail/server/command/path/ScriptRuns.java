@@ -1,6 +1,6 @@
 package io.ringtail.server.command.path;
 
-import io.ringtail.cluster.execution.ScriptFindings;
+import io.ringtail.cluster.fetch.ScriptFindings;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.lua.ScriptException;

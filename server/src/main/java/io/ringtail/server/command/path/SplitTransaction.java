@@ -58,7 +58,7 @@ final class SplitTransaction implements Parts {
     }
 
     static Job.State begin(Job job) {
-        if (!job.client().unsettled.isEmpty()) {
+        if (!job.client().pending.isEmpty()) {
             return Job.State.BEHIND;
         }
         job.runInParts(new SplitTransaction(

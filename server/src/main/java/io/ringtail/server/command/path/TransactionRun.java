@@ -3,9 +3,10 @@ package io.ringtail.server.command.path;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.ringtail.cluster.execution.ClientState;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
@@ -183,7 +184,7 @@ final class TransactionRun {
                 scripts.handle(job, command);
             }
             database = command.name().equals("select") ? call.database() : database;
-            call.execution().keep();
+            call.execution().keep(Savepoint.COMMAND);
         } catch (ScriptAbort e) {
             throw e;
         } catch (Restart e) {
@@ -199,14 +200,14 @@ final class TransactionRun {
                 throw e;
             }
             misses = true;
-            call.execution().rollBack();
+            call.execution().rollBack(Savepoint.COMMAND);
             out.rollback(mark);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // After a miss the next attempt decides. What a worker has committed early cannot be taken back.
             if (!CommandErrors.isAsInRedis(e) && !misses && !call.execution().hasCommitted()) {
                 throw e;
             }
-            call.execution().rollBack();
+            call.execution().rollBack(Savepoint.COMMAND);
             List<Message> ignored = call.messages().takeFrom(published);
             error = context.errorOf(command, e);
             out.rollback(mark);

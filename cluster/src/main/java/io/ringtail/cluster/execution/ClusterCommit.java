@@ -1,0 +1,203 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.fetch.Fetched;
+import io.ringtail.cluster.fetch.FetchedRecord;
+import io.ringtail.cluster.fetch.HeldLocks;
+import io.ringtail.cluster.fetch.Peers;
+import io.ringtail.cluster.fetch.RunContext;
+import io.ringtail.cluster.fetch.SlotOwners;
+import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.quorum.Quorums;
+import io.ringtail.cluster.sloppy.RecordWrites;
+import io.ringtail.cluster.strict.BlindWrites;
+import io.ringtail.cluster.strict.BorrowedLocks;
+import io.ringtail.cluster.strict.EntryCommit;
+import io.ringtail.cluster.view.Commit;
+import io.ringtail.cluster.view.CriticalSection;
+import io.ringtail.cluster.view.FreedPages;
+import io.ringtail.cluster.view.Overlay;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.ValuePatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event loop's commit in a cluster. It checks changes while they are staged, and then chooses one way for all of
+ * them: an entry, a submission, or record by record. Confined to the loop.
+ */
+final class ClusterCommit implements Commit {
+    /** Staged changes between two looks at the memory that their writes will take. */
+    private static final int MANY_WRITES = 1024;
+
+    private static final int UNCOUNTED_BYTES_MAX = 1 << 20;
+
+    private final RunContext context;
+    private final Peers peers;
+    private final Quorums quorums;
+    private final SlotOwners owners;
+    private final BorrowedLocks borrowed;
+    private final EntryCommit entries;
+    private final BlindWrites blind;
+    private final RecordWrites records;
+    private final Record held = new Record();
+
+    ClusterCommit(RunContext context, Peers peers, SlotOwners owners, BorrowedLocks borrowed, EntryCommit entries) {
+        this.context = context;
+        this.peers = peers;
+        this.quorums = peers.quorums();
+        this.owners = owners;
+        this.borrowed = borrowed;
+        this.entries = entries;
+        this.blind = new BlindWrites(context, peers, owners);
+        this.records = new RecordWrites(context, peers);
+    }
+
+    /** Commits the staged changes, or restarts the job. */
+    void commitStaged() {
+        Overlay overlay = context.overlay;
+        if (context.client().placement.isLed()) {
+            entries.commit(overlay);
+        } else if (blind.needLeader(overlay.changes())) {
+            blind.commit(overlay);
+        } else {
+            overlay.commitChanges();
+        }
+    }
+
+    @Override
+    public boolean writeUnstaged(Key key, Record register) {
+        boolean isTaken = blind.takesUnstaged(key, register);
+        if (isTaken) {
+            blind.write(key, register, false);
+        }
+        return isTaken;
+    }
+
+    @Override
+    public void check(@Nullable Key key) {
+        String refusal = context.clock.refusal(context.section.nowMillis());
+        if (refusal != null) {
+            throw new QuorumException(refusal);
+        }
+        if (key != null) {
+            quorums.checkWritable(key, context.client().writeLevel());
+            if (context.client().placement.isLed() && !borrowed.covers(key)) {
+                throw Restart.Reason.FETCH.restart();
+            }
+        }
+    }
+
+    @Override
+    public void checkState(Key key) {
+        HeldLocks locks = context.client().locks;
+        context.overlay.guardRead(key);
+        if (context.client().placement.isLed()) {
+            // Its quorum read has shown all earlier entries, so any node may make the next state.
+            check(key);
+            return;
+        }
+        if (!locks.holds(key.slot())) {
+            throw (locks.hasAny() ? Restart.Reason.PARTS : Restart.Reason.LOCK).restart();
+        }
+        check(key);
+        context.storeCommit.checkStore(context.client().writeKind());
+        if (!peers.isReplicaOf(context.ring(), key)) {
+            throw new QuorumException("NOREPLICAS this node carries the command out and is no replica of one of its"
+                    + " keys, whose siblings are kept or which is a set; nothing was written to that");
+        }
+    }
+
+    @Override
+    public Record heldBeside(Key key) {
+        if (!peers.isReplicaOf(context.ring(), key)) {
+            return held.clear();
+        }
+        // The fetch brings the record into memory, if it asks this node. The loop waits only when that keeps failing.
+        boolean mayWait = context.client().findings().retryCount() >= CriticalSection.REPEATED_MAX;
+        if (!context.reader.tryRead(key, held, ValuePart.ALL, mayWait)) {
+            throw Restart.Reason.LATER.restart();
+        }
+        return held;
+    }
+
+    @Override
+    public boolean mayHoldElements(CollectionType type) {
+        owners.checkVersion(context.client(), type);
+        return peers.versions().hasReached(ProtocolVersion.ELEMENTS);
+    }
+
+    @Override
+    public boolean allAgree(Key key) {
+        Fetched fetched = context.client().fetched;
+        FetchedRecord entry = fetched.add(key);
+        if (entry.agreement() == FetchedRecord.Agreement.UNASKED) {
+            throw fetched.miss(new Fetched.Missing.Comparison(entry));
+        }
+        return entry.agreement() == FetchedRecord.Agreement.ALL;
+    }
+
+    @Override
+    public boolean preparePatch(Key key, Record read, int start, int end) {
+        Fetched fetched = context.client().fetched;
+        FetchedRecord entry = context.client().isLocked() ? fetched.find(key) : null;
+        if (entry == null || !read.hasValue() || start > read.wholeValueSize()) {
+            return false;
+        }
+        if (fetched.copyCount() < CriticalSection.REPEATED_MAX && quorums.copiesFirst(key, read, end)) {
+            throw fetched.miss(new Fetched.Missing.Copy(new Key().setEncoded(key.bytes(), 0, key.size()), end));
+        }
+        return true;
+    }
+
+    /** A led command is committed as one entry. */
+    @Override
+    public boolean isAtomic() {
+        return context.client().placement.isLed();
+    }
+
+    /** What has gone to replicas cannot be taken back, so nothing is committed early: too much is refused. */
+    @Override
+    public boolean hasRoom(int count, long bytes) {
+        if (count % MANY_WRITES == 0) {
+            quorums.checkRoomForWrites(count);
+        }
+        if (count > 1 && bytes > UNCOUNTED_BYTES_MAX && !quorums.memory().hasRoomFor(bytes)) {
+            throw new QuorumException(quorums.memory().refusal(bytes));
+        }
+        return true;
+    }
+
+    @Override
+    public void withPages(Runnable writes) {
+        records.withPages(writes);
+    }
+
+    @Override
+    public void bury(FreedPages pages) {
+        records.bury(pages);
+    }
+
+    @Override
+    public void write(Key key, Record record, boolean isWhole) {
+        records.write(key, record, isWhole);
+    }
+
+    @Override
+    public void patch(Key key, ValuePatch patch) {
+        records.patch(key, patch);
+    }
+
+    @Override
+    public void clear(int database, long hlc) {
+        records.clear(database, hlc);
+    }
+
+    @Override
+    public long endTurn() {
+        return context.storeCommit.endTurn();
+    }
+}

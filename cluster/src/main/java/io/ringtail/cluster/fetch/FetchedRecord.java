@@ -1,0 +1,99 @@
+package io.ringtail.cluster.fetch;
+
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The record of one key in {@link Fetched}. Reused for key after key. Confined to the client's loop. */
+public final class FetchedRecord {
+    private static final int KEPT_VALUE_BYTES = 4096;
+
+    /** Whether all replicas hold what this node holds. */
+    public enum Agreement {
+        UNASKED,
+        ALL,
+        NOT_ALL
+    }
+
+    public final Key key = new Key();
+
+    private Record record = new Record();
+    private boolean isAwaited;
+    private @Nullable String failure;
+    private Agreement agreement = Agreement.UNASKED;
+    private boolean hasChanged;
+
+    static boolean isSame(Key a, Key b) {
+        return a.token() == b.token() && Arrays.equals(a.bytes(), 0, a.size(), b.bytes(), 0, b.size());
+    }
+
+    /** Buffers are comparable, so keys whose hash codes collide cost a map no more than a tree. */
+    static ByteBuffer name(Key key) {
+        return ByteBuffer.wrap(key.bytes(), 0, key.size());
+    }
+
+    void await(Key wanted) {
+        key.setEncoded(wanted.bytes(), 0, wanted.size());
+        isAwaited = true;
+        failure = null;
+        agreement = Agreement.UNASKED;
+        hasChanged = false;
+    }
+
+    /** @param error the error reply; null when the record has been read */
+    void answered(@Nullable String error) {
+        isAwaited = false;
+        failure = error;
+    }
+
+    void compared(boolean allAgree) {
+        agreement = allAgree ? Agreement.ALL : Agreement.NOT_ALL;
+    }
+
+    void readAgain(boolean isDifferent) {
+        hasChanged = isDifferent;
+    }
+
+    void dropLargeValue() {
+        if (record.size() > KEPT_VALUE_BYTES) {
+            record = new Record();
+        }
+    }
+
+    /** A large value may have been left where it is: the record is a part then. */
+    public Record record() {
+        return record;
+    }
+
+    public void keep(Record current) {
+        record = current;
+    }
+
+    /** Whether the record has not been asked for yet, or has not come. */
+    public boolean isAwaited() {
+        return isAwaited;
+    }
+
+    public boolean hasRecord() {
+        return !isAwaited && failure == null;
+    }
+
+    /** Throws if the read has failed. */
+    public void checkRead() {
+        if (failure != null) {
+            throw new QuorumException(failure);
+        }
+    }
+
+    public Agreement agreement() {
+        return agreement;
+    }
+
+    /** Whether a second read has found another version. */
+    public boolean hasChanged() {
+        return hasChanged;
+    }
+}

@@ -1,0 +1,61 @@
+package io.ringtail.cluster.fetch;
+
+import io.ringtail.cluster.leader.Draft;
+import io.ringtail.cluster.leader.Shard;
+import io.ringtail.engine.record.Key;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The locks that one placement of a job has borrowed, from any number of members. Confined to the job's loop. */
+public final class LockGrants {
+    /** Keys that the last run has come upon without their locks. */
+    public final List<Key> toTry = new ArrayList<>();
+
+    /** One for each question to a lender, answered or not. */
+    public final List<LockGrant> asked = new ArrayList<>();
+
+    final BitSet slots = new BitSet();
+    final Set<LockGrant.Request> granted = new HashSet<>();
+
+    private final Map<Shard, Long> terms = new LinkedHashMap<>();
+    private int awaited;
+
+    public void await() {
+        awaited++;
+    }
+
+    /** Counts an answer, and returns whether it was the last. */
+    public boolean answered() {
+        return --awaited == 0;
+    }
+
+    public void add(List<LockGrant.Request> requests, LockGrant grant) {
+        for (int i = 0; i < requests.size(); i++) {
+            LockGrant.Request request = requests.get(i);
+            slots.set(request.slot());
+            granted.add(request);
+            if (request.shard() != null) {
+                terms.merge(request.shard(), grant.term(i), Math::min);
+            }
+        }
+    }
+
+    /** Whether a term has ended in which a lock was granted. */
+    public boolean isOver() {
+        return terms.entrySet().stream().anyMatch(each -> each.getKey().isOver(each.getValue()));
+    }
+
+    public void fence(Draft entry) {
+        terms.forEach(entry::fence);
+    }
+
+    /** See {@link LockGrant#end}. */
+    public void end(boolean isSettled) {
+        asked.forEach(grant -> grant.end(isSettled));
+    }
+}

@@ -1,0 +1,61 @@
+package io.ringtail.cluster.fetch;
+
+import io.ringtail.cluster.leader.Leaders;
+import io.ringtail.cluster.message.VersionGate;
+import io.ringtail.cluster.quorum.Quorums;
+import io.ringtail.cluster.quorum.Reachability;
+import io.ringtail.cluster.ring.ReplicaSet;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.ring.RingView;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.transport.Loop;
+import io.ringtail.engine.record.Key;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One event loop's way to the other nodes, as far as commands need it. Immutable; {@code quorums} and
+ * {@code requests} are confined to {@code loop}.
+ *
+ * @param refusal why this node serves no data, as an error reply; null when it does
+ */
+public record Peers(
+        long selfId,
+        Loop loop,
+        Quorums quorums,
+        RingView ringView,
+        Reachability reachability,
+        Leaders leaders,
+        PeerRequests requests,
+        Supplier<@Nullable String> refusal,
+        VersionGate versions) {
+
+    /** Whether writes of a key at a level go through its leader. */
+    public boolean isLed(Key key, @Nullable ConsistencyLevel level) {
+        return leaders.node.isActive() && leaders.node.shards().isStrict(key, level, true);
+    }
+
+    public boolean isReplicaOf(Ring ring, Key key) {
+        return anyReplica(ring, key, id -> id == selfId);
+    }
+
+    /** How many of so many copies are on nodes beyond the first. */
+    public int others(int copies) {
+        return Math.clamp(copies - 1L, 0, ringView.ring().topology().members().size() - 1);
+    }
+
+    /** Whether the id of some replica of a key is as wanted. */
+    boolean anyReplica(Ring ring, Key key, LongPredicate wanted) {
+        Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
+        ReplicaSet replicas = ring.replicas(keyspace, key.token());
+        for (int i = 0; i < replicas.count(); i++) {
+            if (wanted.test(
+                    ring.topology().members().get(replicas.preference()[i]).id())) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

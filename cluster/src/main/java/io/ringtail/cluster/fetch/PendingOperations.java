@@ -1,0 +1,246 @@
+package io.ringtail.cluster.fetch;
+
+import io.ringtail.cluster.quorum.ReadGroup;
+import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.engine.record.Key;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes of one client that replicas have yet to accept, and its reads that they have yet to confirm. A later
+ * command of the client must not overtake them. Confined to the client's loop.
+ */
+public final class PendingOperations {
+    /** Reads that a command looks through for one of its key. */
+    private static final int MAX_LOOKED_THROUGH = 1024;
+
+    /** The writes of this turn. */
+    private @Nullable WriteGroup group;
+
+    private @Nullable WriteGroup barrier;
+    /** False while the groups hold nothing but messages that have left this loop. */
+    private boolean mayHaveChanges;
+
+    private boolean awaitsAll;
+    /** Those of earlier turns, oldest first; as many as the connection may hold replies. */
+    private final ArrayDeque<WriteGroup> earlier = new ArrayDeque<>(0);
+    /** Slots of writes that may yet get a later version, or that no store shows yet. */
+    private final FewTokens blind = new FewTokens();
+    /** Keys of writes under way that this node does not show. */
+    private final FewTokens unheld = new FewTokens();
+    /** The reads of this turn that were answered from this node's data. */
+    private @Nullable ReadGroup reads;
+    /** Those of earlier turns, oldest first. */
+    private final ArrayDeque<ReadGroup> shown = new ArrayDeque<>(0);
+
+    /** Has the writes of this turn join a group. */
+    public void writeInto(WriteGroup writes) {
+        group = writes;
+    }
+
+    /** Null when this turn has no writes. */
+    @Nullable
+    WriteGroup writesInTurn() {
+        return group;
+    }
+
+    void noteChanges() {
+        mayHaveChanges = true;
+    }
+
+    /** Later jobs wait for these writes: a clearing, a blind write in steps, or messages that keep locks. */
+    public void raiseBarrier(WriteGroup writes) {
+        barrier = writes;
+    }
+
+    /** Whether such a write may yet be repeated with a later time, which would void what the client writes now. */
+    public boolean hasBarrier() {
+        awaitsAll = awaitsAll && hasWrites();
+        return awaitsAll || (barrier != null && !barrier.isDone());
+    }
+
+    /** Whether a message that leaves this loop now comes after all that the client has written and published. */
+    public boolean mayPublish() {
+        mayHaveChanges = mayHaveChanges && hasWrites();
+        return !mayHaveChanges;
+    }
+
+    /** Has the next write wait for all earlier ones. */
+    void awaitAll() {
+        awaitsAll = hasWrites();
+    }
+
+    public boolean hasWritesOfEarlierTurns() {
+        dropSettled();
+        return !earlier.isEmpty();
+    }
+
+    public boolean isEmpty() {
+        return !hasWrites() && !hasReads();
+    }
+
+    /**
+     * Notes a write that begins.
+     *
+     * @param isHeld whether this node shows it: it is a replica of the key, and holds nothing later, above which the
+     * write is to be put
+     */
+    public void wrote(Key key, boolean isLocked, boolean isHeld) {
+        forgetSettledKeys();
+        if (!isLocked) {
+            blind.add(key.slot());
+        }
+        if (!isHeld) {
+            unheld.add(key.token());
+        }
+    }
+
+    /** Takes the group of writes that the turn's replies have to wait for; null when there are none under way. */
+    public @Nullable WriteGroup takeGroup() {
+        WriteGroup taken = group;
+        group = null;
+        dropSettled();
+        if (taken != null && !taken.isDone()) {
+            earlier.add(taken);
+        }
+        return taken == null || (taken.isDone() && taken.failures().isEmpty()) ? null : taken;
+    }
+
+    /**
+     * Whether writes of this client are under way that have not ended: what another node is to carry out must not get
+     * ahead of them, or replicas would see its writes first and these would be made to win over them.
+     */
+    public boolean hasWrites() {
+        dropSettled();
+        WriteGroup current = group;
+        return !earlier.isEmpty() || (current != null && !current.isDone());
+    }
+
+    /**
+     * Whether a write to the key is under way which may have to be made later than what is there: whoever reads the key
+     * now may miss it.
+     */
+    public boolean hasWrite(Key key) {
+        forgetSettledKeys();
+        return !blind.isEmpty() && blind.mayHave(key.slot());
+    }
+
+    /** Whether what this node holds of a key may lack what the client has written to it. */
+    public boolean mayLackWrite(Key key) {
+        if (unheld.isEmpty()) {
+            return false;
+        }
+        forgetSettledKeys();
+        return unheld.mayHave(key.token());
+    }
+
+    private void forgetSettledKeys() {
+        if (!(blind.isEmpty() && unheld.isEmpty()) && !hasWrites()) {
+            blind.clear();
+            unheld.clear();
+        }
+    }
+
+    private void dropSettled() {
+        WriteGroup oldest;
+        while ((oldest = earlier.peek()) != null && oldest.isDone()) {
+            earlier.remove();
+        }
+    }
+
+    public ReadGroup reads() {
+        ReadGroup known = reads;
+        if (known == null) {
+            known = new ReadGroup();
+            reads = known;
+        }
+        return known;
+    }
+
+    /** How many reads of this turn have been answered with what this node holds. */
+    public int shownInTurn() {
+        ReadGroup known = reads;
+        return known == null ? 0 : known.count();
+    }
+
+    /** Takes the group of reads that the turn's replies have to wait for; null when there are none under way. */
+    public @Nullable ReadGroup takeReads() {
+        ReadGroup taken = reads;
+        if (taken == null) {
+            return null;
+        }
+        reads = null;
+        dropSettledReads();
+        if (taken.isCancelled()) {
+            return null;
+        }
+        shown.add(taken);
+        return taken;
+    }
+
+    /** Whether replies to reads of this client may yet have to be made anew. */
+    public boolean hasReads() {
+        dropSettledReads();
+        ReadGroup current = reads;
+        return !shown.isEmpty() || (current != null && !current.isCancelled());
+    }
+
+    private void dropSettledReads() {
+        ReadGroup oldest;
+        while ((oldest = shown.peek()) != null && oldest.isSettled()) {
+            shown.remove();
+        }
+    }
+
+    /**
+     * The command was taken back after it had read some of its keys: reads of this turn from number {@code first} on
+     * are not told of.
+     */
+    public void unshow(int first) {
+        ReadGroup current = reads;
+        if (current != null) {
+            current.cancel(first);
+        }
+    }
+
+    /**
+     * Has what the client reads of the keys that {@code group} is about to read again read again too, wherever it has
+     * not been told of it yet.
+     */
+    public void repeats(ReadGroup group) {
+        boolean isLater = false;
+        for (ReadGroup each : shown) {
+            isLater |= each == group;
+            if (isLater) {
+                each.doubtAlso(group);
+            }
+        }
+        ReadGroup current = reads;
+        if (current != null) {
+            current.doubtAlso(group);
+        }
+    }
+
+    /**
+     * Whether such a read is of this key, or of one with its token; it may be, when there are too many to look through.
+     */
+    public boolean hasRead(Key key) {
+        ReadGroup current = reads;
+        int looked = 0;
+        if (current != null) {
+            looked = current.count();
+            if (looked > MAX_LOOKED_THROUGH || current.has(key.token())) {
+                return true;
+            }
+        }
+        dropSettledReads();
+        // A confirmed group behind an unsettled one may still be repeated with it.
+        for (ReadGroup group : shown) {
+            looked += group.count();
+            if (looked > MAX_LOOKED_THROUGH || group.has(key.token())) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

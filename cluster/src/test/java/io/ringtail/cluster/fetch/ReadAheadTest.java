@@ -1,0 +1,50 @@
+package io.ringtail.cluster.fetch;
+
+import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
+import static io.ringtail.cluster.quorum.QuorumWorld.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.cluster.quorum.QuorumWorld;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import org.junit.jupiter.api.Test;
+
+/** What was read for a pipeline serves the commands it was read for, and shows what they have changed. */
+class ReadAheadTest {
+    private final ClientState client = new ClientState();
+
+    @Test
+    void commandsThatCameLaterReadAnew() {
+        client.fetched.add(key("a"));
+        client.fetched.keepFor(2);
+        client.nextCommand();
+        client.nextCommand();
+        assertThat(client.hasFetched()).isTrue();
+        client.nextCommand();
+        assertThat(client.hasFetched()).isFalse();
+    }
+
+    @Test
+    void aDatabaseThatIsClearedIsEmptyForTheCommandsBehind() {
+        try (QuorumWorld world = new QuorumWorld(3)) {
+            QuorumWorld.Node node = world.node(1);
+            Key[] keys = {key("a")};
+            for (QuorumWorld.Node each : world.nodes) {
+                each.put(keys[0], hlc(-1000), "v");
+            }
+            assertThat(node.execution.begin(client)).isTrue();
+            assertThat(node.execution.fetcher().fetch(client, keys, 1, -1, () -> {}))
+                    .isFalse();
+            world.pass(10);
+            Record found = new Record();
+            assertThat(node.execution.view().read(keys[0], found)).isTrue();
+            node.beginTurn();
+            node.execution.enter();
+            node.execution.view().clearDatabase(0);
+            node.execution.commit();
+            node.execution.exit();
+            assertThat(node.execution.view().read(keys[0], found)).isFalse();
+            world.pass(10);
+        }
+    }
+}
