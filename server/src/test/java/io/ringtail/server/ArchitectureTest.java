@@ -44,6 +44,11 @@ class ArchitectureTest {
                     ROOMS.stream(), Stream.of("cluster.fetch", "cluster.strict", "cluster.sloppy", "cluster.execution"))
             .toList();
 
+    /** The packages that a job passes through. */
+    private static final String[] PATH = {
+        "io.ringtail.server.job..", "io.ringtail.server.conversation", "io.ringtail.server.waiting"
+    };
+
     private static final String ROOT = "io.ringtail";
 
     private static final JavaClasses CODE = new ClassFileImporter()
@@ -184,13 +189,63 @@ class ArchitectureTest {
                             "cluster.execution", "cluster.scan", "cluster.view", "cluster.ring", "server.command",
                             "server.command.dump", "server.session", "cluster.fetch")),
             Map.entry(
-                    "server.command.path",
-                    List.of("server.collection", "server.waiting", "protocol", "protocol.client", "engine.record",
-                            "cluster.execution", "cluster.scan", "cluster.view", "cluster.memory", "cluster.message",
-                            "cluster.quorum", "cluster.topology", "server.command", "server.command.service",
-                            "server.config", "lua", "server.messaging", "server.metrics", "server.script",
-                            "server.security", "server.session", "server.job", "cluster.route", "cluster.flaw",
-                            "cluster.node", "cluster.ring", "cluster.fetch", "cluster.strict")),
+                    "server.job",
+                    List.of("cluster.execution", "cluster.fetch", "cluster.route", "engine.record", "protocol",
+                            "server.command", "server.session")),
+            Map.entry(
+                    "server.job.run",
+                    List.of("cluster.execution", "cluster.memory", "cluster.quorum", "cluster.view", "engine.record",
+                            "protocol", "server.command", "server.command.service", "server.config", "server.job",
+                            "server.messaging", "server.metrics", "server.session")),
+            Map.entry(
+                    "server.job.script",
+                    List.of("cluster.execution", "cluster.fetch", "cluster.view", "engine.record", "lua", "protocol",
+                            "server.command", "server.command.service", "server.job", "server.job.run",
+                            "server.messaging", "server.metrics", "server.script", "server.security",
+                            "server.session")),
+            Map.entry(
+                    "server.job.parts",
+                    List.of("cluster.execution", "cluster.node", "cluster.quorum", "cluster.ring", "cluster.view",
+                            "engine.record", "protocol", "server.command", "server.command.service", "server.job",
+                            "server.job.run", "server.security", "server.session")),
+            Map.entry(
+                    "server.job.transaction",
+                    List.of("cluster.execution", "cluster.fetch", "cluster.memory", "cluster.quorum", "cluster.view",
+                            "protocol", "server.command", "server.command.service", "server.job", "server.job.parts",
+                            "server.job.run", "server.job.script", "server.session")),
+            Map.entry(
+                    "server.job.dispatch",
+                    List.of("cluster.execution", "cluster.fetch", "cluster.flaw", "cluster.quorum", "cluster.route",
+                            "cluster.view", "engine.record", "protocol", "server.command", "server.command.service",
+                            "server.job", "server.job.parts", "server.job.run", "server.job.script",
+                            "server.job.transaction", "server.messaging", "server.metrics", "server.script",
+                            "server.security", "server.session", "server.waiting")),
+            Map.entry(
+                    "server.job.pipeline",
+                    List.of("cluster.execution", "cluster.fetch", "cluster.memory", "cluster.message", "cluster.quorum",
+                            "cluster.route", "cluster.topology", "protocol", "server.command", "server.job",
+                            "server.metrics", "server.session")),
+            Map.entry(
+                    "server.job.queue",
+                    List.of("cluster.execution", "cluster.fetch", "cluster.flaw", "cluster.leader", "cluster.message",
+                            "cluster.node", "cluster.quorum", "cluster.replica", "cluster.topology",
+                            "cluster.transport", "cluster.view", "engine.record", "protocol", "server.command",
+                            "server.command.service", "server.job", "server.job.dispatch", "server.job.pipeline",
+                            "server.job.run", "server.security", "server.session", "server.waiting")),
+            Map.entry(
+                    "server.job.wiring",
+                    List.of("cluster.execution", "cluster.fetch", "cluster.memory", "cluster.node", "cluster.route",
+                            "cluster.view", "engine.record", "protocol", "protocol.client", "server.command",
+                            "server.command.service", "server.job", "server.job.dispatch", "server.job.pipeline",
+                            "server.job.queue", "server.job.run", "server.loop", "server.messaging", "server.metrics",
+                            "server.security", "server.session", "server.waiting")),
+            Map.entry(
+                    "server.conversation",
+                    List.of("cluster.execution", "cluster.memory", "cluster.node", "cluster.transport", "cluster.view",
+                            "engine.record", "protocol", "server.command.service", "server.config", "server.job",
+                            "server.job.dispatch", "server.job.pipeline", "server.job.run", "server.job.wiring",
+                            "server.loop", "server.messaging", "server.metrics", "server.script", "server.security",
+                            "server.session", "server.waiting")),
             Map.entry("cluster.route", List.of("engine.record")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
@@ -202,7 +257,7 @@ class ArchitectureTest {
                     List.of("protocol", "protocol.client", "cluster.execution", "cluster.memory", "cluster.quorum",
                             "cluster.transport", "server.config", "server.loop", "server.metrics", "server.session",
                             "server.command.service", "server.conversation", "server.command", "server.security",
-                            "server.pipeline", "server.tls", "cluster.fetch")));
+                            "server.job.wiring", "server.tls", "cluster.fetch")));
 
     /** What {@code docs/architecture.md} draws: a module knows those its arrows lead to. */
     private static final Map<String, Set<String>> MODULES = Map.of(
@@ -265,20 +320,41 @@ class ArchitectureTest {
 
     @Test
     void theClassesThatRunJobsDependOnEachOtherInOneDirectionOnly() {
-        SliceAssignment byFile = new SliceAssignment() {
+        String[] rooms = ROOMS.stream().map(room -> ROOT + "." + room).toArray(String[]::new);
+        slices().assignedFrom(byFile(resideInAnyPackage(rooms))).should().beFreeOfCycles().check(CODE);
+    }
+
+    @Test
+    void theClassesOfThePathDependOnEachOtherInOneDirectionOnly() {
+        slices().assignedFrom(byFile(resideInAnyPackage(PATH))).should().beFreeOfCycles().check(CODE);
+    }
+
+    @Test
+    void noClassOfThePathSetsTheFieldsOfAnother() {
+        noClasses()
+                .that().resideInAnyPackage(PATH)
+                .should().setFieldWhere(describe(
+                        "it belongs to another file",
+                        access -> !fileOf(access.getOriginOwner()).equals(fileOf(access.getTargetOwner()))))
+                .check(CODE);
+    }
+
+    private static String fileOf(JavaClass type) {
+        return type.getName().replaceFirst("\\$.*", "");
+    }
+
+    private static SliceAssignment byFile(DescribedPredicate<JavaClass> isChecked) {
+        return new SliceAssignment() {
             @Override
             public SliceIdentifier getIdentifierOf(JavaClass type) {
-                return ACYCLIC.stream().anyMatch(room -> type.getPackageName().equals(ROOT + "." + room))
-                        ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
-                        : SliceIdentifier.ignore();
+                return isChecked.test(type) ? SliceIdentifier.of(fileOf(type)) : SliceIdentifier.ignore();
             }
 
             @Override
             public String getDescription() {
-                return "the files of " + ACYCLIC;
+                return "the files that " + isChecked.getDescription();
             }
         };
-        slices().assignedFrom(byFile).should().beFreeOfCycles().check(CODE);
     }
 
     @Test
@@ -307,7 +383,8 @@ class ArchitectureTest {
     @Test
     void conversationsAndCommandsKnowNoSockets() {
         noClasses()
-                .that().resideInAnyPackage(ROOT + ".server.conversation..", ROOT + ".server.command..")
+                .that().resideInAnyPackage(
+                        ROOT + ".server.conversation..", ROOT + ".server.command..", ROOT + ".server.job..")
                 .should().dependOnClassesThat().haveNameMatching("io\\.netty\\.channel\\..*Channel.*")
                 .check(CODE);
     }

@@ -3,7 +3,7 @@ package io.ringtail.server.cache;
 import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import io.ringtail.server.pipeline.OwnCommands;
+import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.loop.TroubleLog;
 import io.ringtail.server.session.Parts;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import io.netty.channel.EventLoop;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.RequestPreview;
-import io.ringtail.server.command.path.SharedSection;
+import io.ringtail.server.job.run.SharedSection;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 

@@ -1,7 +1,7 @@
 package io.ringtail.server.conversation;
 
+import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.loop.RateLimitedLog;
-import io.ringtail.server.pipeline.Pipeline;
 import io.ringtail.server.session.Session;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,6 @@
 package io.ringtail.server.conversation;
 
-import io.ringtail.server.pipeline.Pipeline;
+import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.session.Connection;
 import io.ringtail.server.session.Session;
 import java.util.Objects;

@@ -3,15 +3,15 @@ package io.ringtail.server.conversation;
 import io.netty.channel.EventLoop;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryShare;
-import io.ringtail.server.command.path.Dispatcher;
 import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.dispatch.Dispatcher;
+import io.ringtail.server.job.wiring.ClientMemory;
+import io.ringtail.server.job.wiring.OwnCommands;
+import io.ringtail.server.job.wiring.Pipelines;
+import io.ringtail.server.job.wiring.WorkerPool;
 import io.ringtail.server.loop.BusyPoll;
 import io.ringtail.server.loop.SharedReceiveBuffer;
-import io.ringtail.server.pipeline.ClientMemory;
-import io.ringtail.server.pipeline.OwnCommands;
-import io.ringtail.server.pipeline.Pipelines;
-import io.ringtail.server.pipeline.WorkerPool;
 import io.ringtail.server.waiting.Usher;
 
 /** Makes what the connections of one event loop share. It only wires. Confined to the loop, except {@link #durable}. */

@@ -2,11 +2,11 @@ package io.ringtail.server.conversation;
 
 import io.netty.channel.EventLoop;
 import io.ringtail.cluster.memory.MemoryShare;
-import io.ringtail.server.command.path.Dispatcher;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.dispatch.Dispatcher;
+import io.ringtail.server.job.wiring.ClientMemory;
+import io.ringtail.server.job.wiring.Pipelines;
 import io.ringtail.server.messaging.PostOffice;
-import io.ringtail.server.pipeline.ClientMemory;
-import io.ringtail.server.pipeline.Pipelines;
 import io.ringtail.server.waiting.Usher;
 
 /**

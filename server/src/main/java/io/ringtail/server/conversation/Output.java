@@ -2,8 +2,8 @@ package io.ringtail.server.conversation;
 
 import io.netty.buffer.ByteBuf;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.pipeline.HeldTurn;
-import io.ringtail.server.pipeline.Pipeline;
+import io.ringtail.server.job.pipeline.HeldTurn;
+import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
 import org.jspecify.annotations.Nullable;

@@ -3,10 +3,10 @@ package io.ringtail.server.net;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.ringtail.server.command.service.Services;
-import io.ringtail.server.pipeline.ClientMemory;
 import io.ringtail.server.conversation.EventLoopContext;
 import io.ringtail.server.conversation.Limits;
-import io.ringtail.server.pipeline.WorkerPool;
+import io.ringtail.server.job.wiring.ClientMemory;
+import io.ringtail.server.job.wiring.WorkerPool;
 import io.ringtail.server.session.Session;
 import java.util.concurrent.ThreadPoolExecutor;
 

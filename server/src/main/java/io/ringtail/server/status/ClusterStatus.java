@@ -24,7 +24,7 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
-import io.ringtail.server.pipeline.OwnCommands;
+import io.ringtail.server.job.wiring.OwnCommands;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

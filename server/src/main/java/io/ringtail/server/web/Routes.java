@@ -7,7 +7,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.command.service.Services;
-import io.ringtail.server.pipeline.OwnCommands;
+import io.ringtail.server.job.wiring.OwnCommands;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -14,7 +14,7 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
-import io.ringtail.server.pipeline.OwnCommands;
+import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.loop.Sockets;
 import java.io.IOException;
 import java.net.InetSocketAddress;

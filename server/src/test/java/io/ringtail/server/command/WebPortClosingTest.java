@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringtail.server.clients.LocalCluster;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
-import io.ringtail.server.pipeline.OwnCommands;
+import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.session.Topic;
 import io.ringtail.server.web.WebServer;
 import java.io.IOException;

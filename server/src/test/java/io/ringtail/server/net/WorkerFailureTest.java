@@ -8,7 +8,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.ringtail.server.Server;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.config.Configuration;
-import io.ringtail.server.pipeline.WorkerPool;
+import io.ringtail.server.job.wiring.WorkerPool;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;

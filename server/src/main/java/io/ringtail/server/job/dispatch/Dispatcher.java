@@ -1,0 +1,343 @@
+package io.ringtail.server.job.dispatch;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobPlacement;
+import io.ringtail.cluster.fetch.Need;
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.WriteKind;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.Taking;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.BusySlots;
+import io.ringtail.server.job.Desk;
+import io.ringtail.server.job.Destination;
+import io.ringtail.server.job.Footprint;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Job.State;
+import io.ringtail.server.job.Origin;
+import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.parts.Trace;
+import io.ringtail.server.job.run.Databases;
+import io.ringtail.server.job.run.ErrorReplies;
+import io.ringtail.server.job.run.MonitorFeed;
+import io.ringtail.server.job.run.Plan;
+import io.ringtail.server.job.run.RunContext;
+import io.ringtail.server.job.run.SharedSection;
+import io.ringtail.server.job.run.Statistics;
+import io.ringtail.server.job.run.TrackedReads;
+import io.ringtail.server.job.run.WriteKinds;
+import io.ringtail.server.job.transaction.SplitTransaction;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Tracker;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entrance of the path that every job takes: {@link CommandChecks} admit it, the {@link JobDriver} finds its place,
+ * and the {@link Runner} runs it.
+ *
+ * <p>One for each thread that runs jobs, an event loop or a worker; confined to it. On a node alone it allocates
+ * nothing for a command that goes well.
+ */
+public final class Dispatcher implements Desk {
+    private final Services services;
+    private final Execution execution;
+    private final RunContext context;
+    private final Call call;
+    private final Runner runner;
+    private final WriteKinds kinds;
+    private final CommandChecks checks;
+    private final BusySlots busySlots = new BusySlots();
+    private final JobRoutes routes;
+    private final JobDriver driver;
+    private final LookAhead ahead;
+    private long startNanos;
+
+    /** @param execution this thread's, which the caller closes */
+    public Dispatcher(Services services, Execution execution) {
+        this.services = services;
+        this.execution = execution;
+        context = new RunContext(services, execution);
+        call = context.call();
+        runner = new Runner(context);
+        kinds = new WriteKinds(services.table());
+        checks = new CommandChecks(runner, kinds);
+        routes = new JobRoutes(call, services.messaging(), busySlots);
+        driver = new JobDriver(runner, routes);
+        ahead = new LookAhead(services.table(), call);
+    }
+
+    public Statistics statistics() {
+        return runner.statistics;
+    }
+
+    public SharedSection section() {
+        return runner.section;
+    }
+
+    public LookAhead ahead() {
+        return ahead;
+    }
+
+    public BusySlots busySlots() {
+        return busySlots;
+    }
+
+    // ---- in a pipeline
+
+    @Override
+    public State admit(Job job, ReplyWriter reply) {
+        return checks.admit(job, reply);
+    }
+
+    @Override
+    public Footprint footprint(Job job) {
+        return routes.footprint(job, mayWait(job));
+    }
+
+    @Override
+    public State run(Job job, ReplyWriter reply) {
+        Command command = job.command();
+        if (job.parts() instanceof SplitTransaction split) {
+            return split.finish(context, runner, job, reply);
+        }
+        if (command.has(CommandFlag.PUBLISHES)) {
+            if (!job.client().pending.mayPublish()) {
+                return State.BEHIND;
+            }
+            if (services.pause().holds(true)
+                    || services.messaging().isCongested(job.host().loopIndex())) {
+                return State.POSTPONED;
+            }
+        }
+        if (command.has(CommandFlag.TRACES)) {
+            return trace(job, reply);
+        }
+        if (command.has(CommandFlag.WORKER) && !execution.mayBlock()) {
+            // No store shows a write before its leader has committed it.
+            return job.client().pending.hasWrites() ? State.BEHIND : State.FOR_WORKER;
+        }
+        return execution.isDistributed() ? runInCluster(job, reply) : runAlone(job, reply);
+    }
+
+    private State runAlone(Job job, ReplyWriter reply) {
+        announce(job);
+        State state = mayWait(job) ? runOrWait(job, reply) : driver.runHere(job, job.origin(), reply);
+        if (execution.hasOpenTree() && mayBeAwaited(job)) {
+            // As in Redis, waiting clients are served before the next command.
+            runner.section.leave();
+        }
+        return state;
+    }
+
+    private boolean mayBeAwaited(Job job) {
+        return !services.waiting().isEmpty()
+                && (!Plan.hasOneKey(job.command()) || services.waiting().hasLines(firstSlot(job)));
+    }
+
+    private static int firstSlot(Job job) {
+        Request request = job.request();
+        return HashSlot.of(request.array(), request.offset(1), request.size(1));
+    }
+
+    private State runInCluster(Job job, ReplyWriter reply) {
+        if (!job.isAnnounced() && isReadOfBusySlot(job) && driver.queueAt(job, firstSlot(job), true)) {
+            announce(job);
+            return State.FOR_OWNER;
+        }
+        announce(job);
+        if (SplitTransaction.isNeeded(job)) {
+            return SplitTransaction.begin(job);
+        }
+        if (mayWait(job)) {
+            return job.client().pending.isEmpty() ? State.BLOCKED_UNTRIED : State.BEHIND;
+        }
+        return execution.mayBlock() ? driver.runHere(job, job.origin(), reply) : driver.run(job, reply, Followers.NONE);
+    }
+
+    private boolean isReadOfBusySlot(Job job) {
+        return !busySlots.isEmpty()
+                && job.isRead()
+                && JobRoutes.isBriefRead(job.command())
+                && routes.isBusy(firstSlot(job));
+    }
+
+    /** Only what a client has sent itself waits for elements. */
+    private static boolean mayWait(Job job) {
+        if (!job.command().has(CommandFlag.BLOCKING) || job.session() == null) {
+            return false;
+        }
+        Taking taking = job.command().taking();
+        return taking != null && taking.timeoutMillis(job.request()) != Taking.NO_WAIT;
+    }
+
+    private State runOrWait(Job job, ReplyWriter reply) {
+        int mark = reply.mark();
+        long beginNanos = call.clockNanos();
+        State state = driver.runHere(job, Origin.TRY, reply);
+        if (state == State.ANSWERED && Taking.isNothing(reply.mark() - mark)) {
+            reply.rollback(mark);
+            return State.BLOCKED;
+        }
+        if (state == State.ANSWERED) {
+            runner.statistics.logIfSlow(job.caller(), job.request(), call.clockNanos() - beginNanos);
+        }
+        return state == State.FOR_WORKER ? State.BLOCKED_UNTRIED : state;
+    }
+
+    /** Has the command that the arguments are run in place of the job. */
+    private State trace(Job job, ReplyWriter reply) {
+        byte[][] arguments = new byte[job.request().count() - 1][];
+        for (int i = 0; i < arguments.length; i++) {
+            arguments[i] = job.request().bytes(i + 1);
+        }
+        Request traced = Request.of(arguments);
+        String refusal = Trace.refusal(services, job.session(), traced);
+        if (refusal != null) {
+            return checks.reject(job, job.command(), reply, refusal);
+        }
+        if (!job.client().pending.isEmpty()) {
+            return State.BEHIND;
+        }
+        announce(job);
+        job.runInParts(new Trace(services, job.caller(), traced));
+        return State.IN_PARTS;
+    }
+
+    @Override
+    public boolean queueAt(Job job, int slot) {
+        if (!execution.isDistributed() || !driver.queueAt(job, slot, false)) {
+            return false;
+        }
+        announce(job);
+        return true;
+    }
+
+    /** Once for a job, however often it runs until it is answered. */
+    private void announce(Job job) {
+        Session session = job.session();
+        if (job.isAnnounced() || session == null) {
+            return;
+        }
+        job.announced();
+        session.began(job.command().fullName());
+        Tracker tracker = session.tracker();
+        if (tracker != null) {
+            // A key has to be remembered after its last change, and before it is read.
+            runner.section.leave();
+            TrackedReads.begin(services, tracker, job, execution.isDistributed());
+        }
+        if (job.queued() == null) {
+            MonitorFeed.send(services, session, job.request());
+        }
+    }
+
+    /** Later jobs depend on the database that a transaction selects, and monitors see it only when it has run. */
+    @Override
+    public boolean holdsUpPipeline(Job job) {
+        Queued queued = job.queued();
+        return queued != null && (services.sessions().isMonitored() || queued.selects());
+    }
+
+    @Override
+    public @Nullable Destination route(Job job, ClientState client) {
+        try {
+            return execution.begin(client)
+                    ? routes.destination(job, client, routes.routeToQueue(job, client, false))
+                    : null;
+        } catch (QuorumException e) {
+            // The job meets this again, and is answered so.
+            return null;
+        }
+    }
+
+    @Override
+    public void delivered(Job job, Session session) {
+        byte[] reply = job.replyArray();
+        int offset = job.replyOffset();
+        Queued queued = job.queued();
+        if (reply[offset] == '-' || queued != null) {
+            ErrorReplies.delivered(services.metrics().errors, job.command(), reply, offset);
+        }
+        if (queued == null || !holdsUpPipeline(job)) {
+            return;
+        }
+        boolean wasRun = reply[offset] == '*' && reply[offset + 1] != '-';
+        int database = job.caller().database();
+        for (int i = 0; wasRun && i < queued.count(); i++) {
+            database = Databases.after(queued.command(i), queued.request(i), database, call.databaseCount());
+            MonitorFeed.send(services, session, database, queued.request(i));
+        }
+        MonitorFeed.send(services, session, database, Job.EXEC);
+        if (queued.selects()) {
+            session.database(database);
+        }
+    }
+
+    @Override
+    public void abandon(ClientState client) {
+        execution.abandon(client);
+    }
+
+    @Override
+    public void startClock() {
+        call.startClock();
+        startNanos = call.clockNanos();
+        ahead.forget();
+    }
+
+    /** Whether scripts have taken so long since {@link #startClock} that other clients should go first. */
+    public boolean hasRunScriptsLong() {
+        return runner.scripts.isLateAfter(startNanos);
+    }
+
+    // ---- in a slot's queue
+
+    /**
+     * Runs the first job of a slot's queue, and its followers. Returns {@link State#FOR_OWNER} if this node is not the
+     * slot's owner any more.
+     */
+    public State runFirst(Job job, ReplyWriter reply, Followers followers) {
+        try {
+            if (!execution.begin(job.client())) {
+                execution.abandon(job.client());
+                return State.FOR_OWNER;
+            }
+        } catch (QuorumException e) {
+            execution.abandon(job.client());
+            return runner.fail(job, job.command(), reply, String.valueOf(e.getMessage()));
+        }
+        job.findings().add(Need.LOCKS);
+        job.client().placement.kind(kinds.of(job));
+        return driver.run(job, reply, followers);
+    }
+
+    /**
+     * Within {@link Followers#stage}: runs a job on the changes of those before it. Returns false, with nothing done,
+     * if the job cannot be in their group.
+     */
+    public boolean follow(Job job, Job first, ReplyWriter reply, long stagedBytesMax) {
+        WriteKind kind = kinds.of(job);
+        job.findings().add(Need.LOCKS);
+        JobPlacement placement = first.client().placement;
+        boolean sharesRoom =
+                !execution.mayLackRoom() || (kind == placement.kind() && !job.hasScripts() && !first.hasScripts());
+        if (!sharesRoom || !driver.mayFollow(job, first) || !runner.follow(job, reply, stagedBytesMax)) {
+            return false;
+        }
+        placement.kind(placement.kind().and(kind));
+        return true;
+    }
+
+    /** Within {@link Followers#stage}: the keys of a job, which are valid until the next job runs. */
+    public List<Key> keysOf(Job job) {
+        return routes.plan.keysOf(job);
+    }
+}

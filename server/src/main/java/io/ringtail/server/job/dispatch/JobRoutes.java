@@ -1,0 +1,196 @@
+package io.ringtail.server.job.dispatch;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings;
+import io.ringtail.cluster.fetch.Need;
+import io.ringtail.cluster.route.Places;
+import io.ringtail.cluster.route.Route;
+import io.ringtail.cluster.route.Router;
+import io.ringtail.cluster.route.Trait;
+import io.ringtail.engine.record.Key;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.job.BusySlots;
+import io.ringtail.server.job.Destination;
+import io.ringtail.server.job.Footprint;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.run.Plan;
+import io.ringtail.server.messaging.Messaging;
+import io.ringtail.server.session.Tracker;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes jobs to the {@link Router} and to their pipelines. One for each event loop; confined to it. Each method
+ * leaves the job's keys in {@link #plan}.
+ */
+final class JobRoutes {
+
+    /** Arguments of a request that another node takes. */
+    private static final int FORWARDED_MAX = 1 << 20;
+
+    private static final Set<String> UNORDERED = Set.of("multi", "discard", "unwatch", "ping", "echo", "select");
+
+    final Plan plan;
+
+    private final Execution execution;
+    private final BusySlots busySlots;
+    private final Predicate<Key> mayBeHeard;
+    private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    private final Footprint footprint = new Footprint();
+
+    JobRoutes(Call call, Messaging messaging, BusySlots busySlots) {
+        this.plan = new Plan(call);
+        this.execution = call.execution();
+        this.busySlots = busySlots;
+        this.mayBeHeard = messaging::mayHearCommands;
+    }
+
+    /** @param isQueued whether the job is in a slot's queue */
+    Route route(Job job, ClientState client, boolean isQueued) {
+        describe(job);
+        note(Trait.QUEUED, isQueued);
+        note(Trait.EXCLUDES_WRITERS, client.placement.writes());
+        return Router.route(plan, traits, execution.owners().placesOf(client));
+    }
+
+    /** Routes a job that has left its pipeline, or that has to queue behind one that has. */
+    Route routeToQueue(Job job, ClientState client, boolean needsLocks) {
+        describe(job);
+        traits.add(Trait.EXCLUDES_WRITERS);
+        note(Trait.NEEDS_LOCKS, needsLocks);
+        return Router.route(plan, traits, execution.owners().placesOf(client));
+    }
+
+    private void describe(Job job) {
+        Command command = job.command();
+        JobFindings findings = job.findings();
+        plan.keysOf(job);
+        traits.clear();
+        note(Trait.READ, job.isRead());
+        note(Trait.TRANSACTION, job.queued() != null);
+        note(Trait.SCRIPT, command.has(CommandFlag.SCRIPT));
+        note(Trait.CLEARS, Plan.clears(job));
+        note(Trait.KEYWISE, command.has(CommandFlag.KEYWISE));
+        note(Trait.FIRST_KEY, command.has(CommandFlag.FIRST_KEY));
+        note(Trait.LAST_KEY, command.has(CommandFlag.LAST_KEY));
+        note(Trait.NEEDS_LOCKS, findings.has(Need.LOCKS));
+        note(Trait.NEEDS_REPLICA, findings.has(Need.REPLICA) || command.has(CommandFlag.CHANGES_COLLECTION));
+        note(Trait.UNDECLARED_KEYS, !findings.undeclaredKeys().isEmpty());
+        note(Trait.NEEDS_PARTS, findings.has(Need.PARTS));
+        note(Trait.STAYS, findings.has(Need.NO_RECORDS) || stays(job));
+        note(
+                Trait.CONTENDED,
+                plan.size() > 1
+                        && (command.has(CommandFlag.BLOCKING)
+                                || isBusy(plan.getFirst().slot())));
+    }
+
+    private void note(Trait trait, boolean isSo) {
+        if (isSo) {
+            traits.add(trait);
+        }
+    }
+
+    boolean isBusy(int slot) {
+        return busySlots.has(slot, execution.view().nowMillis());
+    }
+
+    /** Whether the job has to run in its own pipeline. */
+    private static boolean stays(Job job) {
+        if (job.request().count() > FORWARDED_MAX) {
+            return true;
+        }
+        if (job.session() == null) {
+            return watchesMissingKey(job);
+        }
+        // What a client tracks is noted where it is connected.
+        Tracker tracker = job.tracker();
+        boolean tracks = tracker != null && (tracker.noLoop || job.command().has(CommandFlag.READONLY));
+        return tracks || watchesMissingKey(job);
+    }
+
+    /** A forwarded transaction does not say since when a watched key has been missing. */
+    private static boolean watchesMissingKey(Job job) {
+        Queued queued = job.queued();
+        return queued != null
+                && !queued.watched().isEmpty()
+                && queued.watched().stream().anyMatch(watched -> watched.absence() != null);
+    }
+
+    /** The queue for the route that was just found; null if the route leads to none. */
+    @Nullable
+    Destination destination(Job job, ClientState client, Route route) {
+        boolean isWide = !Router.haveOneSlot(plan) || reachesEverything(job);
+        return switch (route) {
+            case Route.AtOwner(long memberId, int keyIndex, int slot, boolean isLed) -> {
+                int copies = memberId == Places.SELF ? 0 : execution.owners().copiesOf(client, plan.get(keyIndex));
+                yield new Destination(memberId, slot, isLed, copies, isWide);
+            }
+            case Route.NoLeader _ ->
+                new Destination(Places.NOBODY, plan.getFirst().slot(), true, 0, isWide);
+            case Route.QuorumRead _, Route.UnderLocks _, Route.InParts _ -> null;
+        };
+    }
+
+    /** Whether the job may use more than the keys that it names. */
+    private static boolean reachesEverything(Job job) {
+        Queued queued = job.queued();
+        return queued == null ? !isOnNamedKeys(job.command()) : queued.any(command -> !isOnNamedKeys(command));
+    }
+
+    private static boolean isOnNamedKeys(Command command) {
+        return command.usesNamedKeysOnly() && KeyPositions.hasKeys(command);
+    }
+
+    /** Whether a job of the plan's keys has to follow all earlier jobs of its client. */
+    boolean followsAll(Job job) {
+        return reachesEverything(job) || (!job.isRead() && plan.any(mayBeHeard));
+    }
+
+    /** @param mayWait whether the job waits for elements if it finds none */
+    Footprint footprint(Job job, boolean mayWait) {
+        Queued queued = job.queued();
+        if (queued == null
+                ? UNORDERED.contains(job.command().name())
+                : queued.transaction().failed()) {
+            return footprint.begin(Footprint.Reach.NOTHING, false);
+        }
+        plan.keysOf(job);
+        boolean followsAll = mayWait || plan.isEmpty() || followsAll(job);
+        footprint.begin(followsAll ? Footprint.Reach.EVERYTHING : Footprint.Reach.SLOTS, !mayWait && mayQueue(job));
+        for (int i = 0; i < plan.size(); i++) {
+            footprint.add(plan.get(i).slot());
+        }
+        return footprint;
+    }
+
+    /** Whether a job of the plan's keys is as good in a group as anywhere else. */
+    private boolean mayQueue(Job job) {
+        Command command = job.command();
+        Queued queued = job.queued();
+        if (queued != null) {
+            return !queued.any(each -> !isOnNamedKeys(each) && !each.has(CommandFlag.SCRIPT));
+        }
+        if (job.isRead()) {
+            return isBriefRead(command);
+        }
+        // A write of several slots that reads nothing would have to read its keys at the leader.
+        boolean isBlind = command.has(CommandFlag.OVERWRITES) || command.has(CommandFlag.KEYWISE);
+        return command.has(CommandFlag.SCRIPT) || (isOnNamedKeys(command) && (!isBlind || Router.haveOneSlot(plan)));
+    }
+
+    /** Whether a read takes about as long as its reply is. A group gives up a read whose reply grows large. */
+    static boolean isBriefRead(Command command) {
+        return command.usesNamedKeysOnly()
+                && Plan.hasOneKey(command)
+                && !command.has(CommandFlag.WALKS)
+                && !command.has(CommandFlag.PICKS);
+    }
+}

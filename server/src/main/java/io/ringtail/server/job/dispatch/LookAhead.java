@@ -1,0 +1,100 @@
+package io.ringtail.server.job.dispatch;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.engine.record.HashSlot;
+import io.ringtail.protocol.Request;
+import io.ringtail.protocol.RequestDecoder;
+import io.ringtail.protocol.RequestPreview;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.run.Plan;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * Gets the records of a pipeline's next requests many at a time: from memory into the processor's cache, or from other
+ * replicas. Confined to its thread.
+ */
+public final class LookAhead {
+
+    /** Requests behind one that waits whose records are fetched with its own. */
+    private static final int FETCHED_MAX = 63;
+
+    private final CommandTable table;
+    private final Call call;
+    private final Plan fetched;
+    private final RequestPreview preview = new RequestPreview(Execution.PREFETCH_MAX);
+    private final RequestPreview fetchPreview = new RequestPreview(FETCHED_MAX);
+    private int left;
+
+    LookAhead(CommandTable table, Call call) {
+        this.table = table;
+        this.call = call;
+        this.fetched = new Plan(call);
+    }
+
+    /** The bytes that were looked at may have changed. */
+    void forget() {
+        left = 0;
+        call.expectNothing();
+    }
+
+    /** Called after each request. */
+    public void advance(RequestDecoder decoder, int database) {
+        if (--left <= 0 && decoder.bufferedBytes() > 0) {
+            decoder.preview(preview);
+            left = preview.count();
+            if (left > 1) {
+                call.expect(preview, database, table);
+            }
+        }
+    }
+
+    /**
+     * Has the keys of the reads among the next requests fetched together with those of a job that waits.
+     *
+     * @param isWritten tells the slots that earlier jobs of the pipeline may still change
+     */
+    public void fetchWith(Job job, RequestDecoder decoder, IntPredicate isWritten) {
+        // A tracked key has to be remembered before it is read.
+        if (job.queued() != null || job.tracker() != null || decoder.bufferedBytes() == 0) {
+            return;
+        }
+        RequestPreview next = fetchPreview;
+        decoder.preview(next);
+        fetched.begin();
+        for (int i = 0; i < next.count(); i++) {
+            Command command = table.find(next.array(), next.nameOffset(i), next.nameSize(i));
+            boolean reads = command != null
+                    && command.has(CommandFlag.READONLY)
+                    && !command.has(CommandFlag.WORKER)
+                    && command.firstKey() == 1;
+            if (reads && !isWritten.test(HashSlot.of(next.array(), next.offset(i), next.size(i)))) {
+                fetched.addKey(job.caller().database(), next.array(), next.offset(i), next.size(i));
+            }
+        }
+        fetch(job.client(), next.count());
+    }
+
+    /** The same for reads that are jobs already. */
+    public void fetchWith(Job job, List<Job> reads, IntPredicate isWritten) {
+        int count = Math.min(reads.size(), FETCHED_MAX);
+        fetched.begin();
+        for (Job read : reads.subList(0, count)) {
+            Request request = read.request();
+            if (Plan.hasOneKey(read.command())
+                    && !isWritten.test(HashSlot.of(request.array(), request.offset(1), request.size(1)))) {
+                fetched.addKeys(read.command(), request, read.caller().database());
+            }
+        }
+        fetch(job.client(), count);
+    }
+
+    private void fetch(ClientState client, int commands) {
+        call.execution().fetcher().fetchAhead(client, fetched.keys(), fetched.size(), commands);
+    }
+}

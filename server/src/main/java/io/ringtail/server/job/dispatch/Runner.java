@@ -1,0 +1,344 @@
+package io.ringtail.server.job.dispatch;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Savepoint;
+import io.ringtail.cluster.view.Suspension;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.Message;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Origin;
+import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.run.CommandErrors;
+import io.ringtail.server.job.run.MonitorFeed;
+import io.ringtail.server.job.run.Preparation;
+import io.ringtail.server.job.run.RunContext;
+import io.ringtail.server.job.run.SharedSection;
+import io.ringtail.server.job.run.Statistics;
+import io.ringtail.server.job.run.TrackedReads;
+import io.ringtail.server.job.script.ScriptRuns;
+import io.ringtail.server.job.transaction.StepRunner;
+import io.ringtail.server.job.transaction.TransactionRun;
+import io.ringtail.server.messaging.Messaging;
+import io.ringtail.server.messaging.Outgoing;
+import io.ringtail.server.session.Tracker;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the handlers of a job, commits what they have staged, and counts the job. What a handler throws becomes an error
+ * reply. One for each thread that runs jobs; confined to it.
+ */
+final class Runner implements StepRunner {
+
+    /** A value that was read is let go of after the command when it has more bytes. */
+    private static final int KEPT_VALUE_BYTES = 1 << 20;
+
+    final Services services;
+    final Call call;
+    final ScriptRuns scripts;
+    final Statistics statistics;
+    final SharedSection section;
+
+    private final RunContext context;
+    private final Messaging messaging;
+    private final Execution execution;
+    /** The time that the followers of the current job have taken. */
+    private long followersNanos;
+
+    Runner(RunContext context) {
+        this.context = context;
+        this.services = context.services();
+        this.messaging = services.messaging();
+        this.call = context.call();
+        this.execution = call.execution();
+        this.statistics = context.statistics();
+        this.section = new SharedSection(execution);
+        this.scripts = new ScriptRuns(context);
+    }
+
+    /** Returns null when one reply was written; otherwise why the job has to start again, with nothing done. */
+    Restart.@Nullable Reason run(Job job, Origin countedAs, ReplyWriter reply, Followers followers) {
+        Suspension suspension = job.client().suspension();
+        if (suspension != null && suspension.isAway()) {
+            return Restart.Reason.SUSPENDED;
+        }
+        Command command = job.command();
+        int mark = reply.mark();
+        long startNanos = call.clockNanos();
+        String error = null;
+        followersNanos = 0;
+        try {
+            while (!attempt(job, reply, followers)) {
+                reply.rollback(mark);
+            }
+        } catch (Restart e) {
+            reply.rollback(mark);
+            if (e.reason() == Restart.Reason.WORKER) {
+                services.metrics().coldReads.increment();
+            }
+            return e.reason();
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            reply.rollback(mark);
+            // One huge allocation that failed leaves the heap as it was, and others may give theirs back.
+            if (e instanceof OutOfMemoryError
+                    && command.has(CommandFlag.READONLY)
+                    && job.client().findings().retriesForMemory()) {
+                return Restart.Reason.LATER;
+            }
+            error = context.errorOf(command, e);
+            reply.error(error);
+        } finally {
+            releaseLargeValue();
+        }
+        job.client().endSuspension();
+        call.startClock();
+        context.count(job, countedAs, command, job.request(), call.clockNanos() - startNanos - followersNanos, error);
+        if (job.queued() != null) {
+            MonitorFeed.send(services, job.session(), job.request());
+        }
+        return null;
+    }
+
+    @Override
+    public boolean runStep(Job step, ReplyWriter reply) {
+        return run(step, step.origin(), reply, Followers.NONE) == null;
+    }
+
+    /** The next command may be long in coming, and others need the memory. */
+    private void releaseLargeValue() {
+        if (call.record().tailSize() > KEPT_VALUE_BYTES) {
+            byte[] ignored = call.record().clear().ownArray(0);
+        }
+    }
+
+    /** Returns false when long work has to be done ahead of another attempt. */
+    private boolean attempt(Job job, ReplyWriter reply, Followers followers) {
+        Command command = job.command();
+        begin(job, reply);
+        call.messages().begin(messaging.eventFlags());
+        boolean writes = command.has(CommandFlag.WRITE) || job.queued() != null || command.has(CommandFlag.SCRIPT);
+        boolean isLocked = false;
+        if (execution.isDistributed()) {
+            execution.beginReading(command.usesNamedKeysOnly());
+            isLocked = job.client().isLocked();
+        }
+        if (!writes
+                && !isLocked
+                && !command.has(CommandFlag.EXCLUSIVE)
+                && !job.client().findings().isOvertaken()) {
+            read(job, command);
+            return true;
+        }
+        boolean isPlain = writes
+                && !isLocked
+                && command.has(CommandFlag.READS_FIRST)
+                && !execution.mayBlock()
+                && job.tracker() == null
+                && !isListenedTo();
+        if (!isPlain) {
+            return attemptExclusive(job, writes || isLocked, reply, followers);
+        }
+        writePlainly(job, command);
+        return true;
+    }
+
+    private void begin(Job job, ReplyWriter reply) {
+        call.job(job);
+        call.begin(job.command(), job.request(), reply, job.caller().database());
+    }
+
+    private void read(Job job, Command command) {
+        if (command.has(CommandFlag.READONLY)) {
+            section.beginRead(command.has(CommandFlag.FAST));
+        } else {
+            section.leave();
+        }
+        call.run(command);
+        execution.endReading();
+        if (call.messages().count() > 0) {
+            publish(outgoing(job, false));
+        }
+    }
+
+    /** What is left of {@link #attemptExclusive} for most writes of an event loop: small enough to be inlined. */
+    private void writePlainly(Job job, Command command) {
+        section.beginJob();
+        try {
+            execution.admit(true);
+            command.handler().run(call);
+            execution.commit();
+            job.wrote();
+        } finally {
+            if (section.endJob()) {
+                job.wrote();
+            }
+        }
+    }
+
+    private boolean attemptExclusive(Job job, boolean writes, ReplyWriter reply, Followers followers) {
+        Command command = job.command();
+        Queued queued = job.queued();
+        TransactionRun transaction = queued == null ? null : new TransactionRun(context, scripts, job, queued);
+        if (execution.worksAhead()) {
+            Preparation.prepare(call, command, queued);
+        }
+        boolean hasScripts = transaction == null ? command.has(CommandFlag.SCRIPT) : transaction.hasScripts();
+        Tracker tracker = job.tracker();
+        if (tracker != null) {
+            // What a client tracks depends on the order in which the store hears of changes.
+            section.leave();
+        }
+        section.beginJob();
+        long afterHlc = tracker != null && tracker.noLoop && writes
+                ? messaging.tracking().writes(tracker)
+                : -1;
+        scripts.beginGroup();
+        try {
+            if (hasScripts) {
+                scripts.beginJob(job);
+            }
+            if (writes) {
+                execution.admit(command.has(CommandFlag.READS_FIRST) && !isListenedTo());
+            }
+            stage(job, transaction);
+            if (followers != Followers.NONE) {
+                stage(followers);
+                begin(job, reply);
+            }
+            commit(job, writes);
+            followers.committed();
+        } catch (Restart e) {
+            if (e.reason() == Restart.Reason.LONG_WORK) {
+                return false;
+            }
+            throw e;
+        } finally {
+            scripts.endGroup();
+            if (tracker != null && afterHlc >= 0) {
+                messaging.tracking().wrote(tracker, afterHlc);
+            }
+            if (section.endJob()) {
+                job.wrote();
+            }
+        }
+        if (command.has(CommandFlag.WRITE)
+                || (queued != null && queued.transaction().writes())) {
+            // Even if it has changed nothing: its reply may tell of a write that the log has yet to take.
+            job.wrote();
+        }
+        if (transaction != null) {
+            transaction.finish(this);
+        }
+        return true;
+    }
+
+    private void stage(Job job, @Nullable TransactionRun transaction) {
+        if (transaction == null) {
+            scripts.handle(job, job.command());
+        } else {
+            transaction.stage();
+        }
+        execution.endReading();
+    }
+
+    private void stage(Followers followers) {
+        execution.keep(Savepoint.JOB);
+        call.startClock();
+        long startNanos = call.clockNanos();
+        followers.stage();
+        followersNanos = call.clockNanos() - startNanos;
+    }
+
+    private void commit(Job job, boolean writes) {
+        Outgoing outgoing = outgoing(job, writes);
+        execution.commit();
+        Tracker tracker = job.tracker();
+        if (tracker != null) {
+            execution.saveTrees();
+        }
+        publish(outgoing);
+        Queued queued = job.queued();
+        if (tracker != null && queued != null) {
+            TrackedReads.committed(services, tracker, queued.transaction());
+        }
+    }
+
+    /**
+     * Stages a follower's changes on those of the jobs before it, and writes its reply. Returns false, with nothing
+     * done, if the job would have to wait, or would make the changes larger than {@code stagedBytesMax}.
+     */
+    boolean follow(Job job, ReplyWriter reply, long stagedBytesMax) {
+        Queued queued = job.queued();
+        int mark = reply.mark();
+        int published = call.messages().count();
+        long startNanos = call.clockNanos();
+        TransactionRun transaction = null;
+        String error = null;
+        boolean isKept = false;
+        try {
+            begin(job, reply);
+            transaction = queued == null ? null : new TransactionRun(context, scripts, job, queued);
+            if (job.hasScripts()) {
+                scripts.beginJob(job);
+            }
+            stage(job, transaction);
+            isKept = execution.stagedBytes() <= stagedBytesMax;
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            // Whatever else has happened, the job meets it again as the first of the next group.
+            error = CommandErrors.isAsInRedis(e) ? context.errorOf(job.command(), e) : null;
+        }
+        if (isKept || execution.has(Flaw.FAILED_JOB_KEPT)) {
+            execution.keep(Savepoint.JOB);
+        }
+        if (!isKept) {
+            drop(reply, mark, published);
+            if (error == null) {
+                return false;
+            }
+            reply.error(error);
+        } else if (transaction != null) {
+            transaction.finish(this);
+        }
+        call.startClock();
+        context.count(job, job.origin(), job.command(), job.request(), call.clockNanos() - startNanos, error);
+        return true;
+    }
+
+    private void drop(ReplyWriter reply, int mark, int published) {
+        execution.rollBack(Savepoint.JOB);
+        List<Message> ignored = call.messages().takeFrom(published);
+        reply.rollback(mark);
+    }
+
+    /** Whether a write may have something {@link Outgoing}, for which its changes have to be staged. */
+    private boolean isListenedTo() {
+        return call.messages().wantsEvents() || (execution.isDistributed() && messaging.isTracked());
+    }
+
+    private @Nullable Outgoing outgoing(Job job, boolean writes) {
+        return Outgoing.of(messaging, execution, job.host().loopIndex(), job.tracker(), call.messages(), writes);
+    }
+
+    private static void publish(@Nullable Outgoing outgoing) {
+        if (outgoing != null) {
+            outgoing.publish();
+        }
+    }
+
+    /** Answers a job that cannot be run. */
+    Job.State fail(Job job, @Nullable Command command, ReplyWriter reply, String error) {
+        job.client().endSuspension();
+        statistics.rejected(command);
+        if (job.session() != null) {
+            statistics.error(command, error);
+        }
+        reply.error(error);
+        return Job.State.ANSWERED;
+    }
+}

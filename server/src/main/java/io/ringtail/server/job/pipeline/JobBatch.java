@@ -1,0 +1,118 @@
+package io.ringtail.server.job.pipeline;
+
+import io.ringtail.cluster.quorum.Acceptances;
+import io.ringtail.cluster.quorum.RequestTrace;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.server.job.Job;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Jobs of one client that go to the queue of one slot together. Confined to its event loop.
+ *
+ * <p>Invariant: the jobs are answered in their order. If one is handed back, so are all behind it, and none of these
+ * has had an effect.
+ */
+public final class JobBatch {
+
+    /** Why jobs are handed back. Its ordinal is a byte of the node protocol. */
+    public enum Rest {
+        /** All jobs are answered. */
+        NONE,
+        /** The node does not own the slot. */
+        MOVED,
+        /** The first of them has no leader, and needs several locks. */
+        IN_PARTS,
+        /** The first of them is a read that takes too long for a group. */
+        TOO_LONG,
+        /** The replies so far are large enough for one message. */
+        FULL
+    }
+
+    /** What the jobs share. Only batches with equal levels share a group. */
+    public record Client(
+            @Nullable ConsistencyLevel readLevel,
+            @Nullable ConsistencyLevel writeLevel,
+            Acceptances acceptances,
+            @Nullable RequestTrace trace) {}
+
+    /** In place of a slot: the job has no keys. */
+    public static final int NO_SLOT = -1;
+
+    public static final int JOBS_MAX = 256;
+
+    public final int slot;
+    public final Client client;
+    public final List<Job> jobs;
+
+    private final Consumer<JobBatch> whenEnded;
+    private int answeredCount;
+    private long replyBytes;
+    private boolean hasKnownOutcome;
+    private Rest rest = Rest.NONE;
+    private int holds;
+
+    public JobBatch(int slot, Client client, List<Job> jobs, Consumer<JobBatch> whenEnded) {
+        this.slot = slot;
+        this.client = client;
+        this.jobs = jobs;
+        this.whenEnded = whenEnded;
+    }
+
+    public int answeredCount() {
+        return answeredCount;
+    }
+
+    public long replyBytes() {
+        return replyBytes;
+    }
+
+    public Rest rest() {
+        return rest;
+    }
+
+    /** Whether some job was answered by other than a failure of its group. */
+    public boolean hasKnownOutcome() {
+        return hasKnownOutcome;
+    }
+
+    /** Whether each job is answered or handed back. */
+    public boolean isOver() {
+        return answeredCount == jobs.size() || rest != Rest.NONE;
+    }
+
+    /** The first job that is not answered. */
+    public Job next() {
+        return jobs.get(answeredCount);
+    }
+
+    /** The {@linkplain #next next} job has been given its reply. */
+    public void answered(boolean isOutcomeKnown) {
+        replyBytes += next().replySize();
+        hasKnownOutcome |= isOutcomeKnown;
+        answeredCount++;
+        maybeEnd();
+    }
+
+    public void handBack(Rest why) {
+        rest = why;
+        maybeEnd();
+    }
+
+    /** Keeps the batch from ending until {@link #release}. */
+    public void hold() {
+        holds++;
+    }
+
+    public void release() {
+        holds--;
+        maybeEnd();
+    }
+
+    private void maybeEnd() {
+        if (holds == 0 && isOver()) {
+            whenEnded.accept(this);
+        }
+    }
+}

@@ -1,0 +1,487 @@
+package io.ringtail.server.job.pipeline;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.job.Desk;
+import io.ringtail.server.job.Footprint;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Job.State;
+import io.ringtail.server.metrics.ErrorCounts.Access;
+import io.ringtail.server.session.ReplyMode;
+import io.ringtail.server.session.Session;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs of one client, in their order. A connection has a pipeline, and so has whatever runs beside one. Confined to
+ * its event loop.
+ *
+ * <ol>
+ *   <li>One job is the <i>head</i>. The pipeline takes the next job when the head is answered or has left for a slot's
+ *       queue. {@link Lanes} has the jobs that have left, and the rule of order.
+ *   <li>Replies go out in the order of their jobs ({@link ReplyQueue}).
+ *   <li>A worker has the head and the reply writer from {@link #endTurn}, which gives the writer away empty, until it
+ *       tells what has become of the job.
+ * </ol>
+ */
+public final class Pipeline implements Job.Host, Lanes.Listener {
+    private final JobLoop loop;
+    private final Turns turns;
+    private final Desk desk;
+    private final PipelineClient owner;
+    private final @Nullable Session session;
+    private final ClientState client;
+    private final ReplyMemory memory;
+    private final ReplyWriter writer;
+    private final ClientReplies clientReplies;
+    private final ReplyQueue replies;
+    private final Lanes lanes;
+
+    /** Null before the first job, and when the last one has left. */
+    private @Nullable Job head;
+
+    private Delegates.@Nullable Blocked blocked;
+    private boolean hasWrittenInTurn;
+    private boolean looksBehindSoon;
+    private boolean isClosed;
+
+    /** @param session null unless the jobs are the requests of a connection */
+    public Pipeline(
+            JobLoop loop, PipelineClient owner, @Nullable Session session, ClientState client, ReplyMemory memory) {
+        this.loop = loop;
+        this.turns = loop.turns();
+        this.desk = loop.desk();
+        this.owner = owner;
+        this.session = session;
+        this.client = client;
+        this.memory = memory;
+        writer = new ReplyWriter(memory);
+        clientReplies = new ClientReplies(loop.delegates(), session, client, writer, this::lanesChanged);
+        replies = clientReplies.queue();
+        lanes = new Lanes(loop, client, this);
+    }
+
+    /** What the head waits for; {@link State#ANSWERED} if the pipeline takes the next job. */
+    public State state() {
+        return head == null ? State.ANSWERED : head.state();
+    }
+
+    public boolean isFree() {
+        return state() == State.ANSWERED;
+    }
+
+    // ---- jobs
+
+    /** Takes a connection's next request, which may lie in its decoder. */
+    public void run(Request request) {
+        Job job = head;
+        if (job == null) {
+            job = Job.of(Objects.requireNonNull(session));
+            take(job);
+        }
+        job.begin(request);
+        client.nextCommand();
+        advance(job);
+    }
+
+    /** Takes a job that has no session. */
+    public void run(Job job) {
+        take(job);
+        writer.protocolVersion(job.caller().protocolVersion());
+        client.nextCommand();
+        advance(job);
+    }
+
+    private void take(Job job) {
+        head = job;
+        job.runsAt(this);
+        client.runs(job.findings());
+    }
+
+    private void advance(Job job) {
+        int mark = writer.mark();
+        int shownBefore = client.pending.shownInTurn();
+        boolean isHeard = session == null || session.replyMode() == ReplyMode.ON;
+        client.placement.repliesAt(isHeard ? replies.count() : -1, isHeard && session != null && replies.mayShow(job));
+        memory.begins(job);
+        State state = session == null && job.isCancelled() ? findNothing() : desk.admit(job, writer);
+        if (state == State.READY) {
+            // A job without a session is announced from its start, so that says nothing of its place in the order.
+            boolean isInOrder = lanes.isEmpty() || (session != null && job.isAnnounced());
+            state = isInOrder ? desk.run(job, writer) : runInOrder(job);
+        }
+        hasWrittenInTurn |= job.hasWritten();
+        if (memory.ended(state == State.ANSWERED)) {
+            writer.rollback(mark);
+            client.pending.unshow(shownBefore);
+            state = State.POSTPONED;
+        }
+        job.moveTo(state);
+        if (state != State.ANSWERED) {
+            await(job);
+            return;
+        }
+        if (client.pending.shownInTurn() > shownBefore) {
+            replies.showed(job);
+        }
+        answered(job, mark);
+    }
+
+    private State findNothing() {
+        desk.abandon(client);
+        writer.nullArray();
+        return State.ANSWERED;
+    }
+
+    private State runInOrder(Job job) {
+        Footprint footprint = desk.footprint(job);
+        return switch (lanes.order(footprint)) {
+            case RUN -> desk.run(job, writer);
+            case QUEUE -> desk.queueAt(job, footprint.slot(0)) ? State.FOR_OWNER : State.BEHIND;
+            case WAIT -> State.BEHIND;
+        };
+    }
+
+    private void await(Job job) {
+        if (job.state() == State.WAITING && client.isFetching()) {
+            owner.fetchAhead(job, lanes::mayWrite);
+        }
+        job.keep(owner.keep(job.request()));
+        switch (job.state()) {
+            case FOR_OWNER -> leave(job);
+            case BEHIND -> lookBehindSoon();
+            case POSTPONED -> postpone(job);
+            case IN_PARTS ->
+                loop.delegates().runParts(Objects.requireNonNull(job.parts()), job.caller(), client, this::answer);
+            case BLOCKED, BLOCKED_UNTRIED -> {
+                forgetFetched();
+                blocked = loop.delegates().block(job, job.state() == State.BLOCKED, this::answer);
+                owner.blocked();
+            }
+            case WAITING, FOR_WORKER -> {}
+            case READY, ON_WORKER, ANSWERED -> throw new IllegalStateException("a job waits as " + job.state());
+        }
+    }
+
+    private void answered(Job job, int mark) {
+        if (session != null && job.queued() != null) {
+            session.endTransaction();
+        }
+        clientReplies.countReply(mark);
+    }
+
+    /** The requests that had come are all run: what was fetched ahead and not asked for is let go. */
+    public void forgetFetched() {
+        if (client.hasFetched()) {
+            desk.abandon(client);
+        }
+    }
+
+    // ---- jobs that leave
+
+    private void leave(Job job) {
+        if (session != null && job.queued() != null) {
+            session.endTransaction();
+        }
+        boolean staysHead = desk.holdsUpPipeline(job);
+        job.leavePipeline();
+        replies.addGap(job, clientReplies.isReplySent());
+        lanes.add(job, Objects.requireNonNull(job.destination()));
+        head = staysHead ? job : null;
+        client.runsNothing();
+    }
+
+    @Override
+    public void answered(Job job) {
+        job.moveTo(State.ANSWERED);
+        if (isClosed) {
+            return;
+        }
+        replies.gapFilled(job);
+        if (session != null) {
+            desk.delivered(job, session);
+        }
+        if (job == head) {
+            head = null;
+            turns.execute(this::goOn);
+        }
+    }
+
+    @Override
+    public void lanesChanged() {
+        if (!isClosed) {
+            owner.repliesChanged();
+        }
+    }
+
+    @Override
+    public boolean takesReplies() {
+        return isClosed || owner.takesReplies();
+    }
+
+    // ---- a head that waits
+
+    /** Null has the head run again. */
+    private void answer(byte @Nullable [] reply) {
+        Job job = head;
+        if (isClosed || job == null) {
+            return;
+        }
+        if (reply == null) {
+            runAgain(job);
+            return;
+        }
+        turns.beginTurn();
+        if (session != null) {
+            job.answer(reply);
+            desk.delivered(job, session);
+            job.answer(new byte[0]);
+        }
+        if (blocked != null) {
+            blocked = null;
+            owner.unblocked();
+        }
+        int mark = writer.mark();
+        job.moveTo(State.ANSWERED);
+        try {
+            writer.raw(reply, 0, reply.length);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            owner.failed(e);
+            return;
+        }
+        answered(job, mark);
+        goOn();
+    }
+
+    private void goOn() {
+        if (!isClosed) {
+            turns.beginTurn();
+            owner.goOn();
+        }
+    }
+
+    @Override
+    public void resume() {
+        runAgainIf(State.WAITING);
+    }
+
+    @Override
+    public void resumeSoon() {
+        turns.execute(this::resume);
+    }
+
+    private void runAgainIf(State awaited) {
+        if (head != null && head.state() == awaited && !isClosed) {
+            runAgain(head);
+        }
+    }
+
+    private void runAgain(Job job) {
+        turns.beginTurn();
+        desk.startClock();
+        try {
+            advance(job);
+            owner.goOn();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // Whoever has brought the last record brings others theirs: this pipeline alone is broken.
+            owner.failed(e);
+        }
+    }
+
+    /** Writes without a reply end unseen, so a head that waits for them has to look. */
+    private void lookBehindSoon() {
+        if (!looksBehindSoon && replies.holdsNothing() && writer.size() == 0 && !replies.hasGapsInTurn()) {
+            looksBehindSoon = true;
+            turns.schedule(
+                    () -> {
+                        looksBehindSoon = false;
+                        goOnBehind();
+                    },
+                    1);
+        }
+    }
+
+    private void goOnBehind() {
+        if (replies.holdsNothing()) {
+            runAgainIf(State.BEHIND);
+        }
+    }
+
+    private void postpone(Job job) {
+        long millis = Math.clamp(loop.delegates().pauseMillis(), job.findings().retryMillis(), 1000);
+        turns.schedule(this::retry, session == null ? Math.min(millis, ReplyMemory.LOOK_MILLIS) : millis);
+    }
+
+    /** Tries a postponed job again. */
+    public void retry() {
+        if (state() == State.POSTPONED && memory.isMissing()) {
+            turns.schedule(this::retry, ReplyMemory.LOOK_MILLIS);
+        } else {
+            runAgainIf(State.POSTPONED);
+        }
+    }
+
+    /** Ends a wait for elements as its timeout would, or with an error. */
+    public void unblock(boolean withError) {
+        if (blocked != null) {
+            blocked.unblock(withError);
+        }
+    }
+
+    private void submit(Job job) {
+        job.moveTo(State.ON_WORKER);
+        Delegates.WorkerListener listener = new Delegates.WorkerListener() {
+            @Override
+            public void done(State state, long position) {
+                workDone(job, state, position);
+            }
+
+            @Override
+            public void refused(String error) {
+                writer.rollback(0);
+                clientReplies.writeError(error, Access.WRITE);
+                workDone(job, State.ANSWERED, 0);
+            }
+        };
+        if (loop.delegates().runOnWorker(job, writer, listener)) {
+            return;
+        }
+        // A transaction that has committed its parts must not be refused.
+        boolean isRefused = job.parts() == null;
+        if (isRefused) {
+            clientReplies.writeError("ERR too many commands wait for the disk", Access.NONE);
+        }
+        turns.execute(() -> workDone(job, isRefused ? State.ANSWERED : State.POSTPONED, 0));
+    }
+
+    private void workDone(Job job, State state, long position) {
+        job.moveTo(state);
+        if (isClosed) {
+            release();
+            return;
+        }
+        turns.beginTurn();
+        turns.needDurable(position);
+        if (state == State.ANSWERED) {
+            answered(job, 0);
+        } else {
+            await(job);
+        }
+        owner.goOn();
+    }
+
+    // ---- replies
+
+    public ClientReplies replies() {
+        return clientReplies;
+    }
+
+    /** The log has not taken the turn. If a job has written in it, each reply of the turn becomes this error. */
+    public void refuseTurn(String error) {
+        if (hasWrittenInTurn && state() != State.ON_WORKER) {
+            clientReplies.refuseTurn(error);
+        }
+    }
+
+    /** Returns the turn's replies if they can be sent at once. Not while the head is on a worker. */
+    public @Nullable ByteBuf endTurn(@Nullable HeldTurn turn, ByteBufAllocator allocator) {
+        hasWrittenInTurn = false;
+        ByteBuf out = replies.endTurn(turn, allocator);
+        Job job = head;
+        if (job != null && job.state() == State.FOR_WORKER) {
+            submit(job);
+        } else if (job != null && job.state() == State.BEHIND && out == null) {
+            lookBehindSoon();
+        } else if (job != null && job.state() == State.BEHIND) {
+            turns.execute(this::goOnBehind);
+        }
+        return out;
+    }
+
+    /** Takes the next of the held replies; null if they have to wait, or if there are none. */
+    public @Nullable ByteBuf takeReady(ByteBufAllocator allocator) {
+        ByteBuf ready = replies.takeReady(allocator);
+        HeldReply first = replies.first();
+        if (ready == null && first != null) {
+            clientReplies.maybeRepeatReads(first);
+        } else if (ready != null && first == null && state() == State.BEHIND) {
+            turns.execute(this::goOnBehind);
+        }
+        return ready;
+    }
+
+    /** Puts pushed messages behind all replies that are held. */
+    public void hold(ByteBuf pushed, @Nullable HeldTurn turn) {
+        replies.hold(pushed, turn);
+    }
+
+    @Override
+    public Runnable holdReply(Job job) {
+        HeldTurn.Waiter gate = replies.closeGate();
+        return () -> turns.execute(gate::durable);
+    }
+
+    /** Of this turn's replies; 0 while a worker writes them. */
+    public int turnBytes() {
+        return state() == State.ON_WORKER ? 0 : writer.size();
+    }
+
+    public long heldBytes() {
+        return replies.heldBytes();
+    }
+
+    /** Of the requests of jobs that wait. */
+    public long requestBytes() {
+        return lanes.bytes() + (head == null || isFree() || head.queued() != null ? 0 : head.bytes());
+    }
+
+    public boolean hasNothingInTurn() {
+        return isFree() && writer.size() == 0 && !replies.hasGapsInTurn();
+    }
+
+    public boolean holdsNothing() {
+        return replies.holdsNothing() && !replies.hasGapsInTurn();
+    }
+
+    public boolean holdsMany() {
+        return replies.holdsMany();
+    }
+
+    /** Gives back memory that an idle client does not need. */
+    public void trim() {
+        writer.trim();
+    }
+
+    // ---- the end
+
+    /** The client is gone. Jobs that have left still run, as Redis runs what it has read. */
+    public void close() {
+        isClosed = true;
+        if (blocked != null) {
+            blocked.leave();
+        }
+        replies.drop();
+        if (state() != State.ON_WORKER) {
+            release();
+        }
+    }
+
+    private void release() {
+        desk.abandon(client);
+        writer.release();
+        owner.released();
+    }
+
+    @Override
+    public ClientState client() {
+        return client;
+    }
+
+    @Override
+    public int loopIndex() {
+        return turns.loopIndex();
+    }
+}

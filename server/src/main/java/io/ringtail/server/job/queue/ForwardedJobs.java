@@ -1,0 +1,182 @@
+package io.ringtail.server.job.queue;
+
+import io.ringtail.cluster.fetch.Need;
+import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.node.DataLoop;
+import io.ringtail.cluster.quorum.Acceptances;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.transport.Calls;
+import io.ringtail.cluster.transport.ReplyPath;
+import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.Key;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Origin;
+import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.dispatch.Dispatcher;
+import io.ringtail.server.job.pipeline.JobBatch;
+import io.ringtail.server.session.Caller;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts the jobs that other members send into this node's queues, and answers when their batches end. One for each event
+ * loop; confined to it.
+ */
+public final class ForwardedJobs {
+
+    /** Of other members, at one time. More are refused. */
+    private static final int JOBS_MAX = 1 << 16;
+
+    private static final String TOO_MANY = "ERR too many commands wait at the node that carries out this one";
+
+    private final Services services;
+    private final DataLoop links;
+    private final Dispatcher dispatcher;
+    private final SlotQueues queues;
+    private final MessageWriter out = new MessageWriter();
+    private Caller lastCaller = Caller.elsewhere("node", null, 0, 2);
+    private int jobCount;
+
+    /** A job, and the error that it gets in place of a run; null if it can run. */
+    private record Received(Job job, @Nullable String refusal) {}
+
+    public ForwardedJobs(Services services, DataLoop links, Dispatcher dispatcher, SlotQueues queues) {
+        this.services = services;
+        this.links = links;
+        this.dispatcher = dispatcher;
+        this.queues = queues;
+        links.serve(MessageType.JOBS, (from, id, body) -> jobs(from, id, own(body)));
+        links.serve(MessageType.FORWARD, (from, id, body) -> forward(from, id, own(body)));
+    }
+
+    /** The requests stay in this copy of the message. */
+    private static MessageReader own(MessageReader in) {
+        byte[] body = new byte[in.remaining()];
+        System.arraycopy(in.array(), in.skip(body.length), body, 0, body.length);
+        return new MessageReader().wrap(body, 0, body.length);
+    }
+
+    private void jobs(ReplyPath from, long id, MessageReader in) {
+        Acceptances acceptances = links.acceptances(from.memberId(), in.readLong());
+        int slot = in.readVarint(HashSlot.COUNT - 1);
+        JobBatch.Client client =
+                new JobBatch.Client(JobMessages.readLevel(in), JobMessages.readLevel(in), acceptances, null);
+        int count = in.readVarint(JobBatch.JOBS_MAX);
+        if (count == 0) {
+            throw new MalformedMessageException("a batch without jobs");
+        }
+        List<Job> jobs = new ArrayList<>(count);
+        String refusal = null;
+        for (int i = 0; i < count; i++) {
+            Received received = read(JobMessages.readProtocolVersion(in), JobMessages.readDatabase(in), in);
+            refusal = i == 0 ? received.refusal : refusal;
+            // A job that is refused goes back until it is the first of its batch.
+            if (jobs.size() == i && (i == 0 || (refusal == null && received.refusal == null))) {
+                jobs.add(received.job);
+            }
+        }
+        in.finish();
+        queue(new JobBatch(slot, client, jobs, batch -> answerJobs(from, id, batch, count)), refusal);
+    }
+
+    private void forward(ReplyPath from, long id, MessageReader in) {
+        Acceptances acceptances = links.acceptances(from.memberId(), in.readLong());
+        int protocolVersion = JobMessages.readProtocolVersion(in);
+        int database = JobMessages.readDatabase(in);
+        ConsistencyLevel readLevel = JobMessages.readLevel(in);
+        JobBatch.Client client = new JobBatch.Client(readLevel, JobMessages.readLevel(in), acceptances, null);
+        Received received = read(protocolVersion, database, in);
+        in.finish();
+        List<Key> keys = received.refusal == null ? dispatcher.keysOf(received.job) : List.of();
+        int slot = keys.isEmpty() ? JobBatch.NO_SLOT : keys.getFirst().slot();
+        queue(
+                new JobBatch(slot, client, List.of(received.job), batch -> answerForward(from, id, batch)),
+                received.refusal);
+    }
+
+    private Received read(int protocolVersion, int database, MessageReader in) {
+        JobMessages.Sent sent = JobMessages.read(in);
+        CommandTable table = services.table();
+        Caller caller = caller(protocolVersion, database, sent.user());
+        Command command = null;
+        for (Request request : sent.requests()) {
+            command = table.resolve(request);
+            String error = ForwardedCommands.refusal(command, request, sent.isTransaction());
+            if (error != null) {
+                return new Received(Job.of(Origin.CLIENT, caller, table.require(Job.EXEC), Job.EXEC, null), error);
+            }
+        }
+        if (sent.isTransaction() || command == null) {
+            Queued queued = Queued.of(table, sent.requests(), sent.watched());
+            return new Received(Job.of(Origin.CLIENT, caller, table.require(Job.EXEC), Job.EXEC, queued), null);
+        }
+        Job job = Job.of(Origin.CLIENT, caller, command, sent.requests().getFirst(), null);
+        if (job.isRead() && !sent.isBriefRead()) {
+            job.findings().add(Need.LOCKED_READS);
+            job.findings().add(Need.REPLICA);
+        }
+        return new Received(job, null);
+    }
+
+    private Caller caller(int protocolVersion, int database, JobMessages.@Nullable User user) {
+        if (user != null) {
+            return Caller.elsewhere(
+                    "node",
+                    services.security().forwardedUser(user.name(), user.permissions()),
+                    database,
+                    protocolVersion);
+        }
+        if (lastCaller.database() != database || lastCaller.protocolVersion() != protocolVersion) {
+            lastCaller = Caller.elsewhere("node", null, database, protocolVersion);
+        }
+        return lastCaller;
+    }
+
+    private void queue(JobBatch batch, @Nullable String refusal) {
+        String error = refusal == null && jobCount >= JOBS_MAX ? TOO_MANY : refusal;
+        jobCount += batch.jobs.size();
+        if (error == null) {
+            queues.add(batch);
+        }
+        while (error != null && !batch.isOver()) {
+            batch.next().answerError(error);
+            batch.answered(false);
+        }
+    }
+
+    private MessageWriter beginAnswer(MessageType type, long id, JobBatch batch) {
+        jobCount -= batch.jobs.size();
+        return Calls.beginReply(out, type, id).writeLong(links.node().clock().nowHlc());
+    }
+
+    /** @param sentCount the batch lacks the jobs from a refused one on */
+    private void answerJobs(ReplyPath to, long id, JobBatch batch, int sentCount) {
+        boolean isCut = batch.rest() == JobBatch.Rest.NONE && batch.jobs.size() < sentCount;
+        JobBatch.Rest rest = isCut ? JobBatch.Rest.FULL : batch.rest();
+        JobReplies.write(beginAnswer(MessageType.JOBS_REPLY, id, batch), batch, rest);
+        send(to);
+    }
+
+    private void answerForward(ReplyPath to, long id, JobBatch batch) {
+        Job job = batch.jobs.getFirst();
+        if (batch.answeredCount() == 0) {
+            job.answer(ForwardReplies.of(batch.rest()));
+        }
+        beginAnswer(MessageType.FORWARD_REPLY, id, batch)
+                .writeRaw(job.replyArray(), job.replyOffset(), job.replySize());
+        send(to);
+    }
+
+    private void send(ReplyPath to) {
+        to.send(out.bytes(), 0, out.size());
+        out.sent();
+    }
+}

@@ -1,0 +1,456 @@
+package io.ringtail.server.job.queue;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.Need;
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.quorum.Failure;
+import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.server.command.Taking;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.dispatch.Dispatcher;
+import io.ringtail.server.job.dispatch.Followers;
+import io.ringtail.server.job.pipeline.HeldTurn;
+import io.ringtail.server.job.pipeline.JobBatch;
+import io.ringtail.server.job.pipeline.TurnMember;
+import io.ringtail.server.job.pipeline.Turns;
+import io.ringtail.server.waiting.Usher;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The jobs that wait for one slot at its owner, and their group commit.
+ *
+ * <p>The first job gets its locks and records as any job does. When it has run, the jobs behind it run on its staged
+ * changes, each with a savepoint, and all of them commit as one {@link Group}. Jobs that arrive while the group is on
+ * its way to the replicas make the next one. So a slot takes one round trip for each group, not for each job.
+ *
+ * <ol>
+ *   <li>Jobs run in the order of their arrival. Only a waiting client may come between them.
+ *   <li>A job that would have to wait ends the group before it, and is the first of the next one.
+ *   <li>The next group begins when the last one has its fate. So a job runs again only if its group was void.
+ * </ol>
+ *
+ * <p>Reused for one slot after the other. Confined to its event loop.
+ */
+final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waiter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SlotQueue.class);
+
+    // A group takes no further job when it has reached one of these.
+    private static final int JOBS_MAX = 512;
+    private static final int BYTES_MAX = 256 << 10;
+    private static final long NANOS_MAX = 5_000_000;
+
+    private static final int BATCH_REPLY_BYTES_MAX = 1 << 20;
+    private static final int JOBS_BETWEEN_LOOKS = 4;
+
+    /** What the queues of one event loop share. */
+    record Around(
+            Turns turns,
+            Dispatcher dispatcher,
+            Execution execution,
+            GroupWriter out,
+            Usher usher,
+            Consumer<SlotQueue> whenEmpty) {}
+
+    private enum Stage {
+        EMPTY,
+        /** The first job runs when the turn ends. */
+        DUE,
+        /** The first job waits for locks or records, or for a moment to pass. */
+        WAITING,
+        /** Followers are running. */
+        STAGING,
+        /** The changes of all members are on their way. */
+        COMMITTED,
+        /** The first job has its reply, and no other job has been committed with it. */
+        RAN
+    }
+
+    private final Around around;
+    private final ClientState client = new ClientState();
+    private final ArrayDeque<JobBatch> batches = new ArrayDeque<>();
+    private final Group group = new Group();
+    /** Waiting clients that the group has served. They are in no queue. */
+    private final List<JobBatch> guests = new ArrayList<>(0);
+
+    private final Runnable run = this::run;
+    private final Runnable settled = this::durable;
+
+    private int slot;
+    private Stage stage = Stage.EMPTY;
+    private @Nullable Job first;
+    private long startNanos;
+    private @Nullable WriteGroup writes;
+    /** How many of the turn's end, the log and the replicas the group still waits for. */
+    private int awaited;
+
+    private @Nullable String refusal;
+
+    SlotQueue(Around around) {
+        this.around = around;
+        client.staysOnLoop(true);
+    }
+
+    int slot() {
+        return slot;
+    }
+
+    void add(JobBatch batch) {
+        batches.add(batch);
+        if (stage == Stage.EMPTY) {
+            slot = batch.slot;
+            runSoon();
+        }
+    }
+
+    /** At the end of the turn, so that all jobs of the turn are in one group. */
+    private void runSoon() {
+        stage = Stage.DUE;
+        around.turns.beforeTurnEnds(run);
+    }
+
+    @Override
+    public void resume() {
+        if (stage == Stage.WAITING) {
+            runSoon();
+        }
+    }
+
+    @Override
+    public void resumeSoon() {
+        around.turns.execute(this::resume);
+    }
+
+    // ---- the first job
+
+    private void run() {
+        around.dispatcher.startClock();
+        while (stage == Stage.DUE) {
+            while (!batches.isEmpty() && batches.element().isOver()) {
+                batches.remove();
+            }
+            if (batches.isEmpty()) {
+                stage = Stage.EMPTY;
+                around.whenEmpty.accept(this);
+            } else {
+                runFirst(batches.element());
+            }
+        }
+    }
+
+    private void runFirst(JobBatch batch) {
+        Job job = batch.next();
+        if (job != first) {
+            begin(job, batch);
+        }
+        if (job.isCancelled()) {
+            endFirst();
+            job.answerNothing();
+            batch.answered(false);
+            return;
+        }
+        group.clear();
+        client.countFor(batch.client.acceptances());
+        Job.State state = advance(job);
+        if (state == Job.State.ANSWERED) {
+            ran(job, batch);
+            return;
+        }
+        // A run that has got as far as its commit may have begun a group of writes.
+        WriteGroup ignored = client.pending.takeGroup();
+        sendGuestsBack();
+        stage = Stage.DUE;
+        switch (state) {
+            case WAITING -> stage = Stage.WAITING;
+            case POSTPONED, BEHIND -> {
+                stage = Stage.WAITING;
+                around.turns.schedule(this::resume, job.findings().retryMillis());
+            }
+            case FOR_OWNER -> handBackAll();
+            case IN_PARTS, FOR_WORKER -> {
+                endFirst();
+                batch.handBack(state == Job.State.IN_PARTS ? JobBatch.Rest.IN_PARTS : JobBatch.Rest.TOO_LONG);
+            }
+            case READY, ON_WORKER, BLOCKED, BLOCKED_UNTRIED, ANSWERED ->
+                throw new IllegalStateException("the first job of a slot is " + state);
+        }
+    }
+
+    private void begin(Job job, JobBatch batch) {
+        first = job;
+        job.runsAt(this);
+        client.placement.repliesAt(0, false);
+        client.runs(job.findings());
+        client.readLevel(batch.client.readLevel());
+        client.writeLevel(batch.client.writeLevel());
+        client.trace(batch.client.trace());
+    }
+
+    private Job.State advance(Job job) {
+        ReplyWriter writer = around.out.writerFor(job);
+        try {
+            return around.dispatcher.runFirst(job, writer, this);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("a command of {} failed", job.caller().peer(), e);
+            writer.rollback(0);
+            writer.error("ERR internal error");
+            stage = stage == Stage.COMMITTED ? Stage.STAGING : stage;
+            return Job.State.ANSWERED;
+        }
+    }
+
+    private void endFirst() {
+        around.dispatcher.abandon(client);
+        client.runsNothing();
+        first = null;
+    }
+
+    private void handBackAll() {
+        endFirst();
+        for (JobBatch batch = batches.poll(); batch != null; batch = batches.poll()) {
+            if (!batch.isOver()) {
+                batch.handBack(JobBatch.Rest.MOVED);
+            }
+        }
+    }
+
+    // ---- its followers
+
+    @Override
+    public void stage() {
+        Job job = Objects.requireNonNull(first);
+        JobBatch itsBatch = batches.element();
+        sendGuestsBack();
+        group.clear();
+        group.add(job, itsBatch, around.out.writer);
+        stage = Stage.STAGING;
+        if (client.isLocked() && client.trace() == null && isGroupable(job)) {
+            group.commitsAsEntry(client.placement.isLed());
+            startNanos = around.turns.nanoTime();
+            serveWaitingClients(job);
+            addFollowers(itsBatch);
+            client.countFor(group.clients());
+        }
+    }
+
+    private void addFollowers(JobBatch firstBatch) {
+        for (JobBatch batch : batches) {
+            for (int i = batch.answeredCount() + (batch == firstBatch ? 1 : 0); i < batch.jobs.size(); i++) {
+                Job job = batch.jobs.get(i);
+                if (job.isCancelled() || !follow(job, batch)) {
+                    return;
+                }
+                group.add(job, batch, around.out.writer);
+                serveWaitingClients(job);
+            }
+        }
+    }
+
+    private boolean follow(Job job, JobBatch batch) {
+        boolean isAlike = Objects.equals(batch.client.readLevel(), client.readLevel())
+                && Objects.equals(batch.client.writeLevel(), client.writeLevel())
+                && batch.client.trace() == null;
+        if (!isAlike || !isGroupable(job) || isFull()) {
+            return false;
+        }
+        job.runsAt(this);
+        // The changes must never grow into the direct write of what is too large for an entry, which is not atomic.
+        long stagedBytesMax =
+                Math.min(2L * BYTES_MAX, around.execution.entries().entryBytesMax() / 2);
+        return around.dispatcher.follow(job, Objects.requireNonNull(first), around.out.writerFor(job), stagedBytesMax);
+    }
+
+    /** Whether the job's reply is complete before the commit. */
+    private static boolean isGroupable(Job job) {
+        Queued queued = job.queued();
+        return !job.findings().isLong() && (queued == null || !queued.any(Queued::isDeferred));
+    }
+
+    private boolean isFull() {
+        return group.size() >= JOBS_MAX
+                || around.out.writer.size() >= BYTES_MAX
+                || around.execution.stagedBytes() >= BYTES_MAX
+                || (group.size() % JOBS_BETWEEN_LOOKS == 0 && around.turns.nanoTime() - startNanos > NANOS_MAX);
+    }
+
+    /** As in Redis, those who wait for elements are served before the next command. */
+    private void serveWaitingClients(Job job) {
+        if (slot != JobBatch.NO_SLOT && !job.isRead() && around.usher.hasLines(slot)) {
+            around.usher.serveAtOnce(around.dispatcher.keysOf(job));
+        }
+    }
+
+    boolean isStaging() {
+        return stage == Stage.STAGING;
+    }
+
+    /** Runs the job of a waiting client now. Returns false, and the batch never ends, unless it finds something. */
+    boolean serve(JobBatch waiting) {
+        ReplyWriter writer = around.out.writer;
+        int mark = writer.mark();
+        Job job = waiting.next();
+        if (!follow(job, waiting)) {
+            return false;
+        }
+        if (Taking.isNothing(writer.mark() - mark) || writer.isErrorAt(mark)) {
+            writer.rollback(mark);
+            return false;
+        }
+        group.add(job, waiting, writer);
+        guests.add(waiting);
+        return true;
+    }
+
+    private void sendGuestsBack() {
+        for (int i = 0; i < guests.size(); i++) {
+            guests.get(i).handBack(JobBatch.Rest.MOVED);
+        }
+        guests.clear();
+    }
+
+    @Override
+    public void committed() {
+        stage = Stage.COMMITTED;
+    }
+
+    // ---- their fate
+
+    private void ran(Job job, JobBatch batch) {
+        ReplyWriter writer = around.out.writer;
+        boolean hasCommitFailed = group.size() > 1 && stage != Stage.COMMITTED;
+        if (group.size() <= 1) {
+            group.clear();
+            group.add(job, batch, writer);
+        }
+        group.keepReplies(writer.takeBytes(), hasCommitFailed);
+        stage = Stage.RAN;
+        awaited = 1;
+        around.turns.atTurnEnd(this);
+    }
+
+    @Override
+    public void refuse(String error) {
+        // An entry hears of the log by itself.
+        refusal = Objects.requireNonNull(first).hasWritten() ? error : null;
+    }
+
+    @Override
+    public void endTurn(@Nullable HeldTurn turn) {
+        WriteGroup begun = client.pending.takeGroup();
+        writes = around.execution.has(Flaw.REPLY_BEFORE_ENTRY) ? null : begun;
+        if (writes != null && !writes.isDone()) {
+            awaited++;
+            writes.whenDone(settled);
+        }
+        if (turn != null) {
+            awaited++;
+            turn.add(this);
+        }
+        durable();
+    }
+
+    @Override
+    public void refuseHeld(String error) {
+        refusal = error;
+        durable();
+    }
+
+    @Override
+    public void durable() {
+        if (--awaited == 0) {
+            end();
+        }
+    }
+
+    private @Nullable Failure failure() {
+        if (refusal != null) {
+            return new Failure.Other(refusal);
+        }
+        return writes == null || writes.failures().isEmpty()
+                ? null
+                : writes.failures().getFirst().failure();
+    }
+
+    private void end() {
+        Failure failure = failure();
+        writes = null;
+        refusal = null;
+        endFirst();
+        switch (failure) {
+            case null -> group.answer();
+            case Failure.Unconfirmed _ -> {
+                sendGuestsBack();
+                group.jobs().forEach(job -> job.findings().add(Need.QUORUM_READS));
+            }
+            case Failure.Moved _ -> {
+                sendGuestsBack();
+                handBackAll();
+            }
+            case Failure.Refused _,
+                    Failure.NoReplicas _,
+                    Failure.NoMemory _,
+                    Failure.Unknown _,
+                    Failure.TimedOut _,
+                    Failure.Other _ -> group.fail(failure);
+        }
+        guests.clear();
+        group.clear();
+        while (!batches.isEmpty() && batches.element().isOver()) {
+            batches.remove();
+        }
+        JobBatch next = batches.peek();
+        if (next == null) {
+            stage = Stage.EMPTY;
+            around.whenEmpty.accept(this);
+            return;
+        }
+        if (next.replyBytes() > BATCH_REPLY_BYTES_MAX) {
+            next.handBack(JobBatch.Rest.FULL);
+        }
+        runSoon();
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        LOG.error("the commands of slot {} could not be answered", slot, cause);
+        if (stage == Stage.RAN && awaited == 0) {
+            group.clear();
+            runSoon();
+        }
+    }
+
+    // ---- as the host of its jobs
+
+    @Override
+    public Runnable holdReply(Job job) {
+        JobBatch batch = batches.stream()
+                .filter(each -> each.jobs.contains(job))
+                .findFirst()
+                .orElseThrow();
+        batch.hold();
+        return () -> around.turns.execute(() -> {
+            around.turns.beginTurn();
+            batch.release();
+        });
+    }
+
+    @Override
+    public ClientState client() {
+        return client;
+    }
+
+    @Override
+    public int loopIndex() {
+        return around.turns.loopIndex();
+    }
+}

@@ -1,0 +1,136 @@
+package io.ringtail.server.job.script;
+
+import io.ringtail.cluster.fetch.ScriptFindings;
+import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Suspension;
+import io.ringtail.lua.ScriptException;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.StagedMessages;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.run.RunContext;
+import io.ringtail.server.job.run.ScriptAbort;
+import io.ringtail.server.script.QuickBudget;
+import io.ringtail.server.script.Scripts;
+
+/**
+ * Runs the scripts of one thread: each first as a {@link QuickScript}, and if that gives up as a
+ * {@link LongScript}. Confined to the thread.
+ */
+public final class ScriptRuns {
+    /** A quick script starts again for each record that it misses. A long one repeats only the command. */
+    private static final int FETCHES_MAX = 8;
+
+    private final RunContext context;
+    private final ScriptContext here;
+    private final Call call;
+    private final Scripts scripts;
+    private final StagedMessages ownMessages;
+    private final QuickBudget quickBudget;
+    private long beganNanos;
+    private int runsInAttempt;
+
+    public ScriptRuns(RunContext context) {
+        this.context = context;
+        here = new ScriptContext(context);
+        call = context.call();
+        scripts = context.services().scripts();
+        quickBudget = scripts.newQuickBudget();
+        ownMessages = call.messages();
+    }
+
+    /** A job, and any that follow it, have entered the exclusive section. */
+    public void beginGroup() {
+        runsInAttempt = 0;
+    }
+
+    /** One of these jobs has scripts. */
+    public void beginJob(Job job) {
+        call.execution().guardKeys();
+        beganNanos = call.clockNanos();
+        quickBudget.begin(beganNanos);
+        Suspension suspension = job.client().suspension();
+        if (suspension != null) {
+            call.messages(suspension.part(StagedMessages.class, () -> {
+                StagedMessages kept = new StagedMessages();
+                kept.begin(context.services().messaging().eventFlags());
+                return kept;
+            }));
+        }
+    }
+
+    public void endGroup() {
+        call.messages(ownMessages);
+    }
+
+    /** Whether a script has begun long after a moment: the client's next requests should let others go first. */
+    public boolean isLateAfter(long startNanos) {
+        return runsInAttempt > 0 && quickBudget.isLong(beganNanos - startNanos);
+    }
+
+    /** Runs the handler of the command that has begun in the exclusive section. */
+    public void handle(Job job, Command command) {
+        if (command.has(CommandFlag.SCRIPT)) {
+            run(job, command);
+        } else {
+            call.run(command);
+        }
+    }
+
+    private void run(Job job, Command command) {
+        Suspension suspension = job.client().suspension();
+        runsInAttempt++;
+        ScriptCalls script = suspension == null
+                ? new QuickScript(here, job, command, invocation(command), quickBudget, runsInAttempt)
+                : suspension.part(
+                        LongScript.class, () -> new LongScript(here, job, command, invocation(command), suspension));
+        try {
+            if (script instanceof LongScript slow) {
+                slow.step(here);
+                announce(slow);
+            } else {
+                runQuickly(job, script);
+            }
+        } catch (Restart e) {
+            throw e;
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            throw new ScriptAbort(context.errorOf(command, e));
+        }
+    }
+
+    private Invocation invocation(Command command) {
+        try {
+            return Invocation.of(scripts, command, call);
+        } catch (ScriptException e) {
+            throw new CommandException(e.getMessage());
+        }
+    }
+
+    private void runQuickly(Job job, ScriptCalls quick) {
+        try {
+            if (!scripts.isWarm() || quickBudget.isSpent(call.clockNanos())) {
+                throw Restart.Reason.WORKER.restart();
+            }
+            String error =
+                    quick.invocation.run(here.interpreter(), scripts.cache(), quick.request, quick, call.reply());
+            quick.ended(here, error);
+        } catch (Restart e) {
+            ScriptFindings found = job.client().findings().scripts();
+            if (e.reason() == Restart.Reason.WORKER
+                    || (e.reason() == Restart.Reason.FETCH && found.countFetch() > FETCHES_MAX)) {
+                found.takesLong();
+            }
+            throw e.reason() == Restart.Reason.WORKER ? Restart.Reason.LONG_WORK.restart() : e;
+        } finally {
+            announce(quick);
+        }
+    }
+
+    private void announce(ScriptCalls script) {
+        if (script.invocation.isNew()) {
+            scripts.replyWhenAnnounced(call);
+        }
+    }
+}

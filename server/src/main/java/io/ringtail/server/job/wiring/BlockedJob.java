@@ -1,0 +1,357 @@
+package io.ringtail.server.job.wiring;
+
+import static io.ringtail.server.command.CommandFlag.WRITE;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.Key;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Taking;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Origin;
+import io.ringtail.server.job.pipeline.Delegates;
+import io.ringtail.server.job.pipeline.JobBatch;
+import io.ringtail.server.job.queue.ReplyKind;
+import io.ringtail.server.job.queue.SlotQueues;
+import io.ringtail.server.job.run.Statistics;
+import io.ringtail.server.security.Security;
+import io.ringtail.server.session.Caller;
+import io.ringtail.server.session.Parts;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Tracker;
+import io.ringtail.server.waiting.Usher;
+import io.ringtail.server.waiting.Waiter;
+import io.ringtail.server.waiting.Want;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command such as {@code BLPOP} while its client waits. It stands in the line of each of its keys, and at each offer
+ * runs for that key as a job that does not wait. A group on the same event loop runs that job right behind the push.
+ *
+ * <p>Invariant: one run at a time, and a run that has taken something is answered, whatever the timeout says. Made for
+ * each such command; confined to its client's event loop.
+ */
+final class BlockedJob implements Delegates.Blocked {
+    private static final byte[] UNBLOCKED = ascii("-UNBLOCKED client unblocked via CLIENT UNBLOCK\r\n");
+
+    /** Each key is a place in a line. */
+    private static final int KEYS_MAX = 1 << 14;
+
+    private record Offer(int source, Consumer<Boolean> told) {}
+
+    /** What the blocked jobs of one event loop share. */
+    record Around(
+            Services services,
+            ScheduledExecutorService loop,
+            Usher usher,
+            Errands errands,
+            SlotQueues queues,
+            Statistics statistics) {}
+
+    private final Around context;
+    private final Caller caller;
+    private final Consumer<byte[]> replied;
+    private final Session client;
+    private final Taking taking;
+    private final int[] sources;
+    private final long arrivalMillis;
+    private final List<Usher.Place> places = new ArrayList<>();
+    private final List<Want> wants = new ArrayList<>();
+    private final List<ExpiryAlarm> alarms = new ArrayList<>(0);
+    private final ArrayDeque<Offer> offers = new ArrayDeque<>(1);
+    private Request request;
+    private @Nullable Future<?> timer;
+    private boolean isRunning = true;
+    private long lastRunNanos;
+
+    /** It takes no more offers. */
+    private boolean isOver;
+
+    /** The reply unless the current run finds something; null while it is to go on waiting. */
+    private byte @Nullable [] lastWord;
+
+    BlockedJob(Around context, Job job, Consumer<byte[]> replied) {
+        this.context = context;
+        this.client = Objects.requireNonNull(job.session());
+        this.caller = job.caller();
+        this.taking = Objects.requireNonNull(job.command().taking());
+        this.request = job.request();
+        this.replied = replied;
+        this.sources = taking.sources(request);
+        this.arrivalMillis = context.services.data().wallMillis();
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(US_ASCII);
+    }
+
+    private static boolean begins(byte[] reply, String text) {
+        return new String(reply, 0, Math.min(reply.length, text.length()), US_ASCII).equals(text);
+    }
+
+    private boolean readsAsGroup() {
+        return taking.form() == Taking.Form.READ && taking.command().has(WRITE);
+    }
+
+    /** @param isTried whether the command has just found nothing. Nothing is answered from within this call */
+    void begin(boolean isTried) {
+        long millis = taking.timeoutMillis(request);
+        if (millis > 0) {
+            timer = context.loop.schedule(() -> unblock(false), millis, TimeUnit.MILLISECONDS);
+        }
+        fixLastIds(
+                isTried
+                        ? this::lineUp
+                        : () -> runAside(Origin.TRY, request, reply -> {
+                            if (Taking.isNothing(reply.length)) {
+                                lineUp();
+                            } else {
+                                end(reply);
+                            }
+                        }));
+    }
+
+    /** {@code $} means the last id as of now, and not as of each run. */
+    private void fixLastIds(Runnable then) {
+        boolean mayHave = taking.form() == Taking.Form.READ && !readsAsGroup() && sources.length <= KEYS_MAX;
+        int[] keys = IntStream.of(sources)
+                .filter(key -> mayHave && request.is(key + sources.length, "$"))
+                .toArray();
+        if (keys.length == 0) {
+            then.run();
+            return;
+        }
+        byte[][] fixed =
+                IntStream.range(0, request.count()).mapToObj(request::bytes).toArray(byte[][]::new);
+        int[] missing = {keys.length};
+        for (int key : keys) {
+            Request last =
+                    Request.of(ascii("XREVRANGE"), fixed[key], ascii("+"), ascii("-"), ascii("COUNT"), ascii("1"));
+            runAside(Origin.RETRY, last, reply -> {
+                // *1 · *2 · $size · id
+                String[] lines = new String(reply, 0, Math.min(reply.length, 64), US_ASCII).split("\r\n", -1);
+                fixed[key + sources.length] = ascii(begins(reply, "*1") ? lines[3] : "0");
+                lastWord = Parts.isError(reply) ? reply : lastWord;
+                if (--missing[0] == 0 && lastWord != null && Parts.isError(lastWord)) {
+                    end(lastWord);
+                } else if (missing[0] == 0) {
+                    request = Request.of(fixed);
+                    then.run();
+                }
+            });
+        }
+    }
+
+    /** Invalidations wait for the reply of a run, but not while the client only waits. */
+    private void running(boolean isSo) {
+        isRunning = isSo;
+        Tracker tracker = client.tracker();
+        if (tracker != null) {
+            tracker.holdsBack(isSo);
+            // Sends those that have waited.
+            client.connection().push(new byte[0]);
+        }
+    }
+
+    private void lineUp() {
+        if (sources.length > KEYS_MAX) {
+            lastWord = ascii("-ERR a client waits for at most " + KEYS_MAX + " keys at a time\r\n");
+        }
+        for (int i = 0; i < sources.length && lastWord == null && !isOver; i++) {
+            int source = i;
+            Want want = Want.of(new Key().set(client.database(), request.bytes(sources[i])), taking.type(), rivals(i));
+            wants.add(want);
+            context.services.waiting().blockingKeys.add(want, readsAsGroup());
+            places.add(context.usher.enter(client.state(), want, arrivalMillis, new Waiter() {
+                @Override
+                public void offer(Consumer<Boolean> told) {
+                    offers.add(new Offer(source, told));
+                    goOn();
+                }
+
+                @Override
+                public boolean takeAtOnce() {
+                    return takeInGroup(source);
+                }
+            }));
+            if (readsAsGroup()) {
+                Request pttl = Request.of(ascii("PTTL"), request.bytes(sources[i]));
+                alarms.add(new ExpiryAlarm(context.loop, places.getLast(), told -> runAside(Origin.RETRY, pttl, told)));
+            }
+        }
+        client.blocked(!places.isEmpty());
+        running(false);
+        goOn();
+    }
+
+    /** A plain reader of a stream takes nothing away, so it has a line of its own. */
+    private byte[] rivals(int source) {
+        if (readsAsGroup()) {
+            return request.bytes(Taking.readOption(request, "GROUP") + 1);
+        }
+        return ascii(taking.form() == Taking.Form.READ ? context.services.runId() + client.id() + " " + source : "");
+    }
+
+    private void goOn() {
+        if (!isRunning && !isOver && lastWord == null && !offers.isEmpty()) {
+            // The user may have changed while the client waited.
+            String refusal = context.services.security().refusal(client, taking.command(), request);
+            lastWord = refusal == null ? null : ascii("-" + refusal + "\r\n");
+        }
+        if (!isRunning && !isOver && lastWord != null) {
+            end(lastWord);
+        }
+        while (isOver && !offers.isEmpty()) {
+            offers.remove().told.accept(true);
+        }
+        if (!isRunning && !offers.isEmpty()) {
+            running(true);
+            run(offers.element());
+        }
+    }
+
+    /** The line need not wait for the reply, which waits for the log and for replicas. */
+    private void run(Offer offer) {
+        boolean[] isSettled = {false};
+        Job job = job(Origin.RETRY, taking.ofSource(request, sources, offer.source));
+        int replySize = run(job, reply -> {
+            if (!isSettled[0]) {
+                answered(offer.source, reply);
+            }
+        });
+        if (replySize >= 0 && Taking.isNothing(replySize)) {
+            isSettled[0] = true;
+            foundNothing();
+        } else if (replySize >= 0 && job.hasWritten()) {
+            leave();
+        }
+    }
+
+    /** Returns whether the group that is running has taken something for the client. */
+    private boolean takeInGroup(int source) {
+        if (isRunning || isOver || lastWord != null || Security.check(caller, taking.command(), request) != null) {
+            return false;
+        }
+        ClientState state = client.state();
+        Job job = job(Origin.RETRY, taking.ofSource(request, sources, source));
+        int slot = HashSlot.of(request.array(), request.offset(sources[source]), request.size(sources[source]));
+        JobBatch.Client of = new JobBatch.Client(state.readLevel(), state.writeLevel(), state.acceptances(), null);
+        Consumer<JobBatch> ended = batch -> context.loop.execute(() -> groupEnded(source, batch));
+        if (!context.queues.serveInGroup(new JobBatch(slot, of, List.of(job), ended))) {
+            return false;
+        }
+        state.wroteElsewhere();
+        running(true);
+        return true;
+    }
+
+    private void groupEnded(int source, JobBatch batch) {
+        Job job = batch.jobs.getFirst();
+        byte[] reply = Arrays.copyOfRange(job.replyArray(), job.replyOffset(), job.replyOffset() + job.replySize());
+        if (batch.answeredCount() > 0 && ReplyKind.of(reply) != ReplyKind.REFUSED_FOR_NOW) {
+            end(reply);
+        } else if (!isOver) {
+            // The client has lost its place in the line, and gets it back.
+            running(false);
+            places.get(source).renewNow();
+            goOn();
+        }
+    }
+
+    private void answered(int source, byte[] reply) {
+        ReplyKind kind = ReplyKind.of(reply);
+        boolean isWrongType = kind == ReplyKind.WRONG_TYPE && !readsAsGroup();
+        if (isOver) {
+            end(reply);
+        } else if (kind == ReplyKind.REFUSED_FOR_NOW) {
+            places.get(source).renewSoon();
+            foundNothing();
+        } else if (isWrongType && taking.form() == Taking.Form.MOVE) {
+            // A source of another type is no reason to stop waiting; a destination is.
+            runAside(Origin.RETRY, Request.of(ascii("TYPE"), request.bytes(1)), type -> {
+                lastWord = begins(type, "+list") ? reply : lastWord;
+                foundNothing();
+            });
+        } else if (isWrongType || Taking.isNothing(reply.length)) {
+            foundNothing();
+        } else {
+            if (Parts.isError(reply)) {
+                context.statistics.metrics().failed(taking.command().index());
+            }
+            end(reply);
+        }
+    }
+
+    private void foundNothing() {
+        if (lastWord == null && !isOver) {
+            if (readsAsGroup()) {
+                alarms.get(offers.element().source).reset();
+            }
+            offers.remove().told.accept(false);
+        }
+        running(false);
+        context.usher.execute(this::goOn);
+    }
+
+    private Job job(Origin origin, Request command) {
+        Job job = context.errands.job(origin, caller, command);
+        job.cancelIf(() -> isOver || (lastWord != null && !places.isEmpty()));
+        return job;
+    }
+
+    private void runAside(Origin origin, Request command, Consumer<byte[]> told) {
+        int ignored = run(job(origin, command), told);
+    }
+
+    private int run(Job job, Consumer<byte[]> told) {
+        long startNanos = System.nanoTime();
+        int replySize = context.errands.run(List.of(job), ClientState.actingFor(client.state()), told);
+        lastRunNanos = System.nanoTime() - startNanos;
+        return replySize;
+    }
+
+    @Override
+    public void unblock(boolean withError) {
+        if (lastWord == null) {
+            if (withError) {
+                context.statistics.metrics().failed(taking.command().index());
+            }
+            lastWord = withError ? UNBLOCKED : ascii(client.protocolVersion() == 3 ? "_\r\n" : "*-1\r\n");
+        }
+        goOn();
+    }
+
+    /** Leaves all lines: it has something, or the client is gone. */
+    @Override
+    public void leave() {
+        isOver = true;
+        client.blocked(false);
+        places.forEach(Usher.Place::leave);
+        places.clear();
+        alarms.forEach(ExpiryAlarm::cancel);
+        wants.forEach(want -> context.services.waiting().blockingKeys.remove(want, readsAsGroup()));
+        wants.clear();
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        goOn();
+    }
+
+    private void end(byte[] reply) {
+        context.statistics.logIfSlow(caller, request, lastRunNanos);
+        leave();
+        context.loop.execute(() -> replied.accept(reply));
+    }
+}

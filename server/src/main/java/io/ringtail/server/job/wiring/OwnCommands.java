@@ -1,0 +1,53 @@
+package io.ringtail.server.job.wiring;
+
+import io.netty.buffer.Unpooled;
+import io.ringtail.protocol.ProtocolException;
+import io.ringtail.protocol.Request;
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.protocol.client.ReplyDecoder;
+import io.ringtail.protocol.client.ReplyLimits;
+import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.job.Origin;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Runs commands that the server gives itself, on the path of a client's commands. No permission is checked, and no
+ * statistic counts them. Safe for concurrent use.
+ */
+public final class OwnCommands {
+    private final Pipelines pipelines;
+
+    public OwnCommands(Pipelines pipelines) {
+        this.pipelines = pipelines;
+    }
+
+    public static Request request(String... words) {
+        return Request.of(Stream.of(words)
+                .map(word -> word.getBytes(StandardCharsets.UTF_8))
+                .toArray(byte[][]::new));
+    }
+
+    public static Reply decode(byte[] reply) {
+        try {
+            ReplyDecoder decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
+            decoder.feed(Unpooled.wrappedBuffer(reply));
+            return Objects.requireNonNull(decoder.next());
+        } catch (ProtocolException e) {
+            throw new IllegalStateException("the server cannot read its own reply", e);
+        }
+    }
+
+    /** Completes on an event loop, with a reply in RESP2. It may never complete if the server stops. */
+    public CompletableFuture<byte[]> run(int database, Request request) {
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        boolean hasKeys =
+                KeyPositions.hasKeys(pipelines.around().services().table().require(request));
+        // CLIENT PAUSE holds up eviction, as in Redis.
+        Origin origin = hasKeys ? Origin.SERVER : Origin.WATCHER;
+        pipelines.around().turns().execute(() -> pipelines.runOwn(origin, database, request, result::complete));
+        return result;
+    }
+}

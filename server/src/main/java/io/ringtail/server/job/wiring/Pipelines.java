@@ -1,0 +1,200 @@
+package io.ringtail.server.job.wiring;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.node.DataLoop;
+import io.ringtail.cluster.route.Places;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.protocol.Request;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.Destination;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Origin;
+import io.ringtail.server.job.dispatch.Dispatcher;
+import io.ringtail.server.job.pipeline.Delegates;
+import io.ringtail.server.job.pipeline.JobBatch;
+import io.ringtail.server.job.pipeline.JobLoop;
+import io.ringtail.server.job.pipeline.Owners;
+import io.ringtail.server.job.pipeline.Pipeline;
+import io.ringtail.server.job.pipeline.PipelineClient;
+import io.ringtail.server.job.pipeline.ReplyMemory;
+import io.ringtail.server.job.pipeline.ShownReads;
+import io.ringtail.server.job.pipeline.Turns;
+import io.ringtail.server.job.queue.ForwardedJobs;
+import io.ringtail.server.job.queue.RemoteQueues;
+import io.ringtail.server.job.queue.SlotQueues;
+import io.ringtail.server.job.run.ErrorReplies;
+import io.ringtail.server.metrics.ErrorCounts.Access;
+import io.ringtail.server.session.Caller;
+import io.ringtail.server.session.Parts;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.waiting.Usher;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the pipelines of one event loop, and joins them to queues, errands and workers. It only wires. */
+public final class Pipelines implements Owners, Delegates, Errands {
+
+    /** What the event loop has besides. */
+    public record Around(
+            Services services,
+            Turns turns,
+            ScheduledExecutorService timers,
+            Execution execution,
+            @Nullable DataLoop links,
+            Usher usher,
+            WorkerPool workers,
+            ClientMemory memory) {}
+
+    private final Around around;
+    private final Dispatcher dispatcher;
+    private final JobLoop loop;
+    private final SlotQueues queues;
+    private final @Nullable RemoteQueues remote;
+    private final PartsRun.Around ofParts;
+    private final BlockedJob.Around ofBlocked;
+
+    public Pipelines(Around around, Dispatcher dispatcher) {
+        this.around = around;
+        this.dispatcher = dispatcher;
+        loop = new JobLoop(around.turns, dispatcher, this, this);
+        queues = new SlotQueues(
+                around.turns, dispatcher, around.execution, around.memory.forReplies(null), around.usher);
+        ofParts = new PartsRun.Around(around.services, around.turns, this, dispatcher.statistics());
+        ofBlocked = new BlockedJob.Around(
+                around.services, around.timers, around.usher, this, queues, dispatcher.statistics());
+        DataLoop links = around.links;
+        remote = links == null ? null : new RemoteQueues(links, around.turns);
+        if (links != null) {
+            ForwardedJobs ignored = new ForwardedJobs(around.services, links, dispatcher, queues);
+        }
+    }
+
+    /** The pipeline of a connection. */
+    public Pipeline open(PipelineClient connection, Session session) {
+        return new Pipeline(loop, connection, session, session.state(), memoryOf(session));
+    }
+
+    private ReplyMemory memoryOf(@Nullable Session session) {
+        return new ReplyMemory(around.memory.forReplies(session), around.memory.budget());
+    }
+
+    // ---- owners
+
+    @Override
+    public void send(JobBatch batch, Destination to, ClientState client) {
+        if (to.memberId() == Places.SELF) {
+            client.wroteElsewhere();
+            queues.add(batch);
+        } else {
+            Objects.requireNonNull(remote).send(batch, to, client);
+        }
+    }
+
+    @Override
+    public int batchJobsMax(long memberId) {
+        return memberId == Places.SELF || Objects.requireNonNull(remote).takesBatches(memberId) ? JobBatch.JOBS_MAX : 1;
+    }
+
+    @Override
+    public long patienceMillis() {
+        return around.execution.owners().patienceMillis();
+    }
+
+    @Override
+    public void laneOpened(int slot) {
+        dispatcher.busySlots().opened(slot);
+    }
+
+    @Override
+    public void written(int slot) {
+        dispatcher.busySlots().written(slot, around.execution.view().nowMillis());
+    }
+
+    @Override
+    public void laneClosed(int slot) {
+        dispatcher.busySlots().closed(slot);
+    }
+
+    // ---- errands
+
+    @Override
+    public Job job(Origin origin, Caller caller, Request request) {
+        return Job.of(origin, caller, around.services.table().require(request), request, null);
+    }
+
+    @Override
+    public int run(List<Job> jobs, ClientState client, Consumer<byte[]> replied) {
+        return new Errand(loop, dispatcher.ahead(), memoryOf(null), client, jobs, replied).begin();
+    }
+
+    // ---- delegates
+
+    @Override
+    public void runAside(Job job, ClientState client, Consumer<byte[]> replied) {
+        ClientState state = ClientState.actingFor(client);
+        state.trace(client.trace());
+        runSoon(List.of(job), state, replied);
+    }
+
+    @Override
+    public void repeat(ShownReads shown, List<Request> reads, Consumer<byte[]> replied) {
+        ClientState state = new ClientState();
+        state.readLevel(shown.readLevel());
+        state.staysOnLoop(true);
+        runSoon(
+                reads.stream()
+                        .map(read -> job(Origin.RETRY, shown.caller(), read))
+                        .toList(),
+                state,
+                replied);
+    }
+
+    private void runSoon(List<Job> jobs, ClientState client, Consumer<byte[]> replied) {
+        around.turns.execute(() -> {
+            int ignored = run(jobs, client, replied);
+        });
+    }
+
+    @Override
+    public void runParts(Parts parts, Caller caller, ClientState client, Consumer<byte @Nullable []> replied) {
+        around.turns.execute(new PartsRun(ofParts, parts, caller, client, replied)::goOn);
+    }
+
+    @Override
+    public Blocked block(Job job, boolean isTried, Consumer<byte[]> replied) {
+        BlockedJob blocked = new BlockedJob(ofBlocked, job, replied);
+        blocked.begin(isTried);
+        return blocked;
+    }
+
+    @Override
+    public boolean runOnWorker(Job job, ReplyWriter reply, WorkerListener listener) {
+        return around.workers.submit(job, reply, around.turns::execute, listener);
+    }
+
+    @Override
+    public long pauseMillis() {
+        return around.services.pause().endMillis() - System.currentTimeMillis();
+    }
+
+    @Override
+    public void countError(Access access, byte[] reply, int offset) {
+        ErrorReplies.delivered(around.services.metrics().errors, access, reply, offset);
+    }
+
+    /** Runs a command that the server gives itself. The reply is in RESP2. */
+    void runOwn(Origin origin, int database, Request request, Consumer<byte[]> replied) {
+        int ignored = run(
+                List.of(job(origin, Caller.elsewhere("this node", null, database, 2), request)),
+                new ClientState(),
+                replied);
+    }
+
+    Around around() {
+        return around;
+    }
+}

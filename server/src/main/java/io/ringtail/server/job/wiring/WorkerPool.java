@@ -1,0 +1,109 @@
+package io.ringtail.server.job.wiring;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.view.WriteRefusedException;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.dispatch.Dispatcher;
+import io.ringtail.server.job.pipeline.Delegates;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Threads that run the commands that may wait for a disk, one command of a session at a time; each thread has an
+ * {@link Execution} of its own.
+ *
+ * <p>Safe for concurrent use. The queue holds at most {@value #QUEUE_CAPACITY} commands; {@link #submit} refuses more.
+ */
+public final class WorkerPool {
+    private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
+
+    private static final int QUEUE_CAPACITY = 16 * 1024;
+
+    /** A thread's dispatcher and data. */
+    private record Bench(Dispatcher dispatcher, Execution data) {}
+
+    private final Services services;
+    private final ThreadPoolExecutor threads;
+    private final List<Bench> benches = new CopyOnWriteArrayList<>();
+    private final ThreadLocal<Bench> bench;
+
+    public WorkerPool(Services services, ThreadPoolExecutor threads) {
+        this.services = services;
+        this.bench = ThreadLocal.withInitial(this::newBench);
+        this.threads = threads;
+    }
+
+    public static WorkerPool ofThreads(Services services, int threadCount) {
+        AtomicInteger number = new AtomicInteger();
+        return new WorkerPool(
+                services,
+                new ThreadPoolExecutor(
+                        threadCount,
+                        threadCount,
+                        30,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(QUEUE_CAPACITY),
+                        task -> new Thread(task, "worker-" + number.incrementAndGet())));
+    }
+
+    private Bench newBench() {
+        Execution data = services.data().workerExecution();
+        Bench made = new Bench(new Dispatcher(services, data), data);
+        benches.add(made);
+        return made;
+    }
+
+    /**
+     * Has a worker run one job; false when too many wait already. Until it is done the job, its client and the reply
+     * are the worker's.
+     *
+     * @param loop on which the listener is told
+     */
+    boolean submit(Job job, ReplyWriter reply, Executor loop, Delegates.WorkerListener listener) {
+        try {
+            threads.execute(() -> run(job, reply, loop, listener));
+            return true;
+        } catch (RejectedExecutionException e) {
+            return false;
+        }
+    }
+
+    private void run(Job job, ReplyWriter reply, Executor loop, Delegates.WorkerListener listener) {
+        try {
+            Bench here = bench.get();
+            here.dispatcher().startClock();
+            Job.State admitted = here.dispatcher().admit(job, reply);
+            Job.State state = admitted == Job.State.READY ? here.dispatcher().run(job, reply) : admitted;
+            long position = here.data().endTurn();
+            loop.execute(() -> listener.done(state, position));
+        } catch (WriteRefusedException e) {
+            loop.execute(() -> listener.refused(e.reply()));
+        } catch (RuntimeException | Error e) {
+            // The pipeline waits for its worker and must be told. That comes first, because what has kept the job from
+            // running may keep the log from being written too.
+            loop.execute(() -> listener.refused("ERR internal error"));
+            LOG.error("a command of client {} failed on a worker", job.caller().peer(), e);
+        }
+    }
+
+    /** Ends the threads after what they have begun, and closes their executions. */
+    public void close(long timeoutMillis) throws InterruptedException {
+        threads.shutdown();
+        if (!threads.awaitTermination(timeoutMillis, TimeUnit.MILLISECONDS)) {
+            threads.shutdownNow();
+        }
+        for (Bench used : benches) {
+            used.data().close();
+        }
+    }
+}

@@ -1,6 +1,0 @@
-package io.ringtail.server.pipeline;
-
-import io.ringtail.server.job.Desk;
-
-/** What the pipelines of one event loop share. Confined to the loop. */
-record JobLoop(Turns turns, Desk desk, Owners owners, Delegates delegates) {}
