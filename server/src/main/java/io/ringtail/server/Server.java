@@ -22,7 +22,7 @@ import io.ringtail.server.script.Scripts;
 import io.ringtail.server.security.Security;
 import io.ringtail.server.session.Pause;
 import io.ringtail.server.session.Sessions;
-import io.ringtail.server.waiting.WaitingRoom;
+import io.ringtail.server.waiting.WaitQueues;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -84,7 +84,7 @@ public final class Server implements AutoCloseable {
                 new Messaging(configuration, sessions),
                 new Scripts(configuration, data.functions(), data::wallMillis),
                 new Security(configuration, table, sessions, data.users()),
-                new WaitingRoom(),
+                new WaitQueues(),
                 new Pause(),
                 new Metrics(),
                 new SlowLog(),

@@ -237,7 +237,7 @@ public final class Conversation
             wire.reads(false);
         } else if (state == Job.State.ANSWERED) {
             stage = stage == Stage.SERVING && session.isClosing() ? Stage.ENDING : stage;
-            loop.usher().makeOffers();
+            loop.blockedClients().makeOffers();
         }
     }
 

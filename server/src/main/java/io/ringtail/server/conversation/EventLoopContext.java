@@ -12,7 +12,7 @@ import io.ringtail.server.job.wiring.Pipelines;
 import io.ringtail.server.job.wiring.WorkerPool;
 import io.ringtail.server.loop.BusyPoll;
 import io.ringtail.server.loop.SharedReceiveBuffer;
-import io.ringtail.server.waiting.Usher;
+import io.ringtail.server.waiting.BlockedClients;
 
 /** Makes what the connections of one event loop share. It only wires. Confined to the loop, except {@link #durable}. */
 public final class EventLoopContext {
@@ -32,10 +32,11 @@ public final class EventLoopContext {
         Execution execution = data.execution();
         services.scripts().openLoop(data.links());
         services.security().openLoop(data.links());
-        Usher usher = new Usher(services.waiting(), loop, execution, data.links());
+        BlockedClients blockedClients = new BlockedClients(services.waiting(), loop, execution, data.links());
         Dispatcher dispatcher = turns.dispatcher;
         Pipelines pipelines = new Pipelines(
-                new Pipelines.Around(services, turns, loop, execution, data.links(), usher, workers, clientMemory),
+                new Pipelines.Context(
+                        services, turns, loop, execution, data.links(), blockedClients, workers, clientMemory),
                 dispatcher);
         Arrivals arrivals = new Arrivals(loop, execution, dispatcher.section(), turns::endTurn);
         MemoryShare memory = new MemoryShare(clientMemory.budget());
@@ -49,7 +50,7 @@ public final class EventLoopContext {
                 dispatcher,
                 pipelines,
                 arrivals,
-                usher,
+                blockedClients,
                 turns.post);
     }
 
@@ -72,7 +73,7 @@ public final class EventLoopContext {
     }
 
     public void everySecond() {
-        share.usher().everySecond();
+        share.blockedClients().everySecond();
         share.turns().everySecond();
     }
 

@@ -7,7 +7,7 @@ import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.wiring.ClientMemory;
 import io.ringtail.server.job.wiring.Pipelines;
 import io.ringtail.server.messaging.PostOffice;
-import io.ringtail.server.waiting.Usher;
+import io.ringtail.server.waiting.BlockedClients;
 
 /**
  * What the conversations of one event loop share. Confined to the loop.
@@ -24,5 +24,5 @@ record LoopShare(
         Dispatcher dispatcher,
         Pipelines pipelines,
         Arrivals arrivals,
-        Usher usher,
+        BlockedClients blockedClients,
         PostOffice post) {}

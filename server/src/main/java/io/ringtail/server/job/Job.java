@@ -78,7 +78,7 @@ public final class Job implements CurrentJob {
     private Caller caller;
     private Request request;
     private @Nullable Command command;
-    private @Nullable Queued queued;
+    private @Nullable QueuedTransaction queued;
     private boolean isOfTransaction;
     private boolean isAnnounced;
     private boolean hasWritten;
@@ -107,7 +107,8 @@ public final class Job implements CurrentJob {
      *
      * @param request is kept; {@link #EXEC} if the job is a transaction
      */
-    public static Job of(Origin origin, Caller caller, Command command, Request request, @Nullable Queued queued) {
+    public static Job of(
+            Origin origin, Caller caller, Command command, Request request, @Nullable QueuedTransaction queued) {
         Job job = new Job(origin, caller, request);
         job.state = State.READY;
         job.isAnnounced = true;
@@ -195,7 +196,7 @@ public final class Job implements CurrentJob {
     }
 
     /** @param transaction null unless the command is {@code EXEC} behind {@code MULTI} */
-    public void names(Command found, @Nullable Queued transaction) {
+    public void names(Command found, @Nullable QueuedTransaction transaction) {
         command = found;
         queued = transaction;
     }
@@ -205,7 +206,7 @@ public final class Job implements CurrentJob {
     }
 
     /** Null unless the job is a transaction. */
-    public @Nullable Queued queued() {
+    public @Nullable QueuedTransaction queued() {
         return queued;
     }
 
@@ -216,7 +217,7 @@ public final class Job implements CurrentJob {
 
     /** Whether it may touch keys that it does not name, and may go on at another thread. */
     public boolean hasScripts() {
-        return queued == null ? command().has(CommandFlag.SCRIPT) : queued.any(Queued::maySuspend);
+        return queued == null ? command().has(CommandFlag.SCRIPT) : queued.any(QueuedTransaction::maySuspend);
     }
 
     /** Whether it is one command that only reads the keys that it names. */

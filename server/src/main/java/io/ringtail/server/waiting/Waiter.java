@@ -2,7 +2,7 @@ package io.ringtail.server.waiting;
 
 import java.util.function.Consumer;
 
-/** Somebody in a line of the {@link WaitingRoom}. */
+/** Somebody in a line of the {@link WaitQueues}. */
 @FunctionalInterface
 public interface Waiter {
     /**

@@ -1,6 +1,6 @@
 /**
  * The lines of clients that wait for elements, on one node and across nodes. Knows no commands. Uses {@code loop}.
- * Start at {@link io.ringtail.server.waiting.WaitingRoom}.
+ * Start at {@link io.ringtail.server.waiting.WaitQueues}.
  */
 @NullMarked
 package io.ringtail.server.waiting;

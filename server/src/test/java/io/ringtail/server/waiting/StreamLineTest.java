@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
-import io.ringtail.server.waiting.WaitingRoom.Guest;
-import io.ringtail.server.waiting.WaitingRoom.Ticket;
+import io.ringtail.server.waiting.WaitQueues.Guest;
+import io.ringtail.server.waiting.WaitQueues.Ticket;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ class StreamLineTest {
     /** A reader learns of its stream's expiry after an offer, and only the first in line gets offers. */
     @Test
     void theNextReaderOfAGroupGetsAnOfferWhenTheFirstLeaves() {
-        WaitingRoom room = new WaitingRoom();
+        WaitQueues room = new WaitQueues();
         Want want = Want.of(new Key().set(0, new byte[] {'s'}), CollectionType.STREAM, new byte[] {'g'});
         List<Integer> offered = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

@@ -15,7 +15,7 @@ import io.ringtail.server.script.Scripts;
 import io.ringtail.server.security.Security;
 import io.ringtail.server.session.Pause;
 import io.ringtail.server.session.Sessions;
-import io.ringtail.server.waiting.WaitingRoom;
+import io.ringtail.server.waiting.WaitQueues;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -35,7 +35,7 @@ public record Services(
         Messaging messaging,
         Scripts scripts,
         Security security,
-        WaitingRoom waiting,
+        WaitQueues waiting,
         Pause pause,
         Metrics metrics,
         SlowLog slowLog,

@@ -12,7 +12,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Job.State;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.job.run.WriteKinds;
 import io.ringtail.server.job.transaction.SplitTransaction;
@@ -44,7 +44,9 @@ final class CommandChecks {
         scriptThreads = services.scripts().threads();
     }
 
-    /** See {@link io.ringtail.server.job.Desk#admit}. A job that has waited is checked again, but not its client. */
+    /**
+     * See {@link io.ringtail.server.job.JobExecutor#admit}. A job that has waited is checked again, but not its client.
+     */
     State admit(Job job, ReplyWriter reply) {
         Session session = job.session();
         if (session != null && !job.isAnnounced()) {
@@ -92,7 +94,7 @@ final class CommandChecks {
                     : reject(job, command, reply, error);
         }
         Transaction transaction = command.has(CommandFlag.RUNS_QUEUE) ? session.transaction() : null;
-        job.names(command, transaction == null ? null : new Queued(table, transaction, session.watched()));
+        job.names(command, transaction == null ? null : new QueuedTransaction(table, transaction, session.watched()));
         return State.READY;
     }
 
@@ -124,7 +126,7 @@ final class CommandChecks {
 
     private State checkNode(Job job, ReplyWriter reply, boolean isDistributed) {
         Command command = job.command();
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         boolean isPlaced = job.client().placement.isPlaced();
         if (isPlaced && !isDistributed) {
             // The other nodes have left while it waited for them.

@@ -16,13 +16,13 @@ import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.BusySlots;
-import io.ringtail.server.job.Desk;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Job.State;
+import io.ringtail.server.job.JobExecutor;
 import io.ringtail.server.job.Origin;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.parts.Trace;
 import io.ringtail.server.job.run.Databases;
 import io.ringtail.server.job.run.ErrorReplies;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One for each thread that runs jobs, an event loop or a worker; confined to it. On a node alone it allocates
  * nothing for a command that goes well.
  */
-public final class Dispatcher implements Desk {
+public final class Dispatcher implements JobExecutor {
     private final Services services;
     private final Execution execution;
     private final RunContext context;
@@ -242,7 +242,7 @@ public final class Dispatcher implements Desk {
     /** Later jobs depend on the database that a transaction selects, and monitors see it only when it has run. */
     @Override
     public boolean holdsUpPipeline(Job job) {
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         return queued != null && (services.sessions().isMonitored() || queued.selects());
     }
 
@@ -262,7 +262,7 @@ public final class Dispatcher implements Desk {
     public void delivered(Job job, Session session) {
         byte[] reply = job.replyArray();
         int offset = job.replyOffset();
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         if (reply[offset] == '-' || queued != null) {
             ErrorReplies.delivered(services.metrics().errors, job.command(), reply, offset);
         }

@@ -23,7 +23,7 @@ import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Job.State;
 import io.ringtail.server.job.Origin;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.parts.PartsCutter;
 import io.ringtail.server.job.run.Plan;
 import io.ringtail.server.session.Session;
@@ -142,7 +142,7 @@ final class JobDriver {
         if (findings.has(Need.EARLIER_WRITES) && !pending.mayPublish()) {
             return State.BEHIND;
         }
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         if (!placement.writes() || (queued != null && queued.transaction().failed())) {
             // Until they have ended, no store shows a clearing, and nobody counts the copies of a write.
             boolean needsAll = command.firstKey() == 0 && command.name().startsWith("wait");
@@ -274,7 +274,7 @@ final class JobDriver {
         return true;
     }
 
-    /** See {@link io.ringtail.server.job.Desk#queueAt}. */
+    /** See {@link io.ringtail.server.job.JobExecutor#queueAt}. */
     boolean queueAt(Job job, int slot, boolean needsLeader) {
         ClientState client = job.client();
         boolean leaves = false;

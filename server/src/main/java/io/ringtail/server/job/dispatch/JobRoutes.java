@@ -17,7 +17,7 @@ import io.ringtail.server.job.BusySlots;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.Plan;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.session.Tracker;
@@ -118,7 +118,7 @@ final class JobRoutes {
 
     /** A forwarded transaction does not say since when a watched key has been missing. */
     private static boolean watchesMissingKey(Job job) {
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         return queued != null
                 && !queued.watched().isEmpty()
                 && queued.watched().stream().anyMatch(watched -> watched.absence() != null);
@@ -141,7 +141,7 @@ final class JobRoutes {
 
     /** Whether the job may use more than the keys that it names. */
     private static boolean reachesEverything(Job job) {
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         return queued == null ? !isOnNamedKeys(job.command()) : queued.any(command -> !isOnNamedKeys(command));
     }
 
@@ -156,7 +156,7 @@ final class JobRoutes {
 
     /** @param mayWait whether the job waits for elements if it finds none */
     Footprint footprint(Job job, boolean mayWait) {
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         if (queued == null
                 ? UNORDERED.contains(job.command().name())
                 : queued.transaction().failed()) {
@@ -174,7 +174,7 @@ final class JobRoutes {
     /** Whether a job of the plan's keys is as good in a group as anywhere else. */
     private boolean mayQueue(Job job) {
         Command command = job.command();
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         if (queued != null) {
             return !queued.any(each -> !isOnNamedKeys(each) && !each.has(CommandFlag.SCRIPT));
         }

@@ -13,7 +13,7 @@ import io.ringtail.server.command.Message;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Origin;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.job.run.MonitorFeed;
 import io.ringtail.server.job.run.Preparation;
@@ -183,7 +183,7 @@ final class Runner implements StepRunner {
 
     private boolean attemptExclusive(Job job, boolean writes, ReplyWriter reply, Followers followers) {
         Command command = job.command();
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         TransactionRun transaction = queued == null ? null : new TransactionRun(context, scripts, job, queued);
         if (execution.worksAhead()) {
             Preparation.prepare(call, command, queued);
@@ -263,7 +263,7 @@ final class Runner implements StepRunner {
             execution.saveTrees();
         }
         publish(outgoing);
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         if (tracker != null && queued != null) {
             TrackedReads.committed(services, tracker, queued.transaction());
         }
@@ -274,7 +274,7 @@ final class Runner implements StepRunner {
      * done, if the job would have to wait, or would make the changes larger than {@code stagedBytesMax}.
      */
     boolean follow(Job job, ReplyWriter reply, long stagedBytesMax) {
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         int mark = reply.mark();
         int published = call.messages().count();
         long startNanos = call.clockNanos();

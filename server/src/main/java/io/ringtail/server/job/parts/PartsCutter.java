@@ -8,7 +8,7 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.Databases;
 import io.ringtail.server.job.run.Plan;
 import io.ringtail.server.session.Parts;
@@ -37,7 +37,7 @@ public final class PartsCutter {
         if (!job.client().pending.isEmpty()) {
             return Job.State.BEHIND;
         }
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         int database = job.caller().database();
         if (queued != null && !mayBeWritten(queued, database)) {
             return Job.State.POSTPONED;
@@ -53,7 +53,7 @@ public final class PartsCutter {
     }
 
     /** Throws before the first part if another is sure to be refused. False when that is not known yet. */
-    private boolean mayBeWritten(Queued queued, int firstDatabase) {
+    private boolean mayBeWritten(QueuedTransaction queued, int firstDatabase) {
         Plan written = new Plan(call);
         int database = firstDatabase;
         try {

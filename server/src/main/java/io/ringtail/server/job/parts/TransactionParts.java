@@ -6,7 +6,7 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyPositions;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.Databases;
 import io.ringtail.server.job.run.Preparation;
 import io.ringtail.server.session.Caller;
@@ -81,7 +81,7 @@ final class TransactionParts implements Parts {
         this.replies = new byte[count][];
     }
 
-    static TransactionParts of(CommandTable table, Caller caller, Queued queued, int databaseCount) {
+    static TransactionParts of(CommandTable table, Caller caller, QueuedTransaction queued, int databaseCount) {
         List<Request> queue = queued.transaction().queue();
         TransactionParts parts =
                 new TransactionParts(List.copyOf(queued.watched()), caller.protocolVersion(), queue.size());
@@ -120,7 +120,7 @@ final class TransactionParts implements Parts {
             return true;
         }
         return slots.isEmpty()
-                ? command.has(CommandFlag.WRITE) || Queued.maySuspend(command)
+                ? command.has(CommandFlag.WRITE) || QueuedTransaction.maySuspend(command)
                 : slots.size() > 1 || Preparation.elementsWanted(command, request) > 1;
     }
 

@@ -95,7 +95,7 @@ final class Lane {
     private @Nullable Destination destination(Job job) {
         Destination known = job.destination();
         job.destination(null);
-        return known != null ? known : loop.desk().route(job, client);
+        return known != null ? known : loop.executor().route(job, client);
     }
 
     /** Sends the first job, and those behind it that have the same owner. */

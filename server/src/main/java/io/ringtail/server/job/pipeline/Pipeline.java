@@ -5,10 +5,10 @@ import io.netty.buffer.ByteBufAllocator;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
-import io.ringtail.server.job.Desk;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Job.State;
+import io.ringtail.server.job.JobExecutor;
 import io.ringtail.server.metrics.ErrorCounts.Access;
 import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Pipeline implements Job.Host, Lanes.Listener {
     private final JobLoop loop;
     private final Turns turns;
-    private final Desk desk;
+    private final JobExecutor executor;
     private final PipelineClient owner;
     private final @Nullable Session session;
     private final ClientState client;
@@ -53,7 +53,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
             JobLoop loop, PipelineClient owner, @Nullable Session session, ClientState client, ReplyMemory memory) {
         this.loop = loop;
         this.turns = loop.turns();
-        this.desk = loop.desk();
+        this.executor = loop.executor();
         this.owner = owner;
         this.session = session;
         this.client = client;
@@ -107,11 +107,11 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         boolean isHeard = session == null || session.replyMode() == ReplyMode.ON;
         client.placement.repliesAt(isHeard ? replies.count() : -1, isHeard && session != null && replies.mayShow(job));
         memory.begins(job);
-        State state = session == null && job.isCancelled() ? findNothing() : desk.admit(job, writer);
+        State state = session == null && job.isCancelled() ? findNothing() : executor.admit(job, writer);
         if (state == State.READY) {
             // A job without a session is announced from its start, so that says nothing of its place in the order.
             boolean isInOrder = lanes.isEmpty() || (session != null && job.isAnnounced());
-            state = isInOrder ? desk.run(job, writer) : runInOrder(job);
+            state = isInOrder ? executor.run(job, writer) : runInOrder(job);
         }
         hasWrittenInTurn |= job.hasWritten();
         if (memory.ended(state == State.ANSWERED)) {
@@ -131,16 +131,16 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     }
 
     private State findNothing() {
-        desk.abandon(client);
+        executor.abandon(client);
         writer.nullArray();
         return State.ANSWERED;
     }
 
     private State runInOrder(Job job) {
-        Footprint footprint = desk.footprint(job);
+        Footprint footprint = executor.footprint(job);
         return switch (lanes.order(footprint)) {
-            case RUN -> desk.run(job, writer);
-            case QUEUE -> desk.queueAt(job, footprint.slot(0)) ? State.FOR_OWNER : State.BEHIND;
+            case RUN -> executor.run(job, writer);
+            case QUEUE -> executor.queueAt(job, footprint.slot(0)) ? State.FOR_OWNER : State.BEHIND;
             case WAIT -> State.BEHIND;
         };
     }
@@ -176,7 +176,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     /** The requests that had come are all run: what was fetched ahead and not asked for is let go. */
     public void forgetFetched() {
         if (client.hasFetched()) {
-            desk.abandon(client);
+            executor.abandon(client);
         }
     }
 
@@ -186,7 +186,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         if (session != null && job.queued() != null) {
             session.endTransaction();
         }
-        boolean staysHead = desk.holdsUpPipeline(job);
+        boolean staysHead = executor.holdsUpPipeline(job);
         job.leavePipeline();
         replies.addGap(job, clientReplies.isReplySent());
         lanes.add(job, Objects.requireNonNull(job.destination()));
@@ -202,7 +202,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         }
         replies.gapFilled(job);
         if (session != null) {
-            desk.delivered(job, session);
+            executor.delivered(job, session);
         }
         if (job == head) {
             head = null;
@@ -237,7 +237,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         turns.beginTurn();
         if (session != null) {
             job.answer(reply);
-            desk.delivered(job, session);
+            executor.delivered(job, session);
             job.answer(new byte[0]);
         }
         if (blocked != null) {
@@ -281,7 +281,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
 
     private void runAgain(Job job) {
         turns.beginTurn();
-        desk.startClock();
+        executor.startClock();
         try {
             advance(job);
             owner.goOn();
@@ -470,7 +470,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     }
 
     private void release() {
-        desk.abandon(client);
+        executor.abandon(client);
         writer.release();
         owner.released();
     }

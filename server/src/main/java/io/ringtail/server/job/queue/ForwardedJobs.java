@@ -18,7 +18,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Origin;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.pipeline.JobBatch;
 import io.ringtail.server.session.Caller;
@@ -115,7 +115,7 @@ public final class ForwardedJobs {
             }
         }
         if (sent.isTransaction() || command == null) {
-            Queued queued = Queued.of(table, sent.requests(), sent.watched());
+            QueuedTransaction queued = QueuedTransaction.of(table, sent.requests(), sent.watched());
             return new Received(Job.of(Origin.CLIENT, caller, table.require(Job.EXEC), Job.EXEC, queued), null);
         }
         Job job = Job.of(Origin.CLIENT, caller, command, sent.requests().getFirst(), null);

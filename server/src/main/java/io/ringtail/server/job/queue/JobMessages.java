@@ -8,7 +8,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.pipeline.JobBatch;
 import io.ringtail.server.session.Principal;
 import io.ringtail.server.session.Topic;
@@ -85,7 +85,7 @@ final class JobMessages {
 
     /** Writes the job from its flags on. */
     static void write(MessageWriter out, Job job, long nowMillis) {
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         boolean hasScripts = queued == null
                 ? job.command().has(CommandFlag.SCRIPT)
                 : queued.any(command -> command.has(CommandFlag.SCRIPT));
@@ -107,7 +107,7 @@ final class JobMessages {
         }
     }
 
-    private static void writeTransaction(MessageWriter out, Queued queued, long nowMillis) {
+    private static void writeTransaction(MessageWriter out, QueuedTransaction queued, long nowMillis) {
         out.writeVarint(queued.count());
         for (int i = 0; i < queued.count(); i++) {
             writeRequest(out, queued.request(i));

@@ -9,14 +9,14 @@ import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.dispatch.Followers;
 import io.ringtail.server.job.pipeline.HeldTurn;
 import io.ringtail.server.job.pipeline.JobBatch;
 import io.ringtail.server.job.pipeline.TurnMember;
 import io.ringtail.server.job.pipeline.Turns;
-import io.ringtail.server.waiting.Usher;
+import io.ringtail.server.waiting.BlockedClients;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,12 +54,12 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
     private static final int JOBS_BETWEEN_LOOKS = 4;
 
     /** What the queues of one event loop share. */
-    record Around(
+    record Context(
             Turns turns,
             Dispatcher dispatcher,
             Execution execution,
             GroupWriter out,
-            Usher usher,
+            BlockedClients blockedClients,
             Consumer<SlotQueue> whenEmpty) {}
 
     private enum Stage {
@@ -76,7 +76,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         RAN
     }
 
-    private final Around around;
+    private final Context context;
     private final ClientState client = new ClientState();
     private final ArrayDeque<JobBatch> batches = new ArrayDeque<>();
     private final Group group = new Group();
@@ -96,8 +96,8 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
 
     private @Nullable String refusal;
 
-    SlotQueue(Around around) {
-        this.around = around;
+    SlotQueue(Context context) {
+        this.context = context;
         client.staysOnLoop(true);
     }
 
@@ -116,7 +116,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
     /** At the end of the turn, so that all jobs of the turn are in one group. */
     private void runSoon() {
         stage = Stage.DUE;
-        around.turns.beforeTurnEnds(run);
+        context.turns.beforeTurnEnds(run);
     }
 
     @Override
@@ -128,20 +128,20 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
 
     @Override
     public void resumeSoon() {
-        around.turns.execute(this::resume);
+        context.turns.execute(this::resume);
     }
 
     // ---- the first job
 
     private void run() {
-        around.dispatcher.startClock();
+        context.dispatcher.startClock();
         while (stage == Stage.DUE) {
             while (!batches.isEmpty() && batches.element().isOver()) {
                 batches.remove();
             }
             if (batches.isEmpty()) {
                 stage = Stage.EMPTY;
-                around.whenEmpty.accept(this);
+                context.whenEmpty.accept(this);
             } else {
                 runFirst(batches.element());
             }
@@ -174,7 +174,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
             case WAITING -> stage = Stage.WAITING;
             case POSTPONED, BEHIND -> {
                 stage = Stage.WAITING;
-                around.turns.schedule(this::resume, job.findings().retryMillis());
+                context.turns.schedule(this::resume, job.findings().retryMillis());
             }
             case FOR_OWNER -> handBackAll();
             case IN_PARTS, FOR_WORKER -> {
@@ -197,9 +197,9 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
     }
 
     private Job.State advance(Job job) {
-        ReplyWriter writer = around.out.writerFor(job);
+        ReplyWriter writer = context.out.writerFor(job);
         try {
-            return around.dispatcher.runFirst(job, writer, this);
+            return context.dispatcher.runFirst(job, writer, this);
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("a command of {} failed", job.caller().peer(), e);
             writer.rollback(0);
@@ -210,7 +210,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
     }
 
     private void endFirst() {
-        around.dispatcher.abandon(client);
+        context.dispatcher.abandon(client);
         client.runsNothing();
         first = null;
     }
@@ -232,11 +232,11 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         JobBatch itsBatch = batches.element();
         sendGuestsBack();
         group.clear();
-        group.add(job, itsBatch, around.out.writer);
+        group.add(job, itsBatch, context.out.writer);
         stage = Stage.STAGING;
         if (client.isLocked() && client.trace() == null && isGroupable(job)) {
             group.commitsAsEntry(client.placement.isLed());
-            startNanos = around.turns.nanoTime();
+            startNanos = context.turns.nanoTime();
             serveWaitingClients(job);
             addFollowers(itsBatch);
             client.countFor(group.clients());
@@ -250,7 +250,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
                 if (job.isCancelled() || !follow(job, batch)) {
                     return;
                 }
-                group.add(job, batch, around.out.writer);
+                group.add(job, batch, context.out.writer);
                 serveWaitingClients(job);
             }
         }
@@ -266,27 +266,28 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         job.runsAt(this);
         // The changes must never grow into the direct write of what is too large for an entry, which is not atomic.
         long stagedBytesMax =
-                Math.min(2L * BYTES_MAX, around.execution.entries().entryBytesMax() / 2);
-        return around.dispatcher.follow(job, Objects.requireNonNull(first), around.out.writerFor(job), stagedBytesMax);
+                Math.min(2L * BYTES_MAX, context.execution.entries().entryBytesMax() / 2);
+        return context.dispatcher.follow(
+                job, Objects.requireNonNull(first), context.out.writerFor(job), stagedBytesMax);
     }
 
     /** Whether the job's reply is complete before the commit. */
     private static boolean isGroupable(Job job) {
-        Queued queued = job.queued();
-        return !job.findings().isLong() && (queued == null || !queued.any(Queued::isDeferred));
+        QueuedTransaction queued = job.queued();
+        return !job.findings().isLong() && (queued == null || !queued.any(QueuedTransaction::isDeferred));
     }
 
     private boolean isFull() {
         return group.size() >= JOBS_MAX
-                || around.out.writer.size() >= BYTES_MAX
-                || around.execution.stagedBytes() >= BYTES_MAX
-                || (group.size() % JOBS_BETWEEN_LOOKS == 0 && around.turns.nanoTime() - startNanos > NANOS_MAX);
+                || context.out.writer.size() >= BYTES_MAX
+                || context.execution.stagedBytes() >= BYTES_MAX
+                || (group.size() % JOBS_BETWEEN_LOOKS == 0 && context.turns.nanoTime() - startNanos > NANOS_MAX);
     }
 
     /** As in Redis, those who wait for elements are served before the next command. */
     private void serveWaitingClients(Job job) {
-        if (slot != JobBatch.NO_SLOT && !job.isRead() && around.usher.hasLines(slot)) {
-            around.usher.serveAtOnce(around.dispatcher.keysOf(job));
+        if (slot != JobBatch.NO_SLOT && !job.isRead() && context.blockedClients.hasLines(slot)) {
+            context.blockedClients.serveAtOnce(context.dispatcher.keysOf(job));
         }
     }
 
@@ -296,7 +297,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
 
     /** Runs the job of a waiting client now. Returns false, and the batch never ends, unless it finds something. */
     boolean serve(JobBatch waiting) {
-        ReplyWriter writer = around.out.writer;
+        ReplyWriter writer = context.out.writer;
         int mark = writer.mark();
         Job job = waiting.next();
         if (!follow(job, waiting)) {
@@ -326,7 +327,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
     // ---- their fate
 
     private void ran(Job job, JobBatch batch) {
-        ReplyWriter writer = around.out.writer;
+        ReplyWriter writer = context.out.writer;
         boolean hasCommitFailed = group.size() > 1 && stage != Stage.COMMITTED;
         if (group.size() <= 1) {
             group.clear();
@@ -335,7 +336,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         group.keepReplies(writer.takeBytes(), hasCommitFailed);
         stage = Stage.RAN;
         awaited = 1;
-        around.turns.atTurnEnd(this);
+        context.turns.atTurnEnd(this);
     }
 
     @Override
@@ -347,7 +348,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
     @Override
     public void endTurn(@Nullable HeldTurn turn) {
         WriteGroup begun = client.pending.takeGroup();
-        writes = around.execution.has(Flaw.REPLY_BEFORE_ENTRY) ? null : begun;
+        writes = context.execution.has(Flaw.REPLY_BEFORE_ENTRY) ? null : begun;
         if (writes != null && !writes.isDone()) {
             awaited++;
             writes.whenDone(settled);
@@ -411,7 +412,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         JobBatch next = batches.peek();
         if (next == null) {
             stage = Stage.EMPTY;
-            around.whenEmpty.accept(this);
+            context.whenEmpty.accept(this);
             return;
         }
         if (next.replyBytes() > BATCH_REPLY_BYTES_MAX) {
@@ -438,8 +439,8 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
                 .findFirst()
                 .orElseThrow();
         batch.hold();
-        return () -> around.turns.execute(() -> {
-            around.turns.beginTurn();
+        return () -> context.turns.execute(() -> {
+            context.turns.beginTurn();
             batch.release();
         });
     }
@@ -451,6 +452,6 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
 
     @Override
     public int loopIndex() {
-        return around.turns.loopIndex();
+        return context.turns.loopIndex();
     }
 }

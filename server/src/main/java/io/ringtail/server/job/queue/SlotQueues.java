@@ -6,7 +6,7 @@ import io.ringtail.protocol.BufferMemory;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.pipeline.JobBatch;
 import io.ringtail.server.job.pipeline.Turns;
-import io.ringtail.server.waiting.Usher;
+import io.ringtail.server.waiting.BlockedClients;
 import java.util.ArrayDeque;
 
 /** The {@link SlotQueue}s of one event loop: one for each slot that has jobs here. Confined to the loop. */
@@ -14,18 +14,24 @@ public final class SlotQueues {
 
     private static final int SPARE_MAX = 1024;
 
-    private final SlotQueue.Around around;
+    private final SlotQueue.Context context;
     private final IntObjectHashMap<SlotQueue> bySlot = new IntObjectHashMap<>();
     private final ArrayDeque<SlotQueue> spare = new ArrayDeque<>();
 
-    public SlotQueues(Turns turns, Dispatcher dispatcher, Execution execution, BufferMemory replyMemory, Usher usher) {
-        around = new SlotQueue.Around(turns, dispatcher, execution, new GroupWriter(replyMemory), usher, this::emptied);
+    public SlotQueues(
+            Turns turns,
+            Dispatcher dispatcher,
+            Execution execution,
+            BufferMemory replyMemory,
+            BlockedClients blockedClients) {
+        context = new SlotQueue.Context(
+                turns, dispatcher, execution, new GroupWriter(replyMemory), blockedClients, this::emptied);
     }
 
     public void add(JobBatch batch) {
         SlotQueue queue = bySlot.get(batch.slot);
         if (queue == null) {
-            queue = spare.isEmpty() ? new SlotQueue(around) : spare.pop();
+            queue = spare.isEmpty() ? new SlotQueue(context) : spare.pop();
             // A job without keys may come to need any slot, so no other job waits behind it.
             if (batch.slot != JobBatch.NO_SLOT) {
                 bySlot.put(batch.slot, queue);

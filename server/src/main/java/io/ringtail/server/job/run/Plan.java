@@ -10,7 +10,7 @@ import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.NamedElements;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.session.WatchedKey;
 import java.util.AbstractList;
 import java.util.Arrays;
@@ -66,7 +66,7 @@ public final class Plan extends AbstractList<Key> implements RandomAccess {
 
     private Plan of(Job job, boolean withElements) {
         begin();
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         int database = job.caller().database();
         if (queued == null) {
             add(job.command(), job.request(), database, withElements);
@@ -150,7 +150,7 @@ public final class Plan extends AbstractList<Key> implements RandomAccess {
 
     /** Whether a job writes all keys of a database. */
     public static boolean clears(Job job) {
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         return queued == null ? clears(job.command()) : queued.any(Plan::clears);
     }
 

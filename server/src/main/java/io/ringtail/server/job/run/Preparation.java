@@ -12,7 +12,7 @@ import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.NamedElements;
 import io.ringtail.server.command.RandomElements;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ public final class Preparation {
     private Preparation() {}
 
     /** @param queued the transaction that the command runs; null when it runs none */
-    public static void prepare(Call call, Command command, @Nullable Queued queued) {
+    public static void prepare(Call call, Command command, @Nullable QueuedTransaction queued) {
         call.execution().ahead().finish();
         try {
             if (queued == null) {

@@ -7,7 +7,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.messaging.Tracking;
 import io.ringtail.server.session.Topic;
 import io.ringtail.server.session.Tracker;
@@ -26,7 +26,7 @@ public final class TrackedReads {
         if (command.name().equals("multi") || command.fullName().startsWith("client|")) {
             return;
         }
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         Transaction transaction = queued == null ? null : queued.transaction();
         boolean remembers = switch (tracker.mode) {
             case READS -> true;

@@ -6,7 +6,7 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import java.util.List;
 
 /**
@@ -41,7 +41,7 @@ public final class WriteKinds {
     }
 
     public WriteKind of(Job job) {
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         if (queued == null) {
             return of(job.command());
         }
@@ -53,7 +53,7 @@ public final class WriteKinds {
     }
 
     public static long bytesOf(Job job) {
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         return queued == null ? bytesOf(job.request()) : queued.transaction().bytes();
     }
 

@@ -6,7 +6,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.parts.PartMessages;
 import io.ringtail.server.job.run.Databases;
 import io.ringtail.server.job.run.MonitorFeed;
@@ -39,7 +39,7 @@ public final class SplitTransaction implements Parts {
 
     private Iterator<byte[]> answers = List.<byte[]>of().iterator();
 
-    private SplitTransaction(Queued queued, int database) {
+    private SplitTransaction(QueuedTransaction queued, int database) {
         queue = queued.transaction().queue();
         commands = IntStream.range(0, queued.count()).mapToObj(queued::command).toList();
         List<Request> requests = new ArrayList<>();
@@ -54,7 +54,7 @@ public final class SplitTransaction implements Parts {
     }
 
     public static boolean isNeeded(Job job) {
-        Queued queued = job.queued();
+        QueuedTransaction queued = job.queued();
         return queued != null
                 && job.session() != null
                 && !queued.transaction().failed()
@@ -72,7 +72,7 @@ public final class SplitTransaction implements Parts {
 
     /** Whether a queued command has to run at the client's node, in the client's session. */
     private static boolean runsHere(Command command) {
-        return isHello(command) || Queued.isDeferred(command);
+        return isHello(command) || QueuedTransaction.isDeferred(command);
     }
 
     /** {@code HELLO} runs twice, because it also chooses the protocol for the replies behind it. */

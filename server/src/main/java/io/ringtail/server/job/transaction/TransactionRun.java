@@ -17,7 +17,7 @@ import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.Message;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.job.run.MonitorFeed;
 import io.ringtail.server.job.run.Preparation;
@@ -81,7 +81,7 @@ public final class TransactionRun {
     private final Job job;
     private final ClientState client;
     private final ReplyWriter reply;
-    private final Queued queued;
+    private final QueuedTransaction queued;
     private final Progress progress;
     private final List<Step> steps;
 
@@ -92,7 +92,7 @@ public final class TransactionRun {
     /** Of the next command. */
     private int database;
 
-    public TransactionRun(RunContext context, ScriptRuns scripts, Job job, Queued queued) {
+    public TransactionRun(RunContext context, ScriptRuns scripts, Job job, QueuedTransaction queued) {
         if (queued.transaction().failed()) {
             throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
         }
@@ -115,13 +115,14 @@ public final class TransactionRun {
         }
     }
 
-    private static Progress plan(Queued queued, boolean isDistributed) {
+    private static Progress plan(QueuedTransaction queued, boolean isDistributed) {
         Progress planned = new Progress();
         int writes = 0;
         for (int i = 0; i < queued.count(); i++) {
             Command command = queued.command(i);
-            planned.defers |= Queued.isDeferred(command);
-            planned.hasScripts |= isDistributed ? Queued.maySuspend(command) : command.has(CommandFlag.SCRIPT);
+            planned.defers |= QueuedTransaction.isDeferred(command);
+            planned.hasScripts |=
+                    isDistributed ? QueuedTransaction.maySuspend(command) : command.has(CommandFlag.SCRIPT);
             planned.needsWorker |= command.has(CommandFlag.WORKER) && !isDistributed;
             if (command.has(CommandFlag.WRITE) && ++writes > 1) {
                 planned.lastOfSeveralWrites = i;
@@ -176,7 +177,7 @@ public final class TransactionRun {
     private Step stage(Command command, Request request, ReplyWriter out) {
         int before = database;
         int protocol = out.protocolVersion();
-        if (Queued.isDeferred(command)) {
+        if (QueuedTransaction.isDeferred(command)) {
             return new Step(before, protocol, 0, null, NOTHING);
         }
         int mark = out.mark();
@@ -185,7 +186,7 @@ public final class TransactionRun {
         String error = null;
         try {
             call.begin(command, request, out, database);
-            if (Queued.isLongRead(command) && call.execution().isDistributed()) {
+            if (QueuedTransaction.isLongRead(command) && call.execution().isDistributed()) {
                 LongRead.step(context, job, command);
             } else {
                 scripts.handle(job, command);
@@ -252,7 +253,7 @@ public final class TransactionRun {
                 Step step = steps.get(i);
                 Command command = queued.command(i);
                 select(step.database, step.protocol);
-                if (Queued.isDeferred(command)) {
+                if (QueuedTransaction.isDeferred(command)) {
                     if (!deferred.runStep(job.step(command, queued.request(i), step.database), reply)) {
                         throw new IllegalStateException(command.fullName() + " cannot be run in a transaction");
                     }

@@ -21,7 +21,7 @@ import io.ringtail.server.session.Caller;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
-import io.ringtail.server.waiting.Usher;
+import io.ringtail.server.waiting.BlockedClients;
 import io.ringtail.server.waiting.Waiter;
 import io.ringtail.server.waiting.Want;
 import java.util.ArrayDeque;
@@ -52,22 +52,22 @@ final class BlockedJob implements Delegates.Blocked {
     private record Offer(int source, Consumer<Boolean> told) {}
 
     /** What the blocked jobs of one event loop share. */
-    record Around(
+    record Context(
             Services services,
             ScheduledExecutorService loop,
-            Usher usher,
-            Errands errands,
+            BlockedClients blockedClients,
+            InternalClients internalClients,
             SlotQueues queues,
             Statistics statistics) {}
 
-    private final Around context;
+    private final Context context;
     private final Caller caller;
     private final Consumer<byte[]> replied;
     private final Session client;
     private final Taking taking;
     private final int[] sources;
     private final long arrivalMillis;
-    private final List<Usher.Place> places = new ArrayList<>();
+    private final List<BlockedClients.Place> places = new ArrayList<>();
     private final List<Want> wants = new ArrayList<>();
     private final List<ExpiryAlarm> alarms = new ArrayList<>(0);
     private final ArrayDeque<Offer> offers = new ArrayDeque<>(1);
@@ -82,7 +82,7 @@ final class BlockedJob implements Delegates.Blocked {
     /** The reply unless the current run finds something; null while it is to go on waiting. */
     private byte @Nullable [] lastWord;
 
-    BlockedJob(Around context, Job job, Consumer<byte[]> replied) {
+    BlockedJob(Context context, Job job, Consumer<byte[]> replied) {
         this.context = context;
         this.client = Objects.requireNonNull(job.session());
         this.caller = job.caller();
@@ -174,7 +174,7 @@ final class BlockedJob implements Delegates.Blocked {
             Want want = Want.of(new Key().set(client.database(), request.bytes(sources[i])), taking.type(), rivals(i));
             wants.add(want);
             context.services.waiting().blockingKeys.add(want, readsAsGroup());
-            places.add(context.usher.enter(client.state(), want, arrivalMillis, new Waiter() {
+            places.add(context.blockedClients.enter(client.state(), want, arrivalMillis, new Waiter() {
                 @Override
                 public void offer(Consumer<Boolean> told) {
                     offers.add(new Offer(source, told));
@@ -302,11 +302,11 @@ final class BlockedJob implements Delegates.Blocked {
             offers.remove().told.accept(false);
         }
         running(false);
-        context.usher.execute(this::goOn);
+        context.blockedClients.execute(this::goOn);
     }
 
     private Job job(Origin origin, Request command) {
-        Job job = context.errands.job(origin, caller, command);
+        Job job = context.internalClients.job(origin, caller, command);
         job.cancelIf(() -> isOver || (lastWord != null && !places.isEmpty()));
         return job;
     }
@@ -317,7 +317,7 @@ final class BlockedJob implements Delegates.Blocked {
 
     private int run(Job job, Consumer<byte[]> told) {
         long startNanos = System.nanoTime();
-        int replySize = context.errands.run(List.of(job), ClientState.actingFor(client.state()), told);
+        int replySize = context.internalClients.run(List.of(job), ClientState.actingFor(client.state()), told);
         lastRunNanos = System.nanoTime() - startNanos;
         return replySize;
     }
@@ -338,7 +338,7 @@ final class BlockedJob implements Delegates.Blocked {
     public void leave() {
         isOver = true;
         client.blocked(false);
-        places.forEach(Usher.Place::leave);
+        places.forEach(BlockedClients.Place::leave);
         places.clear();
         alarms.forEach(ExpiryAlarm::cancel);
         wants.forEach(want -> context.services.waiting().blockingKeys.remove(want, readsAsGroup()));

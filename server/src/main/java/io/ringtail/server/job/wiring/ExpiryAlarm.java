@@ -2,7 +2,7 @@ package io.ringtail.server.job.wiring;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.ringtail.server.waiting.Usher;
+import io.ringtail.server.waiting.BlockedClients;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the line of a stream an offer when the stream expires. An expiry writes nothing, so the waiting room does not
+ * Gives the line of a stream an offer when the stream expires. An expiry writes nothing, so the wait queues do not
  * hear of it, but the readers of a group must be told that their group is gone. Confined to the client's event loop.
  */
 final class ExpiryAlarm {
@@ -18,14 +18,14 @@ final class ExpiryAlarm {
     private static final int ASKS_AFTER_MILLIS = 50;
 
     private final ScheduledExecutorService loop;
-    private final Usher.Place place;
+    private final BlockedClients.Place place;
     private final Consumer<Consumer<byte[]>> pttl;
     private @Nullable Future<?> question;
     private @Nullable Future<?> alarm;
     private boolean isCancelled;
 
     /** @param pttl runs {@code PTTL} on the stream, and hands over the reply */
-    ExpiryAlarm(ScheduledExecutorService loop, Usher.Place place, Consumer<Consumer<byte[]>> pttl) {
+    ExpiryAlarm(ScheduledExecutorService loop, BlockedClients.Place place, Consumer<Consumer<byte[]>> pttl) {
         this.loop = loop;
         this.place = place;
         this.pttl = pttl;

@@ -44,10 +44,10 @@ public final class OwnCommands {
     public CompletableFuture<byte[]> run(int database, Request request) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         boolean hasKeys =
-                KeyPositions.hasKeys(pipelines.around().services().table().require(request));
+                KeyPositions.hasKeys(pipelines.context().services().table().require(request));
         // CLIENT PAUSE holds up eviction, as in Redis.
         Origin origin = hasKeys ? Origin.SERVER : Origin.WATCHER;
-        pipelines.around().turns().execute(() -> pipelines.runOwn(origin, database, request, result::complete));
+        pipelines.context().turns().execute(() -> pipelines.runOwn(origin, database, request, result::complete));
         return result;
     }
 }

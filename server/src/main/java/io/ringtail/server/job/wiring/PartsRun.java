@@ -6,7 +6,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Origin;
-import io.ringtail.server.job.Queued;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.pipeline.Turns;
 import io.ringtail.server.job.run.Statistics;
 import io.ringtail.server.session.Caller;
@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class PartsRun {
 
     /** What the runs of one event loop share. */
-    record Around(Services services, Turns turns, Errands errands, Statistics statistics) {}
+    record Context(Services services, Turns turns, InternalClients internalClients, Statistics statistics) {}
 
-    private final Around around;
+    private final Context context;
     private final Parts parts;
     private final Caller caller;
     private final ClientState client;
@@ -31,8 +31,8 @@ final class PartsRun {
     private byte[][] replies = {};
     private int missing;
 
-    PartsRun(Around around, Parts parts, Caller caller, ClientState client, Consumer<byte @Nullable []> replied) {
-        this.around = around;
+    PartsRun(Context context, Parts parts, Caller caller, ClientState client, Consumer<byte @Nullable []> replied) {
+        this.context = context;
         this.parts = parts;
         this.caller = caller;
         this.client = client;
@@ -47,7 +47,7 @@ final class PartsRun {
         }
         Thread.ofVirtual().name("parts").start(() -> {
             List<Parts.Part> next = parts.next(answered);
-            around.turns.execute(() -> run(next));
+            context.turns.execute(() -> run(next));
         });
     }
 
@@ -55,7 +55,7 @@ final class PartsRun {
         if (next.isEmpty()) {
             Request logged = parts.logged();
             if (logged != null) {
-                around.statistics.logIfSlow(caller, logged, System.nanoTime() - startNanos);
+                context.statistics.logIfSlow(caller, logged, System.nanoTime() - startNanos);
             }
             replied.accept(parts.leavesWork() ? null : parts.reply());
             return;
@@ -63,7 +63,7 @@ final class PartsRun {
         replies = new byte[next.size()][];
         missing = next.size();
         // Parts that run at the same time would be heard in any order.
-        int together = around.services.messaging().mayHearCommands() ? 1 : next.size();
+        int together = context.services.messaging().mayHearCommands() ? 1 : next.size();
         for (int i = 0; i < together; i++) {
             begin(next, i, together);
         }
@@ -73,7 +73,7 @@ final class PartsRun {
     private void begin(List<Parts.Part> all, int index, int together) {
         ClientState state = ClientState.actingFor(client);
         state.trace(parts.trace());
-        int ignored = around.errands.run(List.of(jobOf(all.get(index))), state, reply -> {
+        int ignored = context.internalClients.run(List.of(jobOf(all.get(index))), state, reply -> {
             replies[index] = reply;
             if (--missing == 0) {
                 goOn();
@@ -87,9 +87,14 @@ final class PartsRun {
         Origin origin = parts.logged() == null ? Origin.CLIENT : Origin.TRY;
         Caller of = caller.inDatabase(part.database());
         if (!part.transaction()) {
-            return around.errands.job(origin, of, part.requests().getFirst());
+            return context.internalClients.job(origin, of, part.requests().getFirst());
         }
-        CommandTable table = around.services.table();
-        return Job.of(origin, of, table.require(Job.EXEC), Job.EXEC, Queued.of(table, part.requests(), part.watched()));
+        CommandTable table = context.services.table();
+        return Job.of(
+                origin,
+                of,
+                table.require(Job.EXEC),
+                Job.EXEC,
+                QueuedTransaction.of(table, part.requests(), part.watched()));
     }
 }

@@ -28,48 +28,48 @@ import io.ringtail.server.metrics.ErrorCounts.Access;
 import io.ringtail.server.session.Caller;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
-import io.ringtail.server.waiting.Usher;
+import io.ringtail.server.waiting.BlockedClients;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the pipelines of one event loop, and joins them to queues, errands and workers. It only wires. */
-public final class Pipelines implements Owners, Delegates, Errands {
+/** Makes the pipelines of one event loop, and joins them to queues, internal clients and workers. */
+public final class Pipelines implements Owners, Delegates, InternalClients {
 
     /** What the event loop has besides. */
-    public record Around(
+    public record Context(
             Services services,
             Turns turns,
             ScheduledExecutorService timers,
             Execution execution,
             @Nullable DataLoop links,
-            Usher usher,
+            BlockedClients blockedClients,
             WorkerPool workers,
             ClientMemory memory) {}
 
-    private final Around around;
+    private final Context context;
     private final Dispatcher dispatcher;
     private final JobLoop loop;
     private final SlotQueues queues;
     private final @Nullable RemoteQueues remote;
-    private final PartsRun.Around ofParts;
-    private final BlockedJob.Around ofBlocked;
+    private final PartsRun.Context ofParts;
+    private final BlockedJob.Context ofBlocked;
 
-    public Pipelines(Around around, Dispatcher dispatcher) {
-        this.around = around;
+    public Pipelines(Context context, Dispatcher dispatcher) {
+        this.context = context;
         this.dispatcher = dispatcher;
-        loop = new JobLoop(around.turns, dispatcher, this, this);
+        loop = new JobLoop(context.turns, dispatcher, this, this);
         queues = new SlotQueues(
-                around.turns, dispatcher, around.execution, around.memory.forReplies(null), around.usher);
-        ofParts = new PartsRun.Around(around.services, around.turns, this, dispatcher.statistics());
-        ofBlocked = new BlockedJob.Around(
-                around.services, around.timers, around.usher, this, queues, dispatcher.statistics());
-        DataLoop links = around.links;
-        remote = links == null ? null : new RemoteQueues(links, around.turns);
+                context.turns, dispatcher, context.execution, context.memory.forReplies(null), context.blockedClients);
+        ofParts = new PartsRun.Context(context.services, context.turns, this, dispatcher.statistics());
+        ofBlocked = new BlockedJob.Context(
+                context.services, context.timers, context.blockedClients, this, queues, dispatcher.statistics());
+        DataLoop links = context.links;
+        remote = links == null ? null : new RemoteQueues(links, context.turns);
         if (links != null) {
-            ForwardedJobs ignored = new ForwardedJobs(around.services, links, dispatcher, queues);
+            ForwardedJobs ignored = new ForwardedJobs(context.services, links, dispatcher, queues);
         }
     }
 
@@ -79,7 +79,7 @@ public final class Pipelines implements Owners, Delegates, Errands {
     }
 
     private ReplyMemory memoryOf(@Nullable Session session) {
-        return new ReplyMemory(around.memory.forReplies(session), around.memory.budget());
+        return new ReplyMemory(context.memory.forReplies(session), context.memory.budget());
     }
 
     // ---- owners
@@ -101,7 +101,7 @@ public final class Pipelines implements Owners, Delegates, Errands {
 
     @Override
     public long patienceMillis() {
-        return around.execution.owners().patienceMillis();
+        return context.execution.owners().patienceMillis();
     }
 
     @Override
@@ -111,7 +111,7 @@ public final class Pipelines implements Owners, Delegates, Errands {
 
     @Override
     public void written(int slot) {
-        dispatcher.busySlots().written(slot, around.execution.view().nowMillis());
+        dispatcher.busySlots().written(slot, context.execution.view().nowMillis());
     }
 
     @Override
@@ -119,16 +119,16 @@ public final class Pipelines implements Owners, Delegates, Errands {
         dispatcher.busySlots().closed(slot);
     }
 
-    // ---- errands
+    // ---- internal clients
 
     @Override
     public Job job(Origin origin, Caller caller, Request request) {
-        return Job.of(origin, caller, around.services.table().require(request), request, null);
+        return Job.of(origin, caller, context.services.table().require(request), request, null);
     }
 
     @Override
     public int run(List<Job> jobs, ClientState client, Consumer<byte[]> replied) {
-        return new Errand(loop, dispatcher.ahead(), memoryOf(null), client, jobs, replied).begin();
+        return new InternalClient(loop, dispatcher.ahead(), memoryOf(null), client, jobs, replied).begin();
     }
 
     // ---- delegates
@@ -154,14 +154,14 @@ public final class Pipelines implements Owners, Delegates, Errands {
     }
 
     private void runSoon(List<Job> jobs, ClientState client, Consumer<byte[]> replied) {
-        around.turns.execute(() -> {
+        context.turns.execute(() -> {
             int ignored = run(jobs, client, replied);
         });
     }
 
     @Override
     public void runParts(Parts parts, Caller caller, ClientState client, Consumer<byte @Nullable []> replied) {
-        around.turns.execute(new PartsRun(ofParts, parts, caller, client, replied)::goOn);
+        context.turns.execute(new PartsRun(ofParts, parts, caller, client, replied)::goOn);
     }
 
     @Override
@@ -173,17 +173,17 @@ public final class Pipelines implements Owners, Delegates, Errands {
 
     @Override
     public boolean runOnWorker(Job job, ReplyWriter reply, WorkerListener listener) {
-        return around.workers.submit(job, reply, around.turns::execute, listener);
+        return context.workers.submit(job, reply, context.turns::execute, listener);
     }
 
     @Override
     public long pauseMillis() {
-        return around.services.pause().endMillis() - System.currentTimeMillis();
+        return context.services.pause().endMillis() - System.currentTimeMillis();
     }
 
     @Override
     public void countError(Access access, byte[] reply, int offset) {
-        ErrorReplies.delivered(around.services.metrics().errors, access, reply, offset);
+        ErrorReplies.delivered(context.services.metrics().errors, access, reply, offset);
     }
 
     /** Runs a command that the server gives itself. The reply is in RESP2. */
@@ -194,7 +194,7 @@ public final class Pipelines implements Owners, Delegates, Errands {
                 replied);
     }
 
-    Around around() {
-        return around;
+    Context context() {
+        return context;
     }
 }

@@ -30,16 +30,16 @@ public final class WorkerPool {
     private static final int QUEUE_CAPACITY = 16 * 1024;
 
     /** A thread's dispatcher and data. */
-    private record Bench(Dispatcher dispatcher, Execution data) {}
+    private record Worker(Dispatcher dispatcher, Execution data) {}
 
     private final Services services;
     private final ThreadPoolExecutor threads;
-    private final List<Bench> benches = new CopyOnWriteArrayList<>();
-    private final ThreadLocal<Bench> bench;
+    private final List<Worker> workers = new CopyOnWriteArrayList<>();
+    private final ThreadLocal<Worker> worker;
 
     public WorkerPool(Services services, ThreadPoolExecutor threads) {
         this.services = services;
-        this.bench = ThreadLocal.withInitial(this::newBench);
+        this.worker = ThreadLocal.withInitial(this::newWorker);
         this.threads = threads;
     }
 
@@ -56,10 +56,10 @@ public final class WorkerPool {
                         task -> new Thread(task, "worker-" + number.incrementAndGet())));
     }
 
-    private Bench newBench() {
+    private Worker newWorker() {
         Execution data = services.data().workerExecution();
-        Bench made = new Bench(new Dispatcher(services, data), data);
-        benches.add(made);
+        Worker made = new Worker(new Dispatcher(services, data), data);
+        workers.add(made);
         return made;
     }
 
@@ -80,7 +80,7 @@ public final class WorkerPool {
 
     private void run(Job job, ReplyWriter reply, Executor loop, Delegates.WorkerListener listener) {
         try {
-            Bench here = bench.get();
+            Worker here = worker.get();
             here.dispatcher().startClock();
             Job.State admitted = here.dispatcher().admit(job, reply);
             Job.State state = admitted == Job.State.READY ? here.dispatcher().run(job, reply) : admitted;
@@ -102,7 +102,7 @@ public final class WorkerPool {
         if (!threads.awaitTermination(timeoutMillis, TimeUnit.MILLISECONDS)) {
             threads.shutdownNow();
         }
-        for (Bench used : benches) {
+        for (Worker used : workers) {
             used.data().close();
         }
     }

@@ -41,7 +41,7 @@ class PipelineTest {
 
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(false, true);
     private final FakeTurns turns = new FakeTurns();
-    private final FakeDesk desk = new FakeDesk();
+    private final FakeExecutor executor = new FakeExecutor();
     private final FakeOwners owners = new FakeOwners();
     private final Client client = new Client();
     private final Session session = new Session(1, fake(Connection.class), "client:1", "server:1", 0);
@@ -127,7 +127,7 @@ class PipelineTest {
             switch (method.getName()) {
                 case "runAside" ->
                     asides.add(() ->
-                            ((Consumer<byte[]>) with[2]).accept(line("aside " + FakeDesk.text((Job) with[0]))));
+                            ((Consumer<byte[]>) with[2]).accept(line("aside " + FakeExecutor.text((Job) with[0]))));
                 case "countError" -> {}
                 default -> throw new AssertionError(method);
             }
@@ -136,7 +136,7 @@ class PipelineTest {
     }
 
     private Pipeline open(@Nullable Session of) {
-        JobLoop loop = new JobLoop(turns, desk, owners, fake(Delegates.class));
+        JobLoop loop = new JobLoop(turns, executor, owners, fake(Delegates.class));
         ReplyMemory memory = new ReplyMemory(BufferMemory.UNLIMITED, MemoryBudget.UNLIMITED);
         return new Pipeline(loop, client, of, session.state(), memory);
     }
@@ -188,7 +188,7 @@ class PipelineTest {
     private String underWay() {
         return owners.batches.stream()
                 .filter(batch -> !batch.isOver())
-                .map(batch -> batch.jobs.stream().map(FakeDesk::text).collect(Collectors.joining(";")))
+                .map(batch -> batch.jobs.stream().map(FakeExecutor::text).collect(Collectors.joining(";")))
                 .collect(Collectors.joining(" / "));
     }
 
@@ -207,7 +207,7 @@ class PipelineTest {
 
     private void answer(int slot) {
         for (JobBatch batch = batchOf(slot); !batch.isOver(); ) {
-            answerNext(slot, FakeDesk.text(batch.next()));
+            answerNext(slot, FakeExecutor.text(batch.next()));
         }
         settle();
     }
@@ -250,7 +250,7 @@ class PipelineTest {
     void aJobWaitsOnlyForJobsThatMayTouchItsSlots(String requests, String ran, String sent) {
         send(requests);
 
-        assertThat(String.join(";", desk.ran)).isEqualTo(ran);
+        assertThat(String.join(";", executor.ran)).isEqualTo(ran);
         assertThat(underWay()).isEqualTo(sent);
         answerAll();
         assertThat(String.join(";", replies)).isEqualTo(requests);
@@ -261,11 +261,11 @@ class PipelineTest {
     void jobsWithoutASessionKeepTheirOrderToo() {
         pipeline = open(null);
         client.runner = request ->
-                pipeline.run(Job.of(Origin.RETRY, session.caller(), desk.table.require(request), request, null));
+                pipeline.run(Job.of(Origin.RETRY, session.caller(), executor.table.require(request), request, null));
 
         send("incr 1;mget 1 2");
 
-        assertThat(desk.ran).isEmpty();
+        assertThat(executor.ran).isEmpty();
         answer(1);
         assertThat(replies).containsExactly("incr 1", "mget 1 2");
     }
@@ -305,7 +305,7 @@ class PipelineTest {
 
         assertThat(underWay()).isEqualTo("incr 1;incr 1;get 1");
         answer(1);
-        assertThat(desk.ran).containsExactly("set 2", "ping");
+        assertThat(executor.ran).containsExactly("set 2", "ping");
         assertThat(replies).containsExactly("get 1", "ping");
     }
 
@@ -328,7 +328,7 @@ class PipelineTest {
 
         answerNext(1, "first");
         batchOf(1).handBack(Rest.MOVED);
-        desk.ownerId = 8;
+        executor.ownerId = 8;
         pass(10);
 
         assertThat(underWay()).isEqualTo("set 1;get 1;incr 1");
@@ -364,7 +364,7 @@ class PipelineTest {
 
     @Test
     void allJobsOfALaneShareOnePatienceAndReadsNeedNoLeader() {
-        desk.ownerId = Places.NOBODY;
+        executor.ownerId = Places.NOBODY;
         send("incr 1;set 1;get 1");
         pass(PATIENCE_MILLIS - 1);
         assertThat(asides).isEmpty();

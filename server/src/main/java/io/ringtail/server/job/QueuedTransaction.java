@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** A transaction that {@code EXEC} has taken over: its commands, looked up once, and its watched keys. Immutable. */
-public final class Queued {
+public final class QueuedTransaction {
 
     private final Transaction transaction;
     private final List<WatchedKey> watched;
     private final Command[] commands;
 
-    public Queued(CommandTable table, Transaction transaction, List<WatchedKey> watched) {
+    public QueuedTransaction(CommandTable table, Transaction transaction, List<WatchedKey> watched) {
         this.transaction = transaction;
         this.watched = watched;
         commands = new Command[transaction.queue().size()];
@@ -26,8 +26,8 @@ public final class Queued {
     }
 
     /** Of commands that another node has sent, or that are a part of a client's transaction. */
-    public static Queued of(CommandTable table, List<Request> requests, List<WatchedKey> watched) {
-        return new Queued(table, Transaction.of(requests), watched);
+    public static QueuedTransaction of(CommandTable table, List<Request> requests, List<WatchedKey> watched) {
+        return new QueuedTransaction(table, Transaction.of(requests), watched);
     }
 
     public Transaction transaction() {

@@ -22,11 +22,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * The lines of the clients that wait for keys whose leader or primary this node is, wherever the clients are connected.
  *
  * <p>When a key changes, the first of its line gets an offer and runs its command again. If that takes something, the
- * next one gets an offer. The room hands out no elements, so nothing is lost with it or with a client.
+ * next one gets an offer. The queues hand out no elements, so nothing is lost with them or with a client.
  *
  * <p>One for each node. Safe for concurrent use: guarded by its monitor, which is taken under the store's write lock.
  */
-public final class WaitingRoom implements KeyListener {
+public final class WaitQueues implements KeyListener {
     /** A place in a line: earlier arrivals first, by the clocks of their nodes. */
     record Ticket(long arrivalMillis, long number, long memberId) {
         static final Comparator<Ticket> ORDER = Comparator.comparingLong(Ticket::arrivalMillis)

@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
  * what the server runs by itself. It hands over all replies when a client would have got them. Confined to the event
  * loop.
  */
-final class Errand implements PipelineClient, TurnMember {
+final class InternalClient implements PipelineClient, TurnMember {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Errand.class);
+    private static final Logger LOG = LoggerFactory.getLogger(InternalClient.class);
     private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
 
     private final JobLoop loop;
@@ -43,7 +43,7 @@ final class Errand implements PipelineClient, TurnMember {
     private boolean isOver;
 
     /** @param replied is told by a task of its own, and never from within a turn's end */
-    Errand(
+    InternalClient(
             JobLoop loop,
             LookAhead ahead,
             ReplyMemory memory,
@@ -60,7 +60,7 @@ final class Errand implements PipelineClient, TurnMember {
     /** Returns the size of the replies if all jobs have run at once; otherwise -1. */
     int begin() {
         loop.turns().beginTurn();
-        loop.desk().startClock();
+        loop.executor().startClock();
         try {
             goOn();
         } catch (RuntimeException | OutOfMemoryError e) {

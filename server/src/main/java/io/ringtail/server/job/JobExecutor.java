@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: a method that returns {@link Job.State#ANSWERED} has written exactly one reply, and otherwise none.
  */
-public interface Desk {
+public interface JobExecutor {
 
     /** Looks the command up and checks it. Returns {@link Job.State#READY} if {@link #run} is to follow. */
     Job.State admit(Job job, ReplyWriter reply);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Makes and runs the jobs of one event loop that have no connection. Confined to the loop. */
-interface Errands {
+interface InternalClients {
 
     Job job(Origin origin, Caller caller, Request request);
 

@@ -13,8 +13,8 @@ import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.loop.EventLoopLoop;
-import io.ringtail.server.waiting.WaitingRoom.Guest;
-import io.ringtail.server.waiting.WaitingRoom.Ticket;
+import io.ringtail.server.waiting.WaitQueues.Guest;
+import io.ringtail.server.waiting.WaitQueues.Ticket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A client stays at its own node. That node puts it in line anew when the primary or a link has changed, and every
  * {@value #RENEWED_SECONDS} seconds. So a lost message or a dead primary delays a client and never strands it.
  */
-public final class Usher implements Executor {
+public final class BlockedClients implements Executor {
     private static final int RENEWED_SECONDS = 30;
     private static final int OFFER_TIMEOUT_MILLIS = 3000;
 
@@ -48,7 +48,7 @@ public final class Usher implements Executor {
 
     private record Visit(Want want, long second) {}
 
-    private final WaitingRoom room;
+    private final WaitQueues room;
     private final EventLoop loop;
     private final Execution execution;
     private final @Nullable DataLoop links;
@@ -65,7 +65,7 @@ public final class Usher implements Executor {
     private volatile boolean hasOffers;
     private long second;
 
-    public Usher(WaitingRoom room, EventLoop loop, Execution execution, @Nullable DataLoop links) {
+    public BlockedClients(WaitQueues room, EventLoop loop, Execution execution, @Nullable DataLoop links) {
         this.room = room;
         this.loop = loop;
         this.execution = execution;
@@ -167,7 +167,7 @@ public final class Usher implements Executor {
                 public boolean takeAtOnce() {
                     return waiter.takeAtOnce();
                 }
-            }, Usher.this);
+            }, BlockedClients.this);
         }
 
         /** A primary that has waited too long for the answer has given the place away. */

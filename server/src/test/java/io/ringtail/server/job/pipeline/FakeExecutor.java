@@ -7,12 +7,12 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
-import io.ringtail.server.job.Desk;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Footprint.Reach;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Job.State;
+import io.ringtail.server.job.JobExecutor;
 import io.ringtail.server.session.Session;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  * of its first slot. {@code get} and {@code set} run here or queue, {@code mget} cannot queue, {@code ping} touches
  * nothing, and {@code dbsize} touches everything. Confined to the test's thread.
  */
-final class FakeDesk implements Desk {
+final class FakeExecutor implements JobExecutor {
 
     /** The requests that have been answered here. */
     final List<String> ran = new ArrayList<>();
@@ -32,7 +32,7 @@ final class FakeDesk implements Desk {
     final CommandTable table = new CommandTable();
     long ownerId = 7;
 
-    FakeDesk() {
+    FakeExecutor() {
         for (String name : List.of("incr", "set", "ping", "dbsize", "get", "mget")) {
             Command command = table.add(name, -1, _ -> {});
             if (name.endsWith("get")) {
