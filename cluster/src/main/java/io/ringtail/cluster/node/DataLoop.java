@@ -301,7 +301,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
         quorums.hintsDurableNoMore(failure);
     }
 
-    // ---- forwarding
+    // ---- requests to peers
 
     @Override
     public long newClientName() {
@@ -309,8 +309,9 @@ public final class DataLoop implements TransportListener, PeerRequests {
     }
 
     @Override
-    public LockGrant borrow(long memberId, List<LockGrant.Request> wishes, boolean waits, Consumer<Boolean> told) {
-        return lentLocks.borrow(memberId, wishes, waits, told);
+    public LockGrant borrow(
+            long memberId, List<LockGrant.Request> requests, boolean waits, Consumer<Boolean> told) {
+        return lentLocks.borrow(memberId, requests, waits, told);
     }
 
     @Override

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * Slot locks that commands borrow from leaders and primaries, this node included: both sides of LOCK. A leader lends
  * its term with them, and the borrower proposes its entry in that term.
  *
- * <p>A loan ends when the borrower says so. If the borrower is lost, the terms end before the locks are free. One for
+ * <p>A grant ends when the borrower says so. If the borrower is lost, the terms end before the locks are free. One for
  * each event loop; confined to it.
  */
 final class LentLocks {
@@ -35,7 +35,7 @@ final class LentLocks {
     private static final int WAIT = 1;
     private static final int END = 2;
     private static final int END_IN_DOUBT = 3;
-    private static final int LOANS_MAX = 1 << 18;
+    private static final int GRANTS_MAX = 1 << 18;
     private static final int LOOK_MILLIS = 50;
 
     private record Name(ReplyPath link, long number) {}
@@ -44,7 +44,7 @@ final class LentLocks {
     private final ClusterNode node;
     private final Leadership leadership;
     private final int timeoutMillis;
-    private final Map<Name, Lent> loans = new LinkedHashMap<>();
+    private final Map<Name, Lent> grants = new LinkedHashMap<>();
     private final MessageWriter message = new MessageWriter();
     private long borrowed;
     private boolean looksSoon;
@@ -59,25 +59,25 @@ final class LentLocks {
 
     // ---- the borrower
 
-    /** See {@link Forwarding#borrow}. */
-    LockGrant borrow(long memberId, List<LockGrant.Request> wishes, boolean waits, Consumer<Boolean> told) {
+    /** See {@link io.ringtail.cluster.fetch.PeerRequests#borrow}. */
+    LockGrant borrow(long memberId, List<LockGrant.Request> requests, boolean waits, Consumer<Boolean> told) {
         if (memberId == node.selfId()) {
-            Lent lent = new Lent(wishes, waits, (_, isGranted) -> links.loop().execute(() -> told.accept(isGranted)));
+            Lent lent = new Lent(requests, waits, (_, isGranted) -> links.loop().execute(() -> told.accept(isGranted)));
             lent.goOn();
             return lent;
         }
-        Borrowed loan = new Borrowed(memberId, wishes.size(), told);
-        MessageWriter out = loan.begin(waits ? WAIT : TRY);
-        for (LockGrant.Request wish : wishes) {
-            Shard shard = wish.shard();
-            out.writeVarint(wish.slot()).writeBoolean(shard != null).writeLong(shard == null ? 0 : shard.id);
+        Borrowed grant = new Borrowed(memberId, requests.size(), told);
+        MessageWriter out = grant.begin(waits ? WAIT : TRY);
+        for (LockGrant.Request request : requests) {
+            Shard shard = request.shard();
+            out.writeVarint(request.slot()).writeBoolean(shard != null).writeLong(shard == null ? 0 : shard.id);
         }
-        loan.isSent = links.calls().version(memberId) >= ProtocolVersion.MESSAGES
-                && links.calls().send(memberId, out, timeoutMillis, loan);
-        if (!loan.isSent) {
+        grant.isSent = links.calls().version(memberId) >= ProtocolVersion.MESSAGES
+                && links.calls().send(memberId, out, timeoutMillis, grant);
+        if (!grant.isSent) {
             links.loop().execute(() -> told.accept(false));
         }
-        return loan;
+        return grant;
     }
 
     private final class Borrowed implements LockGrant, Calls.Callback {
@@ -87,9 +87,9 @@ final class LentLocks {
         private final Consumer<Boolean> told;
         private boolean isSent;
 
-        Borrowed(long memberId, int wishes, Consumer<Boolean> told) {
+        Borrowed(long memberId, int requests, Consumer<Boolean> told) {
             this.memberId = memberId;
-            this.terms = new long[wishes];
+            this.terms = new long[requests];
             this.told = told;
         }
 
@@ -116,8 +116,8 @@ final class LentLocks {
         }
 
         @Override
-        public long term(int wish) {
-            return terms[wish];
+        public long term(int request) {
+            return terms[request];
         }
 
         /** The link's queue may be full. */
@@ -146,19 +146,19 @@ final class LentLocks {
             end(name, operation == END && isSound);
             return;
         }
-        List<LockGrant.Request> wishes = new ArrayList<>();
+        List<LockGrant.Request> requests = new ArrayList<>();
         while (in.remaining() > 0) {
             int slot = in.readVarint(HashSlot.COUNT - 1);
             boolean isLed = in.readBoolean();
             Shard shard = leadership.shards().of(in.readLong());
-            isSound &= (!isLed || shard != null) && (wishes.isEmpty() || wishes.getLast().slot() <= slot);
-            wishes.add(new LockGrant.Request(slot, isLed ? shard : null));
+            isSound &= (!isLed || shard != null) && (requests.isEmpty() || requests.getLast().slot() <= slot);
+            requests.add(new LockGrant.Request(slot, isLed ? shard : null));
         }
-        Lent lent = new Lent(wishes, operation == WAIT, (loan, isGranted) -> {
-            List<DataLoop> earlier = loan.isLed() ? List.of() : node.dataLoops();
-            afterLockedWrites(earlier.iterator(), () -> answer(from, id, loan, isGranted));
+        Lent lent = new Lent(requests, operation == WAIT, (grant, isGranted) -> {
+            List<DataLoop> earlier = grant.isLed() ? List.of() : node.dataLoops();
+            afterLockedWrites(earlier.iterator(), () -> answer(from, id, grant, isGranted));
         });
-        if (!isSound || loans.size() >= LOANS_MAX || loans.putIfAbsent(name, lent) != null) {
+        if (!isSound || grants.size() >= GRANTS_MAX || grants.putIfAbsent(name, lent) != null) {
             answer(from, id, lent, false);
         } else {
             lent.goOn();
@@ -166,9 +166,9 @@ final class LentLocks {
         }
     }
 
-    private void answer(ReplyPath to, long id, Lent loan, boolean isGranted) {
+    private void answer(ReplyPath to, long id, Lent grant, boolean isGranted) {
         Calls.beginReply(message, MessageType.LOCK_REPLY, id).writeLong(node.clock().nowHlc()).writeBoolean(isGranted);
-        Arrays.stream(loan.terms).forEach(message::writeLong);
+        Arrays.stream(grant.terms).forEach(message::writeLong);
         to.send(message.bytes(), 0, message.size());
     }
 
@@ -184,36 +184,36 @@ final class LentLocks {
     }
 
     private final class Lent implements LockGrant {
-        private final List<Request> wishes;
+        private final List<Request> requests;
         private final long[] terms;
         private final boolean waits;
         private final BiConsumer<Lent, Boolean> told;
 
-        /** So many wishes, from the first on, have their locks. */
+        /** So many requests, from the first on, have their locks. */
         private int taken;
 
         private boolean isEnded;
         private boolean isTold;
 
-        Lent(List<Request> wishes, boolean waits, BiConsumer<Lent, Boolean> told) {
-            this.wishes = wishes;
-            this.terms = new long[wishes.size()];
+        Lent(List<Request> requests, boolean waits, BiConsumer<Lent, Boolean> told) {
+            this.requests = requests;
+            this.terms = new long[requests.size()];
             this.waits = waits;
             this.told = told;
         }
 
         boolean isLed() {
-            return wishes.isEmpty() || wishes.getFirst().shard() != null;
+            return requests.isEmpty() || requests.getFirst().shard() != null;
         }
 
-        private boolean repeatsSlot(int wish) {
-            return wish > 0 && wishes.get(wish - 1).slot() == wishes.get(wish).slot();
+        private boolean repeatsSlot(int request) {
+            return request > 0 && requests.get(request - 1).slot() == requests.get(request).slot();
         }
 
         void goOn() {
             SlotLocks locks = leadership.locks;
-            for (; taken < wishes.size(); taken++) {
-                int slot = wishes.get(taken).slot();
+            for (; taken < requests.size(); taken++) {
+                int slot = requests.get(taken).slot();
                 if (repeatsSlot(taken) || locks.tryAcquire(slot)) {
                     continue;
                 }
@@ -226,7 +226,7 @@ final class LentLocks {
                 }
             }
             for (int i = 0; i < terms.length; i++) {
-                Shard shard = wishes.get(i).shard();
+                Shard shard = requests.get(i).shard();
                 terms[i] = shard == null ? 0 : shard.term();
                 if (shard != null && terms[i] == 0) {
                     end(true);
@@ -247,21 +247,21 @@ final class LentLocks {
         }
 
         @Override
-        public long term(int wish) {
-            return terms[wish];
+        public long term(int request) {
+            return terms[request];
         }
 
         @Override
         public void end(boolean isSettled) {
             isEnded = true;
             while (taken > 0) {
-                Request wish = wishes.get(--taken);
-                if (wish.shard() != null) {
-                    leadership.currentKeys().forget(wish.slot());
-                    leadership.doubt(wish.shard(), isSettled ? 0 : terms[taken]);
+                Request request = requests.get(--taken);
+                if (request.shard() != null) {
+                    leadership.currentKeys().forget(request.slot());
+                    leadership.doubt(request.shard(), isSettled ? 0 : terms[taken]);
                 }
                 if (!repeatsSlot(taken)) {
-                    leadership.locks.release(wish.slot());
+                    leadership.locks.release(request.slot());
                 }
             }
             if (!isTold) {
@@ -272,14 +272,14 @@ final class LentLocks {
     }
 
     private void end(Name name, boolean isSettled) {
-        Lent lent = loans.remove(name);
+        Lent lent = grants.remove(name);
         if (lent != null) {
             lent.end(isSettled);
         }
     }
 
     private void lookSoon() {
-        if (!looksSoon && !loans.isEmpty()) {
+        if (!looksSoon && !grants.isEmpty()) {
             looksSoon = true;
             links.loop().schedule(this::endOrphans, LOOK_MILLIS);
         }
@@ -287,7 +287,7 @@ final class LentLocks {
 
     /** Only a term makes it safe to take a lock from a borrower that may be alive. */
     private void endOrphans() {
-        new LinkedHashMap<>(loans).forEach((name, lent) -> {
+        new LinkedHashMap<>(grants).forEach((name, lent) -> {
             if (!name.link.isOpen() || (lent.isLed() && !links.reaches(name.link.memberId()))) {
                 end(name, false);
             }
