@@ -1,6 +1,6 @@
 /**
  * The scripts and function libraries that a server knows, their exchange with other nodes, and the threads for long
- * scripts. The package {@code command.path} runs them; {@code docs/scripts.md} says what is promised.
+ * scripts. The package {@code job.script} runs them; {@code docs/scripts.md} says what is promised.
  *
  * <p>May use {@code lua}, {@code command}, {@code session}, {@code config} and the cluster. Start at
  * {@link io.ringtail.server.script.Scripts}.
