@@ -85,7 +85,8 @@ train() {
   class_path
   local cluster=("$java" "${flags[@]}" "${shared_flags[@]}" -cp "$reply" io.ringtail.server.cli.Main cluster)
   bench_class_path
-  local load=("$java" "${flags[@]}" "${shared_flags[@]}" -cp "$reply" io.ringtail.bench.BenchMain bench load --value-size 1000)
+  local bench=("$java" "${flags[@]}" "${shared_flags[@]}" -XX:TieredStopAtLevel=1 -cp "$reply" io.ringtail.bench.BenchMain bench)
+  local load=("${bench[@]}" load --value-size 1000)
   end_training() {
     "${cluster[@]}" down --dir "$data" --wipe >> "$log" 2>&1 || true
     rm -rf "$data"
@@ -95,7 +96,7 @@ train() {
   if port=$(free_ports 4) && "${cluster[@]}" up --dir "$data" --nodes 3 --port "$port" -- --memory-limit 64mb > "$log" 2>&1; then
     {
       "${cluster[@]}" restart 1 --dir "$data" --java-option=-XX:AOTMode=record "--java-option=-XX:AOTConfiguration=$recorded"
-      "${load[@]}" --port "$port" --pipeline 16,1 --seconds 2
+      "${bench[@]}" train --ports "$port,$((port + 1)),$((port + 2))" --rounds 4 --seconds 1 || true
       # Each in turn writes and reads, so that there is some of both whatever the cluster is at.
       "${load[@]}" --port "$port" --pipeline 1,1,1,1,1,1,1 --seconds 2 &
       "${load[@]}" --port "$((port + 1))" --pipeline 1,1,1,1 --seconds 3.3 &

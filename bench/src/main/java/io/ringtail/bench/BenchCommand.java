@@ -14,6 +14,7 @@ import io.ringtail.bench.load.SiblingsBenchCommand;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.bench.load.TlsBenchCommand;
 import io.ringtail.bench.mixes.MixesCommand;
+import io.ringtail.bench.mixes.TrainCommand;
 import io.ringtail.bench.scripts.ScriptsCommand;
 import io.ringtail.bench.types.MigrationBenchCommand;
 import io.ringtail.bench.types.TypeSizesCommand;
@@ -46,7 +47,7 @@ import picocli.CommandLine.Spec;
             ClusterBenchCommand.class, LoadCommand.class, EngineComparison.class, MicroCommand.class,
             GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, MigrationBenchCommand.class,
             TypeSizesCommand.class, SiblingsBenchCommand.class, TlsBenchCommand.class, ValuesBenchCommand.class,
-            ScriptsCommand.class,
+            ScriptsCommand.class, TrainCommand.class,
             ReplacedCommand.HashSizes.class, ReplacedCommand.Sets.class, ReplacedCommand.Types.class
         },
         description = {

@@ -20,7 +20,11 @@ record Mix(String name, int pipelineMax, List<Operation> fills, List<Operation> 
     record Operation(int count, boolean writes, Template template) {}
 
     static List<Mix> builtIn() throws IOException {
-        try (InputStream in = Objects.requireNonNull(Mix.class.getResourceAsStream("mixes.txt"))) {
+        return read("mixes.txt");
+    }
+
+    static List<Mix> read(String resource) throws IOException {
+        try (InputStream in = Objects.requireNonNull(Mix.class.getResourceAsStream(resource))) {
             return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
         }
     }

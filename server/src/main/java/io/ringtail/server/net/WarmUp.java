@@ -46,9 +46,6 @@ final class WarmUp {
      * fast.
      */
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int KEYS = 256;
-    private static final int VALUE_BYTES = 100;
-    private static final String TTL_MILLIS = "60000";
     /** A server is warm when the JVM compiles less than a fifth of the time. */
     private static final long LOOK_MILLIS = 500;
 
@@ -140,18 +137,17 @@ final class WarmUp {
         throw new IOException("the server's connection did not come in time");
     }
 
-    /** Writes and reads in turns, as long as it is answered. */
+    /** Sends one operation after the other, as long as it is answered. */
     private void client(Socket socket, int number) {
-        String value = "v".repeat(VALUE_BYTES);
+        List<WarmUpWork> kinds = new ArrayList<>(List.of(WarmUpWork.values()));
         try (BlockingClient client = new BlockingClient(socket, ANSWER_MILLIS_MAX)) {
             // To wait for another data center would warm up nothing.
-            ask(client, "RT.CONSISTENCY", "READ", "LOCAL_QUORUM", "WRITE", "LOCAL_QUORUM");
-            for (int i = 0; !over; i++) {
-                String key = "warm-up:" + number + ":" + i / 2 % KEYS;
-                if (i % 2 == 0) {
-                    ask(client, "GET", key);
-                } else {
-                    ask(client, "SET", key, value, "PX", TTL_MILLIS);
+            boolean ignored = ask(client, List.of("RT.CONSISTENCY READ LOCAL_QUORUM WRITE LOCAL_QUORUM"));
+            for (int i = 0; !over && !kinds.isEmpty(); i++) {
+                WarmUpWork kind = kinds.get(i % kinds.size());
+                // Members of an older version refuse some kinds.
+                if (!ask(client, kind.commands(number, i / kinds.size())) && kinds.remove(kind)) {
+                    LOG.debug("the warm-up goes on without {}", kind);
                 }
                 LockSupport.parkNanos(REST_NANOS);
             }
@@ -162,10 +158,13 @@ final class WarmUp {
         }
     }
 
-    private void ask(BlockingClient client, String... arguments) throws IOException {
-        if (client.call(arguments) instanceof Reply.Failure failure) {
-            throw new IOException(failure.text());
+    /** Returns false if a command has failed. All are sent even then, because the last one sets an expiry. */
+    private boolean ask(BlockingClient client, List<String> lines) throws IOException {
+        boolean areDone = true;
+        for (String line : lines) {
+            areDone &= !(client.call(line.split(" ", -1)) instanceof Reply.Failure);
+            commands.increment();
         }
-        commands.increment();
+        return areDone;
     }
 }
