@@ -42,8 +42,14 @@ public final class ServerUnderTest implements Closeable {
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "-XX:+UseSerialGC",
             "-XX:TargetSurvivorRatio=10",
-            "-XX:InlineSmallCode=1000",
-            "-XX:MaxInlineLevel=9",
+            "-XX:InlineSmallCode=500",
+            "-XX:MaxInlineLevel=5",
+            "-XX:FreqInlineSize=80",
+            "-XX:LoopOptsCount=5",
+            "-XX:Tier4InvocationThreshold=20000",
+            "-XX:Tier4MinInvocationThreshold=2400",
+            "-XX:Tier4CompileThreshold=60000",
+            "-XX:Tier4BackEdgeThreshold=160000",
             "-XX:+ExitOnOutOfMemoryError");
 
     private static final long START_LIMIT_NANOS = 60_000_000_000L;

@@ -166,7 +166,7 @@ public final class Conversation
             if (input.bufferedBytes() > ClientBuffers.BEHIND_BYTES_MAX) {
                 wire.reads(false);
             }
-        } else if (takesReplies()) {
+        } else if (mayAnswer()) {
             serve();
             if (input.bufferedBytes() > 0 && input.awaitMemory(() -> stage == Stage.CLOSED, this::readAgain)) {
                 wire.reads(false);
@@ -348,7 +348,7 @@ public final class Conversation
         if (stage != Stage.SERVING) {
             closeWhenSent();
         } else {
-            if (hasMoreToServe && takesReplies()) {
+            if (hasMoreToServe && mayAnswer()) {
                 loop.turns().execute(this::serveMore);
             }
             if (pipeline.holdsMany()) {
@@ -401,6 +401,10 @@ public final class Conversation
 
     @Override
     public boolean takesReplies() {
+        return wire.mayRead();
+    }
+
+    private boolean mayAnswer() {
         return wire.mayAnswer(input.bufferedBytes());
     }
 
@@ -408,7 +412,7 @@ public final class Conversation
     public void answerOn() {
         buffers.count();
         if (!isStalled) {
-            if (hasMoreToServe && takesReplies()) {
+            if (hasMoreToServe && mayAnswer()) {
                 serveMore();
             }
             readAgain();

@@ -19,12 +19,14 @@ import org.slf4j.LoggerFactory;
  * would get {@code NOREPLICAS} for the tenth of a second that connecting takes. The wait is bounded: if too few other
  * members are up, clients should learn that.
  *
- * <p>A node alone waits for nobody. A node that is not a member yet may be let in at any time, and answers
- * {@code CLUSTERDOWN} until then.
+ * <p>A node alone waits for nobody. A node that is not a member yet waits a moment to be let in, and after that answers
+ * {@code CLUSTERDOWN} until it is. So whoever starts nodes and then writes finds an empty cluster whole. A node that is
+ * let in after the first write would get its partitions by a hand-over, during which every write takes two rounds.
  */
 final class FirstLinks {
     private static final Logger LOG = LoggerFactory.getLogger(FirstLinks.class);
     private static final long WAIT_MILLIS_MAX = 5_000;
+    private static final long JOIN_MILLIS_MAX = 2_000;
     /** How much longer the last of them may take. */
     private static final long LAST_MILLIS_MAX = 500;
     private static final long LOOK_MILLIS = 10;
@@ -41,7 +43,11 @@ final class FirstLinks {
      * @return whether every other member is reached, and clients are served by them
      */
     static boolean await(ClusterNode node) {
-        if (!node.isMember() || node.isAlone()) {
+        if (!node.isMember()) {
+            boolean ignored = await(node, _ -> node.isMember(), JOIN_MILLIS_MAX);
+            return false;
+        }
+        if (node.isAlone()) {
             return false;
         }
         LOG.info("clients wait until enough of the other {} members are reached, at most {} s", node.ring().topology().members().size() - 1,

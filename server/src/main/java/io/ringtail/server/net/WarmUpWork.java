@@ -32,7 +32,8 @@ enum WarmUpWork {
     List<String> commands(int client, int round) {
         String key = "warm-up:" + ordinal() + ":" + client + ":" + round % KEYS;
         return Stream.of(lines.split("\n", -1))
-                .map(line -> line.replace("@", key).replace("$", VALUE).replace("#", Integer.toString(round % ELEMENTS)))
+                .map(line ->
+                        line.replace("@", key).replace("$", VALUE).replace("#", Integer.toString(round % ELEMENTS)))
                 .toList();
     }
 }

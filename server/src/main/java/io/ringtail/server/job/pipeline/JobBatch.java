@@ -7,6 +7,8 @@ import io.ringtail.server.job.Job;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Jobs of one client that go to the queue of one slot together. Confined to its event loop.
@@ -26,7 +28,7 @@ public final class JobBatch {
         IN_PARTS,
         /** The first of them is a read that takes too long for a group. */
         TOO_LONG,
-        /** The replies so far are large enough for one message. */
+        /** The replies so far are large enough for one message, or have waited long enough. */
         FULL
     }
 
@@ -42,6 +44,9 @@ public final class JobBatch {
 
     public static final int JOBS_MAX = 256;
 
+    private static final int REPLY_BYTES_MAX = 1 << 20;
+    private static final Logger LOG = LoggerFactory.getLogger(JobBatch.class);
+
     public final int slot;
     public final Client client;
     public final List<Job> jobs;
@@ -52,6 +57,8 @@ public final class JobBatch {
     private boolean hasKnownOutcome;
     private Rest rest = Rest.NONE;
     private int holds;
+    private long arrivalNanos;
+    private boolean isSenderPatient;
 
     public JobBatch(int slot, Client client, List<Job> jobs, Consumer<JobBatch> whenEnded) {
         this.slot = slot;
@@ -75,6 +82,32 @@ public final class JobBatch {
     /** Whether some job was answered by other than a failure of its group. */
     public boolean hasKnownOutcome() {
         return hasKnownOutcome;
+    }
+
+    /** Says that the jobs come from this node, so that no timeout ends the wait for their replies. */
+    public void waitsWithoutLimit() {
+        isSenderPatient = true;
+    }
+
+    public void arrived(long nowNanos) {
+        arrivalNanos = nowNanos;
+    }
+
+    /**
+     * Why the jobs that are not answered have to go back now, before their sender gives up and calls the outcome of all
+     * jobs unknown; {@link Rest#NONE} if they may run.
+     */
+    public Rest overdue(long nowNanos, long patienceNanos) {
+        long ageNanos = isSenderPatient ? 0 : nowNanos - arrivalNanos;
+        if (answeredCount > 0) {
+            return replyBytes > REPLY_BYTES_MAX || ageNanos > patienceNanos / 4 ? Rest.FULL : Rest.NONE;
+        }
+        return ageNanos > patienceNanos / 4 * 3 ? Rest.MOVED : Rest.NONE;
+    }
+
+    /** Whether the jobs that are not answered could all run elsewhere. */
+    public boolean hasOnlyBriefReads() {
+        return !isOver() && jobs.subList(answeredCount, jobs.size()).stream().allMatch(Job::isBriefRead);
     }
 
     /** Whether each job is answered or handed back. */
@@ -112,7 +145,12 @@ public final class JobBatch {
 
     private void maybeEnd() {
         if (holds == 0 && isOver()) {
-            whenEnded.accept(this);
+            try {
+                whenEnded.accept(this);
+            } catch (RuntimeException | OutOfMemoryError e) {
+                // The other batches of a committed group must still be answered, or they would run again.
+                LOG.error("the replies to commands of slot {} could not be passed on", slot, e);
+            }
         }
     }
 }

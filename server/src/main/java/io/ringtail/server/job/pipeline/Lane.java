@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The jobs of one pipeline for one slot, from when they leave the pipeline until they are answered. Confined to the
@@ -24,6 +26,7 @@ final class Lane {
 
     private static final int BATCH_BYTES_MAX = 256 << 10;
     private static final long RETRY_MILLIS = 5;
+    private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
 
     /** The lane's pipeline. */
     interface Listener {
@@ -73,6 +76,22 @@ final class Lane {
 
     private void send() {
         isGathering = false;
+        try {
+            sendFirst();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // Nothing has been sent, and nobody else would go on with the lane.
+            LOG.error("a command for slot {} could not be sent", slot, e);
+            failFirst("ERR internal error");
+        }
+    }
+
+    private void failFirst(String error) {
+        entries.element().job.answerError(error);
+        answerFirst();
+        goOn();
+    }
+
+    private void sendFirst() {
         Job first = entries.element().job;
         if (first.isCancelled()) {
             first.answerNothing();
@@ -153,9 +172,7 @@ final class Lane {
         } else if (nowNanos - dueNanos < 0) {
             sendLater();
         } else {
-            first.answerError(FailureTexts.of(Failure.NO_LEADER));
-            answerFirst();
-            goOn();
+            failFirst(FailureTexts.of(Failure.NO_LEADER));
         }
     }
 

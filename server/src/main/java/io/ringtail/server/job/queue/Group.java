@@ -97,8 +97,13 @@ final class Group {
 
     private void fail(byte[] error) {
         for (Member member : members) {
-            member.job.answer(error);
-            member.batch.answered(false);
+            if (member.batch.hasOnlyBriefReads()) {
+                // A read need not share the fate of other clients' writes.
+                member.batch.handBack(JobBatch.Rest.TOO_LONG);
+            } else if (!member.batch.isOver()) {
+                member.job.answer(error);
+                member.batch.answered(false);
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.Failure;
+import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Taking;
@@ -50,7 +51,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
     private static final int BYTES_MAX = 256 << 10;
     private static final long NANOS_MAX = 5_000_000;
 
-    private static final int BATCH_REPLY_BYTES_MAX = 1 << 20;
+    private static final Failure REPLIES_LOST = new Failure.Unknown("there is no memory for its reply");
     private static final int JOBS_BETWEEN_LOOKS = 4;
 
     /** What the queues of one event loop share. */
@@ -106,10 +107,13 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
     }
 
     void add(JobBatch batch) {
+        batch.arrived(context.turns.nanoTime());
         batches.add(batch);
         if (stage == Stage.EMPTY) {
             slot = batch.slot;
             runSoon();
+        } else if (client.suspension() != null) {
+            context.turns.beforeTurnEnds(this::sendReadsBack);
         }
     }
 
@@ -135,16 +139,8 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
 
     private void run() {
         context.dispatcher.startClock();
-        while (stage == Stage.DUE) {
-            while (!batches.isEmpty() && batches.element().isOver()) {
-                batches.remove();
-            }
-            if (batches.isEmpty()) {
-                stage = Stage.EMPTY;
-                context.whenEmpty.accept(this);
-            } else {
-                runFirst(batches.element());
-            }
+        while (stage == Stage.DUE && hasJobs()) {
+            runFirst(batches.element());
         }
     }
 
@@ -171,7 +167,10 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         sendGuestsBack();
         stage = Stage.DUE;
         switch (state) {
-            case WAITING -> stage = Stage.WAITING;
+            case WAITING -> {
+                stage = Stage.WAITING;
+                sendReadsBack();
+            }
             case POSTPONED, BEHIND -> {
                 stage = Stage.WAITING;
                 context.turns.schedule(this::resume, job.findings().retryMillis());
@@ -183,6 +182,16 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
             }
             case READY, ON_WORKER, BLOCKED, BLOCKED_UNTRIED, ANSWERED ->
                 throw new IllegalStateException("the first job of a slot is " + state);
+        }
+    }
+
+    /** Reads do not wait for a long script. */
+    private void sendReadsBack() {
+        if (client.suspension() != null) {
+            List<JobBatch> reads =
+                    batches.stream().filter(JobBatch::hasOnlyBriefReads).toList();
+            batches.removeIf(JobBatch::hasOnlyBriefReads);
+            reads.forEach(batch -> batch.handBack(JobBatch.Rest.TOO_LONG));
         }
     }
 
@@ -333,7 +342,13 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
             group.clear();
             group.add(job, batch, writer);
         }
-        group.keepReplies(writer.takeBytes(), hasCommitFailed);
+        try {
+            group.keepReplies(writer.takeBytes(), hasCommitFailed);
+        } catch (OutOfMemoryError e) {
+            // The next group of any slot begins with an empty writer.
+            writer.release();
+            group.keepReplies(Job.errorReply(FailureTexts.of(REPLIES_LOST)), true);
+        }
         stage = Stage.RAN;
         awaited = 1;
         context.turns.atTurnEnd(this);
@@ -406,28 +421,34 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         }
         guests.clear();
         group.clear();
-        while (!batches.isEmpty() && batches.element().isOver()) {
+        if (hasJobs()) {
+            runSoon();
+        }
+    }
+
+    /** Drops the first batches that are over or overdue. An empty queue leaves its slot. */
+    private boolean hasJobs() {
+        for (JobBatch next = batches.peek(); next != null; next = batches.peek()) {
+            JobBatch.Rest overdue = next.isOver() || first != null
+                    ? JobBatch.Rest.NONE
+                    : next.overdue(
+                            context.turns.nanoTime(), context.execution.owners().patienceMillis() * 1_000_000);
+            if (overdue != JobBatch.Rest.NONE) {
+                next.handBack(overdue);
+            }
+            if (!next.isOver()) {
+                return true;
+            }
             batches.remove();
         }
-        JobBatch next = batches.peek();
-        if (next == null) {
-            stage = Stage.EMPTY;
-            context.whenEmpty.accept(this);
-            return;
-        }
-        if (next.replyBytes() > BATCH_REPLY_BYTES_MAX) {
-            next.handBack(JobBatch.Rest.FULL);
-        }
-        runSoon();
+        stage = Stage.EMPTY;
+        context.whenEmpty.accept(this);
+        return false;
     }
 
     @Override
     public void failed(Throwable cause) {
         LOG.error("the commands of slot {} could not be answered", slot, cause);
-        if (stage == Stage.RAN && awaited == 0) {
-            group.clear();
-            runSoon();
-        }
     }
 
     // ---- as the host of its jobs

@@ -88,6 +88,7 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
     public void send(JobBatch batch, Destination to, ClientState client) {
         if (to.memberId() == Places.SELF) {
             client.wroteElsewhere();
+            batch.waitsWithoutLimit();
             queues.add(batch);
         } else {
             Objects.requireNonNull(remote).send(batch, to, client);
