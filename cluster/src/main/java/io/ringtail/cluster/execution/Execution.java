@@ -88,7 +88,7 @@ public final class Execution implements AutoCloseable {
         clusterCommit = storeCommit;
         overlay = new Overlay(section, storeSource, storeCommit);
         context = new RunContext(node.store(), node.clock(), node::keepsSiblings, reader, storeCommit, overlay);
-        ahead = new WorkAhead(context, storeSource);
+        ahead = new WorkAhead(context, store, storeSource);
         elements = new CollectionView(node.collections(), overlay, new PageFetches(context, store, this::isReplicaOf));
         view = new DataView(overlay, node.clock(), node.store().actor(), node.siblingWriter(), node.census(), elements);
         node.opened(view);
@@ -415,12 +415,11 @@ public final class Execution implements AutoCloseable {
 
     // ---- ahead of a command
 
-    /** Brings what the next commands will read closer to the processor. */
-    public void prefetch(Key[] keys, int count) {
-        // Writes that go to a leader reach the store in a later turn.
-        if (!client().hasFetched() && client().openSubmission() == null) {
-            store.prefetch(keys, count, true);
-        }
+    /** Whether this node is a replica of a key and has nothing there. It is a guess: others may have more. */
+    public boolean seemsToLack(Key key) {
+        boolean lacks = isDistributed && isReplicaOf(key) && context.reader.lacksInMemory(key);
+        store.release();
+        return lacks;
     }
 
     /** Whether what a command needs is to be prepared before it enters the section: on a worker of a node alone. */

@@ -3,17 +3,31 @@ package io.ringtail.cluster.execution;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.scan.KeyFilter;
 import io.ringtail.cluster.store.StoreSource;
+import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 
-/** Long work that a worker of a node alone does for a job before it enters the section. Confined to the worker. */
+/**
+ * Work that is done for a job before it enters the exclusive section. All but {@link #prefetch} is long, and is for the
+ * workers of a node alone. Confined to its thread.
+ */
 public final class WorkAhead {
     private final RunContext context;
+    private final StoreSession store;
     private final StoreSource storeSource;
 
-    WorkAhead(RunContext context, StoreSource storeSource) {
+    WorkAhead(RunContext context, StoreSession store, StoreSource storeSource) {
         this.context = context;
+        this.store = store;
         this.storeSource = storeSource;
+    }
+
+    /** Brings what the next commands will read closer to the processor. */
+    public void prefetch(Key[] keys, int count) {
+        // Writes that go to a leader reach the store in a later turn.
+        if (!context.client().hasFetched() && context.client().openSubmission() == null) {
+            store.prefetch(keys, count, true);
+        }
     }
 
     /** Does the long work for which the last run has ended, if any. */

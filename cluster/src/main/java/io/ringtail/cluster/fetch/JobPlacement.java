@@ -16,6 +16,7 @@ public final class JobPlacement {
     private boolean writesHere;
     private ValuePart wanted = ValuePart.ALL;
     private WriteKind kind = WriteKind.ADDS;
+    private int groupSize = 1;
     private boolean isPlaced;
     private boolean isLed;
     private boolean clears;
@@ -53,6 +54,15 @@ public final class JobPlacement {
         kind = ofWrites;
     }
 
+    /** Says how many jobs commit together. */
+    public void groupSize(int jobs) {
+        groupSize = jobs;
+    }
+
+    public int groupSize() {
+        return groupSize;
+    }
+
     void place() {
         isPlaced = true;
     }
@@ -66,6 +76,7 @@ public final class JobPlacement {
 
     void end() {
         isPlaced = false;
+        groupSize = 1;
         isLed = false;
         clears = false;
         readLevel = null;

@@ -25,6 +25,11 @@ public interface EntryListener {
     /** Has the client's trace, and counts acceptances for {@code WAIT}. */
     WriteGroup group();
 
+    /** How many commands wait for the entry. */
+    default int commandCount() {
+        return 1;
+    }
+
     /** The failure is null if the entry is done. */
     void ended(Fate fate, @Nullable Failure failure);
 

@@ -45,6 +45,7 @@ final class Proposal {
     private final @Nullable Council council;
     private final @Nullable ConsistencyLevel level;
     private final List<EntryListener> listeners = new ArrayList<>();
+    private int commandCount;
     private final List<RequestTrace> traces = new ArrayList<>();
 
     /** Members that may hold it, once for each time that they were sent it and have not refused. */
@@ -85,6 +86,7 @@ final class Proposal {
         oldestHlc = Math.min(oldestHlc, entry.oldestHlc);
         kind = kind.and(entry.kind);
         listeners.add(listener);
+        commandCount += listener.commandCount();
         at.pendingEntries++;
         RequestTrace trace = listener.group().trace();
         if (trace != null) {
@@ -157,7 +159,7 @@ final class Proposal {
 
         private void send() {
             sentNanos = at.loop.nanoTime();
-            long secondId = isQuick ? second().chooseFor(entries.size()) : 0;
+            long secondId = isQuick ? second().chooseFor(commandCount) : 0;
             hurriedId = secondId != 0 && at.speaksWith(secondId) ? secondId : 0;
             try {
                 MessageWriter message = Calls.begin(at.message, MessageType.PROPOSE);

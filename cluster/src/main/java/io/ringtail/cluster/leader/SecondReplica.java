@@ -8,8 +8,8 @@ package io.ringtail.cluster.leader;
  * second one takes its place, too. One for each {@link Council} of a {@link Proposer}; confined to its loop.
  */
 final class SecondReplica {
-    /** A proposal of fewer entries is no sign of load. */
-    static final int ENTRIES_MIN = 8;
+    /** A proposal of fewer commands is no sign of load. */
+    static final int COMMANDS_MIN = 8;
 
     static final int RACE_EVERY = 32;
 
@@ -17,8 +17,8 @@ final class SecondReplica {
     private int untilRace;
 
     /** The only member that a proposal has to reach at once; 0 when it goes to both. */
-    long chooseFor(int entries) {
-        if (entries < ENTRIES_MIN) {
+    long chooseFor(int commands) {
+        if (commands < COMMANDS_MIN) {
             return 0;
         }
         if (untilRace-- > 0) {

@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 public final class StoreReader {
     private final StoreSession data;
     private final CriticalSection section;
+    private final Record glimpse = new Record();
 
     public StoreReader(StoreSession data, CriticalSection section) {
         this.data = data;
@@ -40,6 +41,11 @@ public final class StoreReader {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Whether the store is known to hold no value at a key, expired or not, without a look at the disk. */
+    public boolean lacksInMemory(Key key) {
+        return tryRead(key, glimpse, ValuePart.NONE, false) && !glimpse.isLive(0);
     }
 
     /** A scan over what the store holds of a collection, from a hash on. */

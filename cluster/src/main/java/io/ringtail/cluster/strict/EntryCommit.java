@@ -201,6 +201,7 @@ public final class EntryCommit implements ChangeSink {
         final WriteGroup group;
         private boolean hasWritten;
         private final int replyIndex;
+        private final int commandCount;
         private final int slot;
         private final @Nullable Shard shard;
         private final long term;
@@ -211,6 +212,7 @@ public final class EntryCommit implements ChangeSink {
         Ending(ClientState client) {
             group = client.writes();
             replyIndex = client.placement.replyIndex();
+            commandCount = client.placement.groupSize();
             slot = client.locks.slot();
             shard = client.locks.shard();
             term = client.locks.term();
@@ -273,6 +275,11 @@ public final class EntryCommit implements ChangeSink {
         @Override
         public WriteGroup group() {
             return group;
+        }
+
+        @Override
+        public int commandCount() {
+            return commandCount;
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.ringtail.cluster.leader;
 
-import static io.ringtail.cluster.leader.SecondReplica.ENTRIES_MIN;
+import static io.ringtail.cluster.leader.SecondReplica.COMMANDS_MIN;
 import static io.ringtail.cluster.leader.SecondReplica.RACE_EVERY;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,23 +14,23 @@ final class SecondReplicaTest {
 
     @Test
     void theWinnerIsChosenUntilTheOtherOneOvertakesIt() {
-        assertThat(second.chooseFor(ENTRIES_MIN)).isEqualTo(BOTH);
+        assertThat(second.chooseFor(COMMANDS_MIN)).isEqualTo(BOTH);
         second.answeredFirst(7);
-        assertThat(second.chooseFor(ENTRIES_MIN)).isEqualTo(7);
+        assertThat(second.chooseFor(COMMANDS_MIN)).isEqualTo(7);
         second.answeredFirst(8);
-        assertThat(second.chooseFor(ENTRIES_MIN)).isEqualTo(8);
+        assertThat(second.chooseFor(COMMANDS_MIN)).isEqualTo(8);
     }
 
     @Test
     void smallProposalsGoToBoth() {
         second.answeredFirst(7);
-        assertThat(LongStream.generate(() -> second.chooseFor(ENTRIES_MIN - 1)).limit(10)).containsOnly(BOTH);
+        assertThat(LongStream.generate(() -> second.chooseFor(COMMANDS_MIN - 1)).limit(10)).containsOnly(BOTH);
     }
 
     @Test
     void bothRaceNowAndThen() {
         second.answeredFirst(7);
-        LongStream chosen = LongStream.generate(() -> second.chooseFor(ENTRIES_MIN)).limit(3 * RACE_EVERY);
+        LongStream chosen = LongStream.generate(() -> second.chooseFor(COMMANDS_MIN)).limit(3 * RACE_EVERY);
         assertThat(chosen.filter(member -> member == BOTH)).hasSize(3);
     }
 }

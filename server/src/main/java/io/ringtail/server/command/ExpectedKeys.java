@@ -60,9 +60,9 @@ final class ExpectedKeys {
         expectedDatabase = inDatabase;
         expectedCount = count;
         expectedNext = 0;
-        execution.prefetch(expectedKeys, count);
+        execution.ahead().prefetch(expectedKeys, count);
         if (memberCount > 0) {
-            execution.prefetch(expectedMembers, memberCount);
+            execution.ahead().prefetch(expectedMembers, memberCount);
         }
     }
 

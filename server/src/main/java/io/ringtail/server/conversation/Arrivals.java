@@ -104,6 +104,6 @@ final class Arrivals {
                 keys[count++].set(database, preview.array(), preview.offset(0), preview.size(0));
             }
         }
-        data.prefetch(keys, count);
+        data.ahead().prefetch(keys, count);
     }
 }

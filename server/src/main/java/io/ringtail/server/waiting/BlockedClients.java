@@ -26,7 +26,6 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A client stays at its own node. That node puts it in line anew when the primary or a link has changed, and every
  * {@value #RENEWED_SECONDS} seconds. So a lost message or a dead primary delays a client and never strands it.
  */
-public final class BlockedClients implements Executor {
+public final class BlockedClients implements WaitQueues.Loop {
     private static final int RENEWED_SECONDS = 30;
     private static final int OFFER_TIMEOUT_MILLIS = 3000;
 
@@ -45,6 +44,7 @@ public final class BlockedClients implements Executor {
     private static final int VISITORS_MAX = 1 << 20;
 
     private static final long NOWHERE = -1;
+    private static final long NEVER = -1;
 
     private record Visit(Want want, long second) {}
 
@@ -95,6 +95,12 @@ public final class BlockedClients implements Executor {
         }
     }
 
+    /** In a cluster an offer that finds nothing costs a lock and a round of messages. This costs a lookup. */
+    @Override
+    public boolean seemsEmpty(Want want) {
+        return execution.seemsToLack(want.toKey());
+    }
+
     public boolean hasLines(int slot) {
         return room.hasLines(slot);
     }
@@ -126,7 +132,7 @@ public final class BlockedClients implements Executor {
                 tickets.remove();
             } else if (Objects.requireNonNull(links).reaches(ticket.memberId())) {
                 tickets.remove();
-                admit(visit.want, ticket);
+                admit(visit.want, ticket, true);
             }
         }
     }
@@ -150,7 +156,7 @@ public final class BlockedClients implements Executor {
         private final Ticket ticket;
         private final Guest guest;
         private long primary = NOWHERE;
-        private long renewalSecond;
+        private long renewalSecond = NEVER;
 
         private Place(ClientState client, Want want, Ticket ticket, Waiter waiter) {
             this.client = client;
@@ -194,15 +200,18 @@ public final class BlockedClients implements Executor {
 
         private void maybeRenew() {
             long now = findPrimary();
-            if (now != primary) {
-                stepOut();
-                primary = now;
-            } else if (second < renewalSecond) {
+            boolean isRenewal = now == primary;
+            if (isRenewal && second < renewalSecond) {
                 return;
             }
-            renewalSecond = second + RENEWED_SECONDS;
+            // A new primary may lack what the old one had. It trusts its copy until the place is renewed.
+            renewalSecond = second + (isRenewal || renewalSecond == NEVER ? RENEWED_SECONDS : 1);
+            if (!isRenewal) {
+                stepOut();
+                primary = now;
+            }
             if (primary == 0) {
-                room.enter(want, ticket, guest);
+                room.enter(want, ticket, guest, isRenewal);
             } else if (primary != NOWHERE) {
                 room.abroad.put(ticket, guest);
                 tell(true);
@@ -264,20 +273,20 @@ public final class BlockedClients implements Executor {
         Ticket ticket = new Ticket(body.readLong(), body.readLong(), memberId);
         Want want = Want.read(body);
         body.finish();
-        visitors.remove(ticket);
+        boolean isRenewal = visitors.remove(ticket) != null;
         if (!waits) {
             room.leave(want, ticket);
         } else if (visitors.size() < VISITORS_MAX) {
             visitors.put(ticket, new Visit(want, second));
             room.listenTo(execution);
-            admit(want, ticket);
+            admit(want, ticket, isRenewal);
         } else {
             offer(ticket, _ -> {});
         }
     }
 
-    private void admit(Want want, Ticket ticket) {
-        room.enter(want, ticket, new Guest(told -> offer(ticket, told), this));
+    private void admit(Want want, Ticket ticket, boolean isRenewal) {
+        room.enter(want, ticket, new Guest(told -> offer(ticket, told), this), isRenewal);
     }
 
     /** A client that cannot be asked leaves the line to those behind it, until its node can be reached again. */

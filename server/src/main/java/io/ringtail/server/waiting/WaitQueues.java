@@ -34,8 +34,15 @@ public final class WaitQueues implements KeyListener {
                 .thenComparingLong(Ticket::memberId);
     }
 
-    /** A waiter, and the loop that it is called on. */
-    record Guest(Waiter waiter, Executor loop) {}
+    /** The event loop that a waiter is called on. */
+    interface Loop extends Executor {
+        /** Whether this node's copy of the key is missing. Called on the loop. */
+        default boolean seemsEmpty(Want want) {
+            return false;
+        }
+    }
+
+    record Guest(Waiter waiter, Loop loop) {}
 
     private static final class Line {
         final Want want;
@@ -44,6 +51,8 @@ public final class WaitQueues implements KeyListener {
 
         /** Since the offer was made. */
         boolean hasChanged;
+        /** Whether the next offer is made even if this node's copy of the key is empty. That copy may be behind. */
+        boolean doubtsCopy;
 
         Line(Want want) {
             this.want = want;
@@ -76,13 +85,18 @@ public final class WaitQueues implements KeyListener {
         return numbers.incrementAndGet();
     }
 
-    /** Also makes an offer, because the key may have changed since the client looked. */
-    synchronized void enter(Want want, Ticket ticket, Guest guest) {
+    /**
+     * Also makes an offer, because the key may have changed since the client looked.
+     *
+     * @param isRenewal whether the client has asked for its place before
+     */
+    synchronized void enter(Want want, Ticket ticket, Guest guest, boolean isRenewal) {
         Line line = lines.computeIfAbsent(want.key(), _ -> new LinkedHashMap<>()).computeIfAbsent(want, _ -> {
             countLine(want, 1);
             return new Line(want);
         });
         line.guests.put(ticket, guest);
+        line.doubtsCopy |= isRenewal;
         wake(line);
     }
 
@@ -119,7 +133,7 @@ public final class WaitQueues implements KeyListener {
     }
 
     /** Lets the first waiters of a key's lines {@linkplain Waiter#takeAtOnce take at once}, if they are on a loop. */
-    synchronized void serveAtOnce(ByteBuffer key, Executor loop) {
+    synchronized void serveAtOnce(ByteBuffer key, Loop loop) {
         for (Line line : List.copyOf(lines.getOrDefault(key, Map.of()).values())) {
             Map.Entry<Ticket, Guest> first = line.guests.firstEntry();
             while (first != null && !line.isOffering && first.getValue().loop == loop
@@ -163,7 +177,16 @@ public final class WaitQueues implements KeyListener {
         if (!line.isOffering && first != null) {
             line.isOffering = true;
             Guest guest = first.getValue();
-            guest.loop.execute(() -> guest.waiter.offer(leaves -> answered(line, first.getKey(), leaves)));
+            // Readers of a stream are also told that it is gone.
+            boolean mayBeNeedless = !line.doubtsCopy && line.want.type() != CollectionType.STREAM;
+            line.doubtsCopy = false;
+            guest.loop.execute(() -> {
+                if (mayBeNeedless && guest.loop.seemsEmpty(line.want)) {
+                    answered(line, first.getKey(), false);
+                } else {
+                    guest.waiter.offer(leaves -> answered(line, first.getKey(), leaves));
+                }
+            });
         }
     }
 

@@ -109,6 +109,33 @@ class GroupCommitTest {
         assertThat(cluster.node(leader).leadership().changeCount() - before).isBetween(2L, 1200L);
     }
 
+    @Test
+    void aClientMayWriteALongPipelineBeforeItReads() throws IOException {
+        // Requests and replies are both more than the sockets hold.
+        String key = "k".repeat(1000);
+        String value = "v".repeat(1000);
+        try (WireClient client = connect(At.FOLLOWER, key)) {
+            assertThat(client.text("SET", key, value)).isEqualTo("OK");
+            assertThat(pipeline(client, key, "GETEX #;".repeat(29_999) + "GETEX #"))
+                    .containsOnly(value);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void waitingForMissingListsTakesNoEntryAndCountsAsOneCall(At at) throws IOException {
+        try (WireClient client = connect(at, "missing")) {
+            assertThat(client.text("CONFIG", "RESETSTAT")).isEqualTo("OK");
+            long before = cluster.node(cluster.leaderOf("missing")).leadership().changeCount();
+            assertThat(client.text("BRPOP", "missing", "absent", "0.05")).isEqualTo("(nil)");
+            assertThat(cluster.node(cluster.leaderOf("missing")).leadership().changeCount())
+                    .isEqualTo(before);
+            assertThat(client.text("INFO", "commandstats"))
+                    .contains("cmdstat_brpop:calls=1,")
+                    .doesNotContain("cmdstat_exists");
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void aCommandThatFailsLeavesTheOthersDone(At at) throws IOException {

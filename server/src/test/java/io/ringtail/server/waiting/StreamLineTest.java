@@ -23,7 +23,7 @@ class StreamLineTest {
                 offered.add(reader);
                 told.accept(false);
             };
-            room.enter(want, new Ticket(0, i, 0), new Guest(findsNothing, Runnable::run));
+            room.enter(want, new Ticket(0, i, 0), new Guest(findsNothing, Runnable::run), false);
         }
         offered.clear();
         room.leave(want, new Ticket(0, 2, 0));

@@ -249,6 +249,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
             serveWaitingClients(job);
             addFollowers(itsBatch);
             client.countFor(group.clients());
+            client.placement.groupSize(group.size());
         }
     }
 

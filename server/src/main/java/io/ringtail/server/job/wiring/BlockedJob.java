@@ -7,6 +7,7 @@ import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
@@ -111,16 +112,49 @@ final class BlockedJob implements Delegates.Blocked {
         if (millis > 0) {
             timer = context.loop.schedule(() -> unblock(false), millis, TimeUnit.MILLISECONDS);
         }
-        fixLastIds(
-                isTried
-                        ? this::lineUp
-                        : () -> runAside(Origin.TRY, request, reply -> {
-                            if (Taking.isNothing(reply.length)) {
-                                lineUp();
-                            } else {
-                                end(reply);
-                            }
-                        }));
+        if (isTried) {
+            fixLastIds(this::lineUp);
+        } else if (seemsToFindNothing()) {
+            lookFirst();
+        } else {
+            fixLastIds(this::tryFirst);
+        }
+    }
+
+    private void tryFirst() {
+        runAside(Origin.TRY, request, reply -> {
+            if (Taking.isNothing(reply.length)) {
+                lineUp();
+            } else {
+                end(reply);
+            }
+        });
+    }
+
+    private boolean seemsToFindNothing() {
+        // Other forms have options that may be wrong, and a read of a missing key is an event.
+        return taking.form() == Taking.Form.POP
+                && sources.length <= KEYS_MAX
+                && context.services.messaging().eventFlags().indexOf(KeyEvent.KEYMISS.kind()) < 0
+                && IntStream.range(0, sources.length).allMatch(i -> context.blockedClients.seemsEmpty(want(i)));
+    }
+
+    /** A read says that there is nothing as well as a try does, and it needs no locks. */
+    private void lookFirst() {
+        byte[][] exists = new byte[sources.length + 1][];
+        Arrays.setAll(exists, i -> i == 0 ? ascii("EXISTS") : request.bytes(sources[i - 1]));
+        runAside(Origin.RETRY, Request.of(exists), count -> {
+            if (begins(count, ":0\r")) {
+                context.statistics.count(Origin.TRY, caller, taking.command(), request, lastRunNanos, false);
+                lineUp();
+            } else {
+                tryFirst();
+            }
+        });
+    }
+
+    private Want want(int source) {
+        return Want.of(new Key().set(client.database(), request.bytes(sources[source])), taking.type(), rivals(source));
     }
 
     /** {@code $} means the last id as of now, and not as of each run. */
@@ -171,7 +205,7 @@ final class BlockedJob implements Delegates.Blocked {
         }
         for (int i = 0; i < sources.length && lastWord == null && !isOver; i++) {
             int source = i;
-            Want want = Want.of(new Key().set(client.database(), request.bytes(sources[i])), taking.type(), rivals(i));
+            Want want = want(i);
             wants.add(want);
             context.services.waiting().blockingKeys.add(want, readsAsGroup());
             places.add(context.blockedClients.enter(client.state(), want, arrivalMillis, new Waiter() {
