@@ -80,6 +80,9 @@ final class FetchedSource implements Source {
     }
 
     private void read(FetchedRecord entry, Record into, ValuePart part) {
+        if (entry.isSkipped() && !context.client().placement.isPlaced()) {
+            throw missing(part);
+        }
         entry.checkRead();
         if (entry.isAwaited()) {
             throw missing(part);

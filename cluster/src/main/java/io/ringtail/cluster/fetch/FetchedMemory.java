@@ -78,12 +78,29 @@ final class FetchedMemory {
             return false;
         }
         release();
+        return !memory.budget().hasRoomFor(bytes)
+                && heldBy(of) + bytes <= memory.budget().limitBytes();
+    }
+
+    /** Records for later jobs leave half of the memory to the job that waits. */
+    boolean hasRoomAhead(Fetched of, long bytes) {
+        return memory.budget().hasRoomFor(bytes)
+                && heldBy(of) + bytes <= memory.budget().limitBytes() / 2;
+    }
+
+    /** Returns the error for a job that cannot fetch the record again. */
+    String skip(FetchedRecord entry, long bytes) {
+        entry.skipped();
+        entry.record().clear();
+        return memory.budget().refusal(bytes);
+    }
+
+    private long heldBy(Fetched of) {
         long own = 0;
         for (Held each : held) {
             own += each.of == of && !each.isGone() ? each.bytes : 0;
         }
-        return !memory.budget().hasRoomFor(bytes)
-                && own + bytes <= memory.budget().limitBytes();
+        return own;
     }
 
     /** Gives back what commands hold no more. */

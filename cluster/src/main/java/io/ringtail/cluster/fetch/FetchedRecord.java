@@ -22,6 +22,8 @@ public final class FetchedRecord {
 
     private Record record = new Record();
     private boolean isAwaited;
+    private boolean isAhead;
+    private boolean isSkipped;
     private @Nullable String failure;
     private Agreement agreement = Agreement.UNASKED;
     private boolean hasChanged;
@@ -38,6 +40,8 @@ public final class FetchedRecord {
     void await(Key wanted) {
         key.setEncoded(wanted.bytes(), 0, wanted.size());
         isAwaited = true;
+        isAhead = false;
+        isSkipped = false;
         failure = null;
         agreement = Agreement.UNASKED;
         hasChanged = false;
@@ -47,6 +51,24 @@ public final class FetchedRecord {
     void answered(@Nullable String error) {
         isAwaited = false;
         failure = error;
+    }
+
+    /** Says that only a later job needs the record. */
+    void fetchedAhead() {
+        isAhead = true;
+    }
+
+    boolean isAhead() {
+        return isAhead;
+    }
+
+    void skipped() {
+        isSkipped = true;
+    }
+
+    /** Whether it was fetched ahead and was too large to keep. Its job fetches it again. */
+    public boolean isSkipped() {
+        return isSkipped;
     }
 
     void compared(boolean allAgree) {

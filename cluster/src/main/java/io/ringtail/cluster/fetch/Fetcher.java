@@ -155,8 +155,9 @@ public final class Fetcher {
         for (int i = 0; i < count; i++) {
             // No replica shows a write that is on its way to its leader. An unconfirmed read may be repeated later,
             // and would then show newer data than the read that follows it.
-            if (!client.pending.hasWrite(keys[i]) && !client.pending.hasRead(keys[i])) {
-                client.fetched.add(keys[i]);
+            boolean isBusy = client.pending.hasWrite(keys[i]) || client.pending.hasRead(keys[i]);
+            if (!isBusy && client.fetched.find(keys[i]) == null) {
+                client.fetched.add(keys[i]).fetchedAhead();
             }
         }
         boolean ignored = ask(client);
@@ -415,6 +416,8 @@ public final class Fetcher {
             entry.record().clear();
         } else if (record.size() <= ReadListener.KEPT_BYTES) {
             entry.record().copyOf(record);
+        } else if (entry.isAhead() && !memory.hasRoomAhead(of, record.size())) {
+            failure = memory.skip(entry, record.size());
         } else if (awaitsMemory(client, entry, record.size())) {
             return;
         } else {

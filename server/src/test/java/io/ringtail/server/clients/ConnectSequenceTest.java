@@ -307,6 +307,8 @@ class ConnectSequenceTest {
             assertThat(client.ask("CLIENT SETNAME redis_exporter")).isEqualTo(OK);
             assertThat(client.pipeline("SELECT 6", "SET exported v", "SET exported:ends v EX 100"))
                     .containsOnly(OK);
+            // INFO may show an earlier count, which this renews.
+            assertThat(client.ask("DBSIZE")).isEqualTo(2L);
             client.ask("NOSUCH");
             Map<?, ?> settings = flatMap(client.ask("CONFIG GET *"));
             assertThat(settings.values()).allMatch(String.class::isInstance);

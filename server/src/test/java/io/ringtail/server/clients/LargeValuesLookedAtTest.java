@@ -76,7 +76,11 @@ class LargeValuesLookedAtTest {
     @Test
     void manyAreCountedByOneCommand() throws IOException {
         long before = doubted();
-        assertThat(client.text(command("EXISTS", keys("large")))).isEqualTo("12");
+        // After other tests the node may be used to the delay.
+        assertThat(client.text("DEBUG", "PEER", "DELAY", "ALL", "250")).isEqualTo("OK");
+        String count = client.text(command("EXISTS", keys("large")));
+        assertThat(client.text("DEBUG", "PEER", "DELAY", "ALL", "100")).isEqualTo("OK");
+        assertThat(count).isEqualTo("12");
         assertThat(doubted()).as("no reply came late, and nothing was tried").isGreaterThan(before);
         assertThat(client.text(command("TOUCH", keys("large")))).isEqualTo("12");
     }

@@ -103,6 +103,7 @@ public final class TransactionRun {
         call = context.call();
         client = job.client();
         reply = call.reply();
+        database = job.caller().database();
         Suspension suspension = client.suspension();
         boolean isDistributed = call.execution().isDistributed();
         progress = suspension == null
@@ -147,9 +148,8 @@ public final class TransactionRun {
                 return;
             }
         }
-        int firstDatabase = job.caller().database();
+        int firstDatabase = database;
         int protocol = reply.protocolVersion();
-        database = firstDatabase;
         ReplyWriter out = defers ? new ReplyWriter() : reply;
         if (progress.hasBegun) {
             select(progress.database, progress.protocol);
