@@ -77,7 +77,7 @@ class LargeValuesLookedAtTest {
     void manyAreCountedByOneCommand() throws IOException {
         long before = doubted();
         // After other tests the node may be used to the delay.
-        assertThat(client.text("DEBUG", "PEER", "DELAY", "ALL", "250")).isEqualTo("OK");
+        assertThat(client.text("DEBUG", "PEER", "DELAY", "ALL", "300")).isEqualTo("OK");
         String count = client.text(command("EXISTS", keys("large")));
         assertThat(client.text("DEBUG", "PEER", "DELAY", "ALL", "100")).isEqualTo("OK");
         assertThat(count).isEqualTo("12");
