@@ -65,6 +65,11 @@ final class Outbox {
         return writes;
     }
 
+    /** Sets the epoch of the reads that follow. Earlier reads must have been sent. */
+    void planReadsOn(long epoch) {
+        readsEpoch = epoch;
+    }
+
     MessageWriter addRead(ReadOperation operation, int target) {
         if (readCount == 0) {
             begin(reads, MessageType.READ);
@@ -121,8 +126,9 @@ final class Outbox {
         return writes;
     }
 
-    MessageWriter finishReads(long epoch, long hlc) {
-        finish(reads, epoch, hlc, readCount);
+    MessageWriter finishReads(long hlc) {
+        finish(reads, readsEpoch, hlc, readCount);
+        readCount = 0;
         return reads;
     }
 

@@ -260,7 +260,7 @@ public final class Quorums {
             Outbox outbox = taken.get(i);
             // Writes first: on an ordered link a read finds what was written before it.
             writes.sender.send(outbox);
-            reads.send(outbox);
+            reads.sender.send(outbox);
             confirmations.send(outbox);
         }
         neighbours.endTurn();
@@ -330,7 +330,7 @@ public final class Quorums {
     }
 
     public long readsRepaired() {
-        return reads.repaired;
+        return reads.repair.repaired();
     }
 
     /**
@@ -347,7 +347,7 @@ public final class Quorums {
     }
 
     public long readsHedged() {
-        return reads.hedged;
+        return reads.sender.hedged();
     }
 
     /**

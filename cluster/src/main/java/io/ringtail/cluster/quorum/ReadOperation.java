@@ -3,10 +3,12 @@ package io.ringtail.cluster.quorum;
 import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.ring.Datacenters;
 import io.ringtail.cluster.ring.Requirement;
+import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +31,8 @@ final class ReadOperation {
     static final byte GIVEN = 4;
 
     /** Told when a repair of the present attempt ends. */
-    interface RepairListener {
-        void repaired(ReadOperation operation, int candidate, boolean accepted);
-    }
+    private final Consumer<ReadOperation> repairs;
 
-    private final RepairListener repairs;
     final Key key = new Key();
     /** The merge of all records that have come. A large one is left to whoever is told of it, who may keep it. */
     Record merged = new Record();
@@ -61,13 +60,13 @@ final class ReadOperation {
      */
     int[] neededOf = new int[2];
 
-    int[] holdersOf = new int[2];
+    private int[] holdersOf = new int[2];
     /** Of one data center or several, by what the parts are called; null when it is about all replicas. */
     @Nullable Requirement asked;
     @Nullable Datacenters datacenters;
 
     int candidateCount;
-    int nextCandidate;
+    private int nextCandidate;
     int needed;
     int replicas;
     /**
@@ -108,8 +107,30 @@ final class ReadOperation {
     @Nullable ReadListener listener;
     @Nullable RequestTrace trace;
 
-    ReadOperation(RepairListener repairs) {
+    ReadOperation(Consumer<ReadOperation> repairs) {
         this.repairs = repairs;
+    }
+
+    void begin(
+            Key key, @Nullable ConsistencyLevel level, boolean leavesValue, ReadListener listener, long deadlineNanos) {
+        this.key.setEncoded(key.bytes(), 0, key.size());
+        this.level = level;
+        this.leavesValue = leavesValue;
+        this.listener = listener;
+        this.deadlineNanos = deadlineNanos;
+        trace = listener.trace();
+    }
+
+    void note(long memberId, String what, @Nullable String detail) {
+        if (trace != null) {
+            trace.note(memberId, what, detail);
+        }
+    }
+
+    void beginPlan(long epoch, boolean isStrict, @Nullable BothSides sides) {
+        this.epoch = epoch;
+        this.isStrict = isStrict;
+        this.sides = sides;
     }
 
     void addCandidate(long memberId) {
@@ -133,18 +154,98 @@ final class ReadOperation {
         fetching[candidateCount++] = false;
     }
 
-    /** Begins to count for a requirement of several parts. */
-    void require(Requirement requirement) {
+    void sortCandidates(Nearness nearness, Ring ring) {
+        for (int i = 1; i < candidateCount; i++) {
+            long moved = candidates[i];
+            double cost = nearness.cost(ring, moved);
+            int at = i;
+            while (at > 0 && nearness.cost(ring, candidates[at - 1]) > cost) {
+                candidates[at] = candidates[at - 1];
+                at--;
+            }
+            candidates[at] = moved;
+        }
+    }
+
+    /** Counts all answers as one. The first {@code needed} candidates are asked at once. */
+    void require(int needed, int replicas) {
+        this.needed = needed;
+        this.replicas = replicas;
+        nextCandidate = needed;
+    }
+
+    /** Counts answers by data center. The candidates must be sorted, and {@code reachable} counts them by part. */
+    void require(Ring ring, Requirement requirement, int[] reachable) {
+        asked = requirement;
+        datacenters = ring.datacenters();
+        if (requirement.parts() == 1) {
+            // All candidates are of it: it counts as if there were no other replicas.
+            require(Math.min(requirement.needed(), candidateCount), requirement.replicas());
+            return;
+        }
         parts = requirement;
+        replicas = requirement.replicas();
         if (neededOf.length < requirement.parts()) {
             neededOf = new int[requirement.parts()];
             holdersOf = new int[requirement.parts()];
         }
+        for (int i = 0; i < candidateCount; i++) {
+            partOf[i] = (byte) requirement.partOf(ring.datacenterOf(candidates[i]));
+        }
         needed = 0;
         for (int part = 0; part < requirement.parts(); part++) {
             holdersOf[part] = 0;
-            neededOf[part] = requirement.needed(part);
+            neededOf[part] = Math.min(requirement.needed(part), reachable[part]);
+            needed += neededOf[part];
         }
+    }
+
+    /** The next candidate to ask where there are no parts; -1 when there is none. */
+    int takeNext() {
+        return nextCandidate < candidateCount ? nextCandidate++ : -1;
+    }
+
+    void asked(int candidate, boolean versionsOnly) {
+        states[candidate] = ASKED;
+        tellsVersions[candidate] = versionsOnly;
+        outstanding++;
+    }
+
+    void fetches(int candidate) {
+        fetching[candidate] = true;
+        tellsVersions[candidate] = false;
+        outstanding++;
+    }
+
+    void noteAnswer(int candidate) {
+        outstanding--;
+        // One that answers while others are repaired has not been compared with what is answered.
+        if (states[candidate] == ASKED && !repairing) {
+            states[candidate] = ANSWERED;
+            answered++;
+        }
+    }
+
+    /** Counts a record that has been merged. */
+    void gave(int candidate, Record answer) {
+        fetching[candidate] = false;
+        given[candidate] = true;
+        noteAnswer(candidate);
+        digests[candidate].set(answer);
+    }
+
+    void failed(int candidate, @Nullable String why, boolean timedOut) {
+        outstanding--;
+        this.timedOut |= timedOut;
+        if (why != null) {
+            reason = why;
+        }
+        if (states[candidate] == ANSWERED || fetching[candidate]) {
+            // It had answered with versions, and its record was to be fetched.
+            answered--;
+        }
+        fetching[candidate] = false;
+        states[candidate] = FAILED;
     }
 
     /** How many candidates of a part are in a state. */
@@ -204,8 +305,32 @@ final class ReadOperation {
         return next;
     }
 
+    /** Counts those that have answered with the merge as its holders. Returns how many others have answered. */
+    int countHolders() {
+        int behind = 0;
+        holders = 0;
+        for (int i = 0; i < candidateCount; i++) {
+            if (states[i] == ANSWERED && digests[i].isSameAs(mergedDigest)) {
+                holds(i);
+            } else if (states[i] == ANSWERED) {
+                behind++;
+            }
+        }
+        return behind;
+    }
+
+    void beginRepair(int behind) {
+        repairing = true;
+        repairsPending = behind;
+    }
+
+    void give(int candidate) {
+        repairsPending = 1;
+        states[candidate] = GIVEN;
+    }
+
     /** Notes that a candidate holds what is answered. */
-    void holds(int candidate) {
+    private void holds(int candidate) {
         holders++;
         if (sides != null) {
             sides.holds(candidates[candidate]);
@@ -241,28 +366,6 @@ final class ReadOperation {
         return true;
     }
 
-    /** What has answered and what is needed, for people. */
-    String counts() {
-        Requirement by = parts;
-        if (by == null) {
-            return needed + " of " + replicas + " replicas" + (asked == null ? "" : Quota.where(asked, 0, datacenters))
-                    + " are needed to read, " + answered + " answered";
-        }
-        StringBuilder text = new StringBuilder();
-        for (int part = 0; part < by.parts(); part++) {
-            text.append(part == 0 ? "" : "; ")
-                    .append(neededOf[part])
-                    .append(" of ")
-                    .append(by.replicas(part))
-                    .append(" replicas")
-                    .append(Quota.where(by, part, datacenters))
-                    .append(" are needed to read, ")
-                    .append(countOf(part, ANSWERED))
-                    .append(" answered");
-        }
-        return text.toString();
-    }
-
     /** Begins a new attempt. */
     void restart() {
         attempt++;
@@ -284,6 +387,19 @@ final class ReadOperation {
         mergedDigest.set(merged);
     }
 
+    void restartWithValue() {
+        leavesValue = false;
+        restart();
+    }
+
+    /** Returns the listener to be told, once. */
+    @Nullable ReadListener end() {
+        ReadListener told = listener;
+        ended = true;
+        listener = null;
+        return told;
+    }
+
     void clear() {
         if (merged.size() > ReadListener.KEPT_BYTES) {
             // A record keeps the array it was read into, and thousands of operations are kept.
@@ -301,7 +417,11 @@ final class ReadOperation {
     }
 
     /** Merges a record that has come; its value may be a slice of somebody else's array. */
-    void merge(Record record) {
+    void merge(Record record, boolean isLarge) {
+        if (isLarge && !hasRecord) {
+            // What is merged into nothing need not be copied: its array is nobody else's.
+            merged = record;
+        }
         if (hasRecord && merged.isCutShortBy(record)) {
             lacksValue = true;
         } else if (hasRecord) {
@@ -354,7 +474,12 @@ final class ReadOperation {
     /** Told by a repair's end; ignored when this operation has become another. */
     void repaired(int ofAttempt, long memberId, boolean accepted) {
         if (ofAttempt == attempt && repairing) {
-            repairs.repaired(this, indexOf(memberId), accepted);
+            int candidate = indexOf(memberId);
+            repairsPending--;
+            if (accepted) {
+                holds(candidate);
+            }
+            repairs.accept(this);
         }
     }
 }

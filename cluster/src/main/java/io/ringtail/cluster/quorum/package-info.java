@@ -1,7 +1,7 @@
 /**
  * Reads and writes at a quorum of replicas: what a coordinator does for one key. {@code WriteOperation} and
  * {@code ReadOperation} hold the state of one operation and count answers. {@code Writes} and {@code Reads} send
- * messages, batched by member, and act on the counts; the header of {@code Writes} names the parts of the write path.
+ * messages, batched by member, and act on the counts; their headers name the parts of each path.
  * {@code Walks} reads pages of keys, and {@code Clearing} is
  * {@code FLUSHDB} for all nodes. Messages and timers drive everything; each event loop has its own instances.
  *

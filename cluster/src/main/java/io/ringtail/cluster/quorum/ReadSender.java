@@ -1,0 +1,237 @@
+package io.ringtail.cluster.quorum;
+
+import io.ringtail.cluster.message.Digest;
+import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.replica.Replica;
+import io.ringtail.engine.record.Record;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gathers the reads of a turn into one {@code READ} for each member, sends it, and decodes the reply. Confined to the
+ * loop.
+ */
+final class ReadSender {
+    private final QuorumContext node;
+    private final WriteSender writeSender;
+    private final Hedges hedges;
+    private final ReadAnswers answers;
+    private final Reads reads;
+    private final Digest digest = new Digest();
+    private long hedged;
+
+    ReadSender(QuorumContext node, WriteSender writeSender, Hedges hedges, ReadAnswers answers, Reads reads) {
+        this.node = node;
+        this.writeSender = writeSender;
+        this.hedges = hedges;
+        this.answers = answers;
+        this.reads = reads;
+    }
+
+    /** Any thread may ask. */
+    long hedged() {
+        return hedged;
+    }
+
+    /** Asks another member for its record, or for its versions only. */
+    void post(ReadOperation operation, int candidate, boolean digestOnly) {
+        operation.note(operation.candidates[candidate], digestOnly ? "ask version" : "ask record", null);
+        operation.asked(candidate, digestOnly);
+        Outbox outbox = node.outboxes().of(operation.candidates[candidate]);
+        if (outbox.readsEpoch != operation.epoch) {
+            sendAfterWrites(outbox);
+            outbox.planReadsOn(operation.epoch);
+        }
+        add(outbox, operation, candidate, wantedFlags(operation, candidate) | strictFlag(operation));
+    }
+
+    /** Asks for the record of a member that has answered with versions. */
+    void fetch(ReadOperation operation, int candidate) {
+        long memberId = operation.candidates[candidate];
+        operation.note(memberId, "ask record", "its version differs");
+        if (memberId == node.selfId()) {
+            throw new IllegalStateException("this node answered itself with versions only");
+        }
+        operation.fetches(candidate);
+        add(node.outboxes().of(memberId), operation, candidate, wantedFlags(operation, candidate));
+    }
+
+    private void add(Outbox outbox, ReadOperation operation, int candidate, int flags) {
+        outbox.addRead(operation, candidate).writeByte(flags).writeKey(operation.key);
+        if (outbox.readsAreMany()) {
+            sendAfterWrites(outbox);
+        }
+    }
+
+    /** On an ordered link a read finds what was written before it. */
+    private void sendAfterWrites(Outbox outbox) {
+        writeSender.send(outbox);
+        send(outbox);
+    }
+
+    private static int wantedFlags(ReadOperation operation, int candidate) {
+        if (operation.tellsVersions[candidate]) {
+            return Replica.ENTRY_DIGEST;
+        }
+        return operation.leavesValue ? Replica.ENTRY_LEAVES_VALUE : 0;
+    }
+
+    private static int strictFlag(ReadOperation operation) {
+        return operation.isStrict ? Replica.ENTRY_STRICT : 0;
+    }
+
+    /** A read of one key that may wait for the replica's disk, in a message of its own: others do not wait with it. */
+    private void postWaiting(ReadOperation operation, int candidate, long memberId) {
+        operation.note(memberId, "wait for disk", null);
+        Outbox alone = new Outbox(memberId);
+        alone.planReadsOn(operation.epoch);
+        alone.addRead(operation, candidate)
+                .writeByte(Replica.ENTRY_MAY_BLOCK | wantedFlags(operation, candidate) | strictFlag(operation))
+                .writeKey(operation.key);
+        send(alone);
+    }
+
+    void send(Outbox outbox) {
+        if (outbox.readCount == 0) {
+            return;
+        }
+        Batch batch = new Batch(outbox);
+        MessageWriter message = outbox.finishReads(node.clock().nowHlc());
+        if (node.calls().send(outbox.memberId, message, node.options().readTimeoutMillis(), batch)) {
+            hedges.sent(batch);
+        } else {
+            node.loop().execute(() -> batch.failed(outbox.memberId, false));
+        }
+        message.sent();
+    }
+
+    /** Who waits for the answer to one {@code READ}. */
+    private final class Batch extends Hedges.Asked {
+        private final ReadOperation[] operations;
+        private final byte[] candidates;
+        private final int[] attempts;
+        /** How many the answer has dealt with already, should it turn out to make no sense. */
+        private int handled;
+
+        Batch(Outbox outbox) {
+            hedges.super(outbox.memberId);
+            int count = outbox.readCount;
+            operations = Arrays.copyOf(outbox.readOperations, count);
+            candidates = Arrays.copyOf(outbox.readTargets, count);
+            attempts = Arrays.copyOf(outbox.readAttempts, count);
+        }
+
+        private boolean isAwaited(int index) {
+            return operations[index].attempt == attempts[index];
+        }
+
+        @Override
+        void hedge() {
+            for (int i = 0; i < operations.length; i++) {
+                ReadOperation operation = operations[i];
+                if (isAwaited(i) && !operation.repairing && !operation.isAnswered()) {
+                    operation.note(memberId, "hedge", "slower than usual: somebody else is asked too");
+                    if (reads.askInPlaceOf(operation, candidates[i])) {
+                        ReadSender.this.hedged++;
+                    }
+                    if (isAwaited(i)) {
+                        reads.evaluate(operation);
+                    }
+                }
+            }
+        }
+
+        @Override
+        public void replied(long member, MessageType type, MessageReader body) {
+            node.outboxes().beginTurn();
+            ended(true);
+            Refusal refusal = Refusal.read(memberId, body, node.ringView());
+            if (refusal != null) {
+                refusedAsAWhole(refusal);
+                return;
+            }
+            int count = body.readInt();
+            if (count != operations.length) {
+                throw new MalformedMessageException(count + " answers to " + operations.length + " keys");
+            }
+            for (int i = 0; i < count; i++) {
+                handled = i;
+                int answer = body.readByte();
+                ReadOperation operation = operations[i];
+                int candidate = candidates[i];
+                boolean awaited = isAwaited(i);
+                switch (answer) {
+                    case Replica.ANSWER_DIGEST -> {
+                        digest.read(body);
+                        handled = i + 1;
+                        if (awaited) {
+                            answers.answered(operation, candidate, digest);
+                        }
+                    }
+                    case Replica.ANSWER_RECORD, Replica.ANSWER_HEADER -> {
+                        Record record = answers.scratch();
+                        if (answer == Replica.ANSWER_RECORD) {
+                            body.readRecord(record);
+                        } else {
+                            body.readHeader(record);
+                        }
+                        handled = i + 1;
+                        if (awaited) {
+                            answers.answered(operation, candidate, record);
+                        }
+                        answers.letGo();
+                    }
+                    case Replica.ANSWER_COLD -> {
+                        handled = i + 1;
+                        if (awaited) {
+                            postWaiting(operation, candidate, memberId);
+                        }
+                        continue;
+                    }
+                    case Replica.ANSWER_UNREADABLE -> {
+                        handled = i + 1;
+                        if (awaited) {
+                            reads.fail(operation, candidate, "a replica cannot read its data", false);
+                        }
+                        continue;
+                    }
+                    default -> throw new MalformedMessageException("answer of kind " + answer);
+                }
+                if (awaited && isAwaited(i)) {
+                    reads.evaluate(operation);
+                }
+            }
+            body.finish();
+        }
+
+        private void refusedAsAWhole(Refusal refusal) {
+            if (!refusal.isOfTopology()) {
+                failAll(refusal.why(), false);
+                return;
+            }
+            for (int i = 0; i < operations.length; i++) {
+                if (isAwaited(i)) {
+                    reads.replan(operations[i], candidates[i]);
+                }
+            }
+        }
+
+        @Override
+        public void failed(long member, boolean timedOut) {
+            node.outboxes().beginTurn();
+            ended(timedOut);
+            failAll(null, timedOut);
+        }
+
+        private void failAll(@Nullable String why, boolean timedOut) {
+            for (int i = handled; i < operations.length; i++) {
+                if (isAwaited(i)) {
+                    reads.fail(operations[i], candidates[i], why, timedOut);
+                }
+            }
+        }
+    }
+}
