@@ -67,17 +67,24 @@ public final class LookAhead {
         RequestPreview next = fetchPreview;
         decoder.preview(next);
         fetched.begin();
-        for (int i = 0; i < next.count(); i++) {
+        int i = 0;
+        for (; i < next.count(); i++) {
             Command command = table.find(next.array(), next.nameOffset(i), next.nameSize(i));
-            boolean reads = command != null
-                    && command.has(CommandFlag.READONLY)
-                    && !command.has(CommandFlag.WORKER)
-                    && command.firstKey() == 1;
+            if (command == null || mayChangeConnection(command)) {
+                break;
+            }
+            boolean reads =
+                    command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WORKER) && command.firstKey() == 1;
             if (reads && !isWritten.test(HashSlot.of(next.array(), next.offset(i), next.size(i)))) {
                 fetched.addKey(job.caller().database(), next.array(), next.offset(i), next.size(i));
             }
         }
-        fetch(job.client(), next.count());
+        fetch(job.client(), i);
+    }
+
+    /** Reads that follow {@code RT.CONSISTENCY} or {@code CLIENT TRACKING} must not use what was fetched before it. */
+    private static boolean mayChangeConnection(Command command) {
+        return command.firstKey() == 0 && !command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WRITE);
     }
 
     /** The same for reads that are jobs already. */
