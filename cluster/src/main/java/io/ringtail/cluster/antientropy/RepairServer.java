@@ -7,6 +7,7 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ReplyStatus;
+import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.replica.ReplicaClock;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.transport.Calls;
@@ -143,7 +144,7 @@ public final class RepairServer {
 
     private void serve(ReplyPath from, MessageType type, long id, long epoch, long hlc, Work work) {
         counters.served.increment();
-        ReplyStatus refusal = refusal(from, epoch);
+        ReplyStatus refusal = Replica.refusalOfEpoch(ringView, from, epoch);
         if (refusal != null) {
             refuse(from, type, id, refusal, "");
             return;
@@ -181,20 +182,6 @@ public final class RepairServer {
         } else {
             refuse(from, type, id, ReplyStatus.REFUSED, "too many comparisons wait for the disk");
         }
-    }
-
-    private @Nullable ReplyStatus refusal(ReplyPath from, long epoch) {
-        // Frozen before the ring is read: so no epoch can come about unseen in between.
-        boolean frozen = ringView.isFrozen();
-        long own = ringView.ring().epoch();
-        if (epoch < own) {
-            return ReplyStatus.STALE_EPOCH;
-        }
-        if (epoch > own) {
-            ringView.heardOfEpoch(from.memberId(), epoch);
-            return ReplyStatus.BEHIND;
-        }
-        return frozen ? ReplyStatus.FROZEN : null;
     }
 
     private void refuse(ReplyPath from, MessageType type, long id, ReplyStatus status, String why) {

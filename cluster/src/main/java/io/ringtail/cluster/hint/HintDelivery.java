@@ -120,11 +120,6 @@ public final class HintDelivery {
         members = sorted;
     }
 
-    /** Changes {@code hint-rate}. */
-    public void bytesPerSecond(long bytesPerSecond) {
-        rate.bytesPerSecond(bytesPerSecond, loop.nanoTime());
-    }
-
     /** Hints that were acknowledged. */
     public long deliveredCount() {
         return deliveredCount;

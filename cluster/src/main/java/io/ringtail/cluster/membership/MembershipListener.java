@@ -6,9 +6,6 @@ import java.io.IOException;
 
 /** What membership has to say to people. Called on the control loop. */
 public interface MembershipListener {
-    /** Hears nothing. */
-    MembershipListener NONE = new MembershipListener() {};
-
     /** This node is a member now: it has created a cluster, found its file, or been let in. */
     default void joined(Topology topology) {}
 

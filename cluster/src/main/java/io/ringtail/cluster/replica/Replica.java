@@ -249,6 +249,12 @@ public final class Replica implements AutoCloseable {
 
     /** Why a request is refused as a whole; null when it is not. */
     @Nullable ReplyStatus refusal(ReplyPath from, long epoch, long hlc) {
+        ReplyStatus refusal = refusalOfEpoch(ringView, from, epoch);
+        return refusal == null && clock.isTooFarAhead(hlc) ? ReplyStatus.CLOCK : refusal;
+    }
+
+    /** Why a request that was planned on the ring of {@code epoch} is refused; null when it is not. */
+    public static @Nullable ReplyStatus refusalOfEpoch(RingView ringView, ReplyPath from, long epoch) {
         // Frozen before the ring is read: so no epoch can come about unseen in between.
         boolean frozen = ringView.isFrozen();
         long own = ringView.ring().epoch();
@@ -259,10 +265,7 @@ public final class Replica implements AutoCloseable {
             ringView.heardOfEpoch(from.memberId(), epoch);
             return ReplyStatus.BEHIND;
         }
-        if (frozen) {
-            return ReplyStatus.FROZEN;
-        }
-        return clock.isTooFarAhead(hlc) ? ReplyStatus.CLOCK : null;
+        return frozen ? ReplyStatus.FROZEN : null;
     }
 
     void refuse(ReplyPath from, MessageType type, long id, ReplyStatus status, String why) {

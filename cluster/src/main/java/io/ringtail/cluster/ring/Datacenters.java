@@ -38,9 +38,4 @@ public final class Datacenters {
     public String name(int datacenter) {
         return names.get(datacenter).isEmpty() ? "(unnamed)" : names.get(datacenter);
     }
-
-    /** The index of the data center of that name; -1 when no member is in it. */
-    public int indexOf(String name) {
-        return names.indexOf(name);
-    }
 }

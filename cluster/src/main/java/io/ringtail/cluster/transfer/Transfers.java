@@ -211,11 +211,6 @@ public final class Transfers {
         handovers.values().forEach(Handover::cancel);
     }
 
-    /** Changes {@code stream-rate}. */
-    public void bytesPerSecond(long bytesPerSecond) {
-        rate.bytesPerSecond(bytesPerSecond, loop.nanoTime());
-    }
-
     /** Begins what is to be handed over by this ring, and leaves what is not any more. */
     public void ringChanged(Ring now) {
         boolean sameKeyspaces = ring.topology().keyspaces().equals(now.topology().keyspaces());

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Metrics {
     private final List<ThreadMetrics> threads = new CopyOnWriteArrayList<>();
-    private final long startMillis = System.currentTimeMillis();
     private final long startNanos = System.nanoTime();
 
     public final LongAdder connectionsReceived = new LongAdder();
@@ -64,10 +63,6 @@ public final class Metrics {
             busy.add(nanos);
         }
         return nanos;
-    }
-
-    public long startMillis() {
-        return startMillis;
     }
 
     public long uptimeSeconds() {

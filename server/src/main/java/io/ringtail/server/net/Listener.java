@@ -270,11 +270,6 @@ public final class Listener {
         }
     }
 
-    /** How the sockets are served: {@code epoll} or {@code nio}. */
-    public String transport() {
-        return sockets.name().toLowerCase(java.util.Locale.ROOT);
-    }
-
     /** Takes no more connections, answers what was received, closes what is open, and ends the threads. */
     public void close() throws InterruptedException {
         long timeoutMillis = services.configuration().number(Settings.SHUTDOWN_TIMEOUT) * 1000;

@@ -71,10 +71,6 @@ public final class JobBatch {
         return answeredCount;
     }
 
-    public long replyBytes() {
-        return replyBytes;
-    }
-
     public Rest rest() {
         return rest;
     }
