@@ -17,9 +17,8 @@
 shared_flags=(-XX:+UseSerialGC)
 # Many survivors move to the old generation soon. Else each collection copies megabytes of a script's tables again.
 shared_flags+=(-XX:TargetSurvivorRatio=10)
-# The optimizing compiler inlines less and takes only what is four times as hot as usual. It needs a third of the time then, so that a node is fast much sooner.
+# The optimizing compiler inlines less. It needs far less time then, so that a node is fast much sooner.
 shared_flags+=(-XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5)
-shared_flags+=(-XX:Tier4InvocationThreshold=20000 -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000 -XX:Tier4BackEdgeThreshold=160000)
 # Memory that has not been touched before costs a page fault for every 4 KiB, and a collection meets a lot of it at once. The JVM would warn where there are no huge pages to have.
 huge_pages=/sys/kernel/mm/transparent_hugepage/enabled
 if [[ -r $huge_pages && $(< "$huge_pages") == *\[[ma]* ]]; then shared_flags+=(-XX:+UseTransparentHugePages); fi

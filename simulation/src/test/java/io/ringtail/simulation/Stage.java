@@ -136,6 +136,12 @@ final class Stage implements AutoCloseable {
         world.network().lose(type -> isSo && type == MessageType.ELECT.code());
     }
 
+    /** Only so many more requests of elections arrive. */
+    void breakOffElections(int requests) {
+        int[] left = {requests};
+        world.network().lose(type -> type == MessageType.ELECT.code() && left[0]-- <= 0);
+    }
+
     /** Each status arrives once more within two seconds, as one from a connection that has been replaced. */
     void repeatStatuses(boolean isSo) {
         world.network().duplicate(isSo ? 1 : 0, type -> type == MessageType.LEAD.code());

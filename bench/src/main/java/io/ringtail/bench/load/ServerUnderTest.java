@@ -46,10 +46,6 @@ public final class ServerUnderTest implements Closeable {
             "-XX:MaxInlineLevel=5",
             "-XX:FreqInlineSize=80",
             "-XX:LoopOptsCount=5",
-            "-XX:Tier4InvocationThreshold=20000",
-            "-XX:Tier4MinInvocationThreshold=2400",
-            "-XX:Tier4CompileThreshold=60000",
-            "-XX:Tier4BackEdgeThreshold=160000",
             "-XX:+ExitOnOutOfMemoryError");
 
     private static final long START_LIMIT_NANOS = 60_000_000_000L;

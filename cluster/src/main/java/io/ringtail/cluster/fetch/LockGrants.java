@@ -50,6 +50,14 @@ public final class LockGrants {
         return terms.entrySet().stream().anyMatch(each -> each.getKey().isOver(each.getValue()));
     }
 
+    /** The shards whose locks were granted in terms that have ended. */
+    public List<Shard> shardsOfEndedTerms() {
+        return terms.entrySet().stream()
+                .filter(each -> each.getKey().isOver(each.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     public void fence(Draft entry) {
         terms.forEach(entry::fence);
     }

@@ -19,6 +19,7 @@ import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -175,6 +176,16 @@ public final class Leaders {
 
     boolean isPast(long nanos) {
         return loop.nanoTime() - nanos >= 0;
+    }
+
+    /**
+     * Asks the leaders of shards for terms that this node accepts. It may have promised a term to a candidate that has
+     * lost. The leader learns that only from a refused entry, and this node proposes none in the leader's term.
+     */
+    public void askForPromisedTerms(List<Shard> shards) {
+        Map<Shard, Long> terms = new LinkedHashMap<>();
+        shards.forEach(shard -> terms.put(shard, shard.promised() - 1));
+        askToRenew(terms);
     }
 
     /** Asks the leaders of shards to end some terms, so that their entries are settled. */

@@ -106,6 +106,9 @@ public final class EntryCommit implements ChangeSink {
         }
         Ending ending = new Ending(client);
         if (ending.isOver()) {
+            if (ending.borrowed != null) {
+                leaders.askForPromisedTerms(ending.borrowed.shardsOfEndedTerms());
+            }
             throw Restart.Reason.LATER.restart();
         }
         for (Key key : of.expired) {

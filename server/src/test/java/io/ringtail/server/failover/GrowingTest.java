@@ -200,7 +200,8 @@ final class GrowingTest {
                     command[1 + 2 * i] = "filled:" + (key + i);
                     command[2 + 2 * i] = "value-" + (key + i);
                 }
-                assertThat(wire.text(command)).isEqualTo("OK");
+                // On a busy machine the first leaders may be replaced, and then a write has to be sent again.
+                await("filled").atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> wire.text(command), "OK"::equals);
             }
         }
     }
