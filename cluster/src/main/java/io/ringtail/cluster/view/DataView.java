@@ -42,6 +42,7 @@ public final class DataView {
 
     private long hits;
     private long misses;
+    private boolean countsReads = true;
 
     public DataView(
             Overlay overlay,
@@ -112,16 +113,21 @@ public final class DataView {
         return countRead(into);
     }
 
+    /** Says whether the next reads count as hits and misses. Those that no client has asked for do not. */
+    public void countsReads(boolean isSo) {
+        countsReads = isSo;
+    }
+
     public void countHit() {
-        hits++;
+        hits += countsReads ? 1 : 0;
     }
 
     /** Returns whether the record is live. */
     public boolean countRead(Record read) {
         boolean isLive = read.isLive(read.hasEnds() ? nowMillis() : 0);
         if (isLive) {
-            hits++;
-        } else {
+            countHit();
+        } else if (countsReads) {
             misses++;
         }
         return isLive;

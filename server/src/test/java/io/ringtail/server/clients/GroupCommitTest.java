@@ -133,6 +133,7 @@ class GroupCommitTest {
             assertThat(client.text("INFO", "commandstats"))
                     .contains("cmdstat_brpop:calls=1,")
                     .doesNotContain("cmdstat_exists");
+            assertThat(client.text("INFO", "stats")).contains("keyspace_misses:0\r");
         }
     }
 

@@ -150,6 +150,7 @@ final class Runner implements StepRunner {
 
     private void begin(Job job, ReplyWriter reply) {
         call.job(job);
+        call.data().countsReads(job.origin().isCounted());
         call.begin(job.command(), job.request(), reply, job.caller().database());
     }
 
