@@ -1,6 +1,7 @@
 package io.ringtail.server.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.process.ClusterProcesses;
@@ -42,7 +43,8 @@ class LargeValuesLookedAtTest {
         client = cluster.connect(READER);
         String value = "v".repeat(SIZE);
         for (String key : keys("large")) {
-            assertThat(client.text("SET", key, value)).isEqualTo("OK");
+            // On a busy machine the first leaders may be replaced, and then a write has to be sent again.
+            await().atMost(Patience.LIMIT).until(() -> client.text("SET", key, value), "OK"::equals);
         }
         // Others confirm what this node has, but later than usual, so that it asks again.
         assertThat(client.text("DEBUG", "PEER", "DELAY", "ALL", "100")).isEqualTo("OK");
