@@ -9,6 +9,7 @@ import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Gives the messages of one command their place among the writes of a cluster. Made before the commit of a command that
@@ -69,6 +70,11 @@ public final class Publication implements HeldLocks.Publisher {
     /** Before the commit. A key may come several times, may be an element, and is valid during the call. */
     public void eachChangedKey(Consumer<Key> consumer) {
         overlay.eachChangedKey(consumer);
+    }
+
+    /** Before the commit: whether the record of some key that passes a test is staged. */
+    public boolean changesKey(Predicate<Key> test) {
+        return overlay.changes().hasKey(test);
     }
 
     /** Before the commit: whether the command clears a database. */

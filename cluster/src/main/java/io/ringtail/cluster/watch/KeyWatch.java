@@ -272,15 +272,12 @@ public final class KeyWatch {
         try {
             Deadline next = ExpiryForecast.next(key, check.read(key, record), due.millis());
             Expiry.Kind kind = isReported(owner, due.millis()) ? null : check.find(key, record, due, clock.millis());
-            if (kind == null) {
-                boolean ignored = pass(due, next);
-                return;
-            }
-            // So the listener hears of the expiry wholly before or after a command that writes the key.
+            // So the listener hears of the expiry wholly before or after a command that writes the key. If the record
+            // was that of such a command, the command finds the deadline still there, and reports the expiry itself.
             store.writeLock().lock();
             try {
                 boolean isRefilled = kind == Expiry.Kind.LAST_FIELDS && key.hasSubkey() && check.hasChanged(owner);
-                if (pass(due, next)) {
+                if (pass(due, next) && kind != null) {
                     report(owner, new Expiry(isRefilled ? Expiry.Kind.FIELDS : kind, due.millis()));
                 }
             } finally {

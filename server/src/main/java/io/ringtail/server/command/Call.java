@@ -169,14 +169,14 @@ public final class Call {
 
     /** Names what the command has done to the key in argument {@code index}, for keyspace notifications. */
     public void changed(KeyEvent event, int index) {
-        if (messages.wants(event)) {
+        if (messages.admits(event)) {
             messages.add(event, database, request.bytes(index));
         }
     }
 
     /** The same for a key of any database. */
     public void changed(KeyEvent event, Key of) {
-        if (messages.wants(event)) {
+        if (messages.admits(event)) {
             messages.add(event, of.database(), of.userKey());
         }
     }

@@ -16,6 +16,7 @@ public final class StagedMessages {
     private List<Message> messages = new ArrayList<>();
     private long bytes;
     private String flags = "";
+    private boolean hasSetExpiry;
 
     /**
      * Drops the messages of the last attempt.
@@ -26,7 +27,7 @@ public final class StagedMessages {
         if (!flags.equals(eventFlags)) {
             flags = eventFlags;
         }
-        if (bytes > 0) {
+        if (bytes > 0 || hasSetExpiry) {
             List<Message> ignored = take();
         }
     }
@@ -37,6 +38,20 @@ public final class StagedMessages {
 
     public boolean wants(KeyEvent event) {
         return wantsEvents() && flags.indexOf(event.kind()) >= 0;
+    }
+
+    /** Takes note of an event that has happened, and returns whether it is to be {@linkplain #add added}. */
+    boolean admits(KeyEvent event) {
+        if (!wantsEvents()) {
+            return false;
+        }
+        hasSetExpiry |= event == KeyEvent.EXPIRE || event == KeyEvent.HEXPIRE;
+        return wants(event);
+    }
+
+    /** Whether a handler has given a key or a field an expiry while any events are wanted. */
+    public boolean hasSetExpiry() {
+        return hasSetExpiry;
     }
 
     public void add(KeyEvent event, int database, byte[] key) {
@@ -81,6 +96,7 @@ public final class StagedMessages {
         List<Message> taken = messages;
         messages = new ArrayList<>(2);
         bytes = 0;
+        hasSetExpiry = false;
         return taken;
     }
 }

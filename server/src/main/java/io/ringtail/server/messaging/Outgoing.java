@@ -61,7 +61,8 @@ public final class Outgoing {
             boolean writes) {
         boolean isReplicated = execution.isDistributed() && !execution.mayBlock();
         boolean invalidates = writes && isReplicated && messaging.isTracked();
-        if (staged.count() == 0 && !invalidates) {
+        boolean causesEvents = isReplicated && staged.hasSetExpiry() && isExpiryHeard(messaging, execution);
+        if (staged.count() == 0 && !invalidates && !causesEvents) {
             return null;
         }
         if (!isReplicated) {
@@ -70,7 +71,7 @@ public final class Outgoing {
         Publication publication = new Publication(execution);
         Outgoing outgoing = new Outgoing(messaging, loopIndex, tracker, staged, publication);
         boolean needsOrder = writes || !execution.client().pending.mayPublish();
-        if (needsOrder && staged.any(message -> messaging.receivers(message.topic()) > 0)) {
+        if (causesEvents || (needsOrder && staged.any(message -> messaging.receivers(message.topic()) > 0))) {
             publication.order(messaging.areAllUpgraded());
             if (messaging.audiences.hearsExpiries()) {
                 outgoing.reporters = new HashSet<>();
@@ -83,6 +84,15 @@ public final class Outgoing {
             publication.eachChangedKey(outgoing::addInvalidated);
         }
         return outgoing;
+    }
+
+    /**
+     * Whether somebody would hear a changed key expire, among the events of its commands. Such a write is ordered
+     * although nobody hears the write itself. Each event loop has its own link to the key's reporter, so the next write
+     * of the key could arrive there first, and the reporter would never see the expiry.
+     */
+    private static boolean isExpiryHeard(Messaging messaging, Execution execution) {
+        return messaging.audiences.hearsExpiries() && new Publication(execution).changesKey(messaging::mayHearCommands);
     }
 
     private void addReporter(Key key) {

@@ -285,7 +285,8 @@ class MessageOrderTest {
         List<RespSocket> listeners = listeners("K$g");
         List<RespSocket> pool = onEachLoop(cluster, 3);
         List<Step> steps = new ArrayList<>();
-        for (int i = 0; i < 40; i++) {
+        // Nobody hears the first write, and only few rounds let the second overtake it on the link of another loop.
+        for (int i = 0; i < 400; i++) {
             String key = "emptied" + i;
             String commands = "MULTI; HSET # f v; HPEXPIRE # 1 FIELDS 1 f; EXEC";
             Step step = new Step(commands.replace("#", key), key + " del; " + key + " set");
