@@ -87,6 +87,13 @@ public final class DataView {
         return readRecord(key, into, part) && !isEmptied(key, into);
     }
 
+    /** Reads another part of a string that this command has found. That counts as no further hit. */
+    public void readAgain(Key key, Record into, ValuePart part) {
+        overlay.read(key, into, part);
+        // Of several siblings this chooses the one that is shown now.
+        boolean ignored = into.isLive(nowMillis());
+    }
+
     /**
      * Whether a live record is the header of a collection whose last element has expired or was removed. The key does
      * not exist then, and a command may give it any type.
@@ -218,9 +225,7 @@ public final class DataView {
     /** A large value gets a record of its own, whose array nobody reuses. */
     private Record readWhole(Key key, Record read) {
         Record whole = read.wholeValueSize() > REUSABLE_BYTES_MAX ? new Record() : probe;
-        overlay.read(key, whole, ValuePart.ALL);
-        // Of several siblings this chooses the one that is shown now.
-        boolean ignored = whole.isLive(nowMillis());
+        readAgain(key, whole, ValuePart.ALL);
         return whole;
     }
 

@@ -1,8 +1,8 @@
 package io.ringtail.server.command.data;
 
-import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.server.command.CommandException;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -17,26 +17,34 @@ import org.jspecify.annotations.Nullable;
  *   sparse   runs:  00nnnnnn  n + 1 zeros  |  01nnnnnn n  n + 1 zeros  |  1vvvvvnn  n + 1 times the value v + 1
  * </pre>
  *
- * <p>Made for one command; confined to its thread.
+ * <p>An object is made for one command and confined to its thread. Elements are added by static functions, in an array
+ * of the caller.
  */
 final class HyperLogLog {
     static final int REGISTERS = 1 << 14;
+    static final int HEADER_SIZE = 16;
+
+    /** The byte and the bit that say that the cached count is stale. */
+    static final int STALE_OFFSET = HEADER_SIZE - 1;
+
+    static final int STALE = 0x80;
+
+    /** The result of adding an element that raises no register. */
+    static final int UNCHANGED = -1;
+
+    static final CommandException CORRUPT = new CommandException("INVALIDOBJ Corrupted HLL object detected");
 
     private static final CommandException NOT_ONE =
             new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
-    private static final CommandException CORRUPT = new CommandException("INVALIDOBJ Corrupted HLL object detected");
 
     private static final byte[] EMPTY = {'H', 'Y', 'L', 'L', 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x7F, -1};
     private static final int ENCODING = 4;
-    private static final int HEADER_SIZE = 16;
     private static final int BITS = 6;
     private static final int MASK = (1 << BITS) - 1;
     private static final int DENSE_SIZE = HEADER_SIZE + REGISTERS * BITS / 8;
     private static final int INDEX_BITS = 14;
     private static final int RANK_BITS = Long.SIZE - INDEX_BITS;
-    private static final int SHORT_ZEROS_MAX = 64;
-    private static final int REPEATED_MAX = 4;
-    private static final int SPARSE_VALUE_MAX = 32;
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     @FunctionalInterface
     interface Runs {
@@ -46,24 +54,24 @@ final class HyperLogLog {
     private final long sparseBytesMax;
     private byte[] bytes;
 
-    /** The registers of the sparse form while elements are added. */
-    private byte @Nullable [] unpacked;
-
     /** @param stored becomes this one's own; null for a new one */
     HyperLogLog(byte @Nullable [] stored, long sparseBytesMax) {
         this.sparseBytesMax = Math.min(sparseBytesMax, DENSE_SIZE);
         bytes = stored == null ? EMPTY.clone() : stored;
-        if (bytes.length < HEADER_SIZE
-                || !Arrays.equals(bytes, 0, ENCODING, EMPTY, 0, ENCODING)
-                || (isDense() ? bytes.length != DENSE_SIZE : bytes[ENCODING] != 1)) {
+        boolean ignored = checkIsDense(bytes, 0, bytes.length);
+    }
+
+    /** Checks the header of a value of {@code size} bytes. Only the header has to be in the array. */
+    static boolean checkIsDense(byte[] array, int offset, int size) {
+        if (size < HEADER_SIZE
+                || !Arrays.equals(array, offset, offset + ENCODING, EMPTY, 0, ENCODING)
+                || (array[offset + ENCODING] == 0 ? size != DENSE_SIZE : array[offset + ENCODING] != 1)) {
             throw NOT_ONE;
         }
+        return array[offset + ENCODING] == 0;
     }
 
     byte[] bytes() {
-        if (unpacked != null) {
-            fill(unpacked, false);
-        }
         return bytes;
     }
 
@@ -71,38 +79,59 @@ final class HyperLogLog {
         return bytes[ENCODING] == 0;
     }
 
-    void markStale() {
-        bytes[HEADER_SIZE - 1] |= Byte.MIN_VALUE;
+    static void markStale(byte[] bytes) {
+        bytes[STALE_OFFSET] |= (byte) STALE;
     }
 
-    /** Returns whether a register has changed. */
-    boolean add(byte[] element, int offset, int size) {
-        long hash = hash(element, offset, size);
-        int index = (int) (hash & (REGISTERS - 1));
-        int value = Math.min(RANK_BITS, Long.numberOfTrailingZeros(hash >>> INDEX_BITS)) + 1;
-        byte[] sparse = isDense() || unpacked != null ? unpacked : registers();
-        unpacked = sparse;
-        if ((sparse == null ? get(index) : sparse[index]) >= value) {
-            return false;
+    // ---- adding
+
+    /** Bytes of an array in which elements can be added to a value of this size. */
+    static int capacityFor(int size) {
+        return Math.max(size, DENSE_SIZE) + SparseRegisters.GROWTH_BYTES_MAX;
+    }
+
+    /** Writes a value without elements, and returns its size. */
+    static int putEmpty(byte[] bytes) {
+        System.arraycopy(EMPTY, 0, bytes, 0, EMPTY.length);
+        return EMPTY.length;
+    }
+
+    /** Adds the element with this hash to the value in an array. Returns its new size, or {@link #UNCHANGED}. */
+    static int add(byte[] bytes, int size, long hash, long sparseBytesMax) {
+        int index = index(hash);
+        if (bytes[ENCODING] != 0) {
+            int after = SparseRegisters.raise(bytes, size, index, rank(hash), Math.min(sparseBytesMax, DENSE_SIZE));
+            if (after != SparseRegisters.TOO_LARGE) {
+                return after;
+            }
+            HyperLogLog counter = new HyperLogLog(Arrays.copyOf(bytes, size), sparseBytesMax);
+            counter.fill(counter.registers(), true);
+            System.arraycopy(counter.bytes, 0, bytes, 0, DENSE_SIZE);
         }
-        if (sparse == null) {
-            set(index, value);
-        } else {
-            sparse[index] = (byte) value;
-        }
-        return true;
+        return raiseInWindow(bytes, windowOffset(index), index, rank(hash)) ? DENSE_SIZE : UNCHANGED;
+    }
+
+    /** The register of an element. */
+    static int index(long hash) {
+        return (int) (hash & (REGISTERS - 1));
+    }
+
+    /** The value that an element raises its register to. */
+    static int rank(long hash) {
+        return Math.min(RANK_BITS, Long.numberOfTrailingZeros(hash >>> INDEX_BITS)) + 1;
     }
 
     /** Austin Appleby's MurmurHash64A, with Redis' seed. */
-    private static long hash(byte[] array, int offset, int size) {
+    static long hash(byte[] array, int offset, int size) {
         long factor = 0xC6A4A7935BD1E995L;
-        ByteBuffer in = ByteBuffer.wrap(array, offset, size).order(ByteOrder.LITTLE_ENDIAN);
         long hash = 0xADC83B19L ^ (size * factor);
-        while (in.remaining() >= Long.BYTES) {
-            hash = (hash ^ (fold(in.getLong() * factor) * factor)) * factor;
+        int at = offset;
+        int end = offset + size;
+        for (; end - at >= Long.BYTES; at += Long.BYTES) {
+            hash = (hash ^ (fold((long) LONG.get(array, at) * factor) * factor)) * factor;
         }
-        for (int shift = 0; in.hasRemaining(); shift += Byte.SIZE) {
-            hash ^= (in.get() & 0xFFL) << shift;
+        for (int shift = 0; at < end; shift += Byte.SIZE) {
+            hash ^= (array[at++] & 0xFFL) << shift;
         }
         return fold(fold(size % Long.BYTES == 0 ? hash : hash * factor) * factor);
     }
@@ -113,34 +142,41 @@ final class HyperLogLog {
 
     // ---- registers
 
-    /** Of the dense form. */
-    private int get(int index) {
-        int at = HEADER_SIZE + index * BITS / 8;
-        return ((bytes[at] & 0xFF) | bytes[Math.min(at + 1, DENSE_SIZE - 1)] << 8) >> (index * BITS % 8) & MASK;
+    /** Where the <i>window</i> of a register begins: two bytes of the dense form that hold its bits. */
+    static int windowOffset(int index) {
+        return Math.min(HEADER_SIZE + index * BITS / 8, DENSE_SIZE - 2);
     }
 
-    private void set(int index, int value) {
-        int at = HEADER_SIZE + index * BITS / 8;
-        int flipped = (get(index) ^ value) << (index * BITS % 8);
-        bytes[at] ^= (byte) flipped;
-        bytes[Math.min(at + 1, DENSE_SIZE - 1)] ^= (byte) (flipped >> 8);
+    private static int shiftInWindow(int index) {
+        return index * BITS - (windowOffset(index) - HEADER_SIZE) * 8;
+    }
+
+    private static int getInWindow(byte[] array, int at, int index) {
+        return ((array[at] & 0xFF) | array[at + 1] << 8) >> shiftInWindow(index) & MASK;
+    }
+
+    /** Raises a register whose window is at {@code array[at]}. Returns whether it has changed. */
+    static boolean raiseInWindow(byte[] array, int at, int index, int value) {
+        int old = getInWindow(array, at, index);
+        if (old >= value) {
+            return false;
+        }
+        int flipped = (old ^ value) << shiftInWindow(index);
+        array[at] ^= (byte) flipped;
+        array[at + 1] ^= (byte) (flipped >> 8);
+        return true;
     }
 
     /** Of the sparse form. */
     void eachRun(Runs taker) {
         int index = 0;
-        int at = HEADER_SIZE;
-        while (at < bytes.length) {
-            int code = bytes[at++];
-            int count = code < 0 ? code & 3 : code & 0x3F;
-            if (code >= 0x40) {
-                count = at < bytes.length ? count << 8 | (bytes[at++] & 0xFF) : REGISTERS;
-            }
-            if (index + count >= REGISTERS) {
+        for (int at = HEADER_SIZE; at < bytes.length; at += SparseRegisters.runSize(bytes[at])) {
+            int count = SparseRegisters.count(bytes, at, bytes.length);
+            if (index + count > REGISTERS) {
                 throw CORRUPT;
             }
-            taker.run(index, count + 1, code < 0 ? (code >> 2 & 0x1F) + 1 : 0);
-            index += count + 1;
+            taker.run(index, count, SparseRegisters.value(bytes[at]));
+            index += count;
         }
         if (index != REGISTERS) {
             throw CORRUPT;
@@ -148,7 +184,6 @@ final class HyperLogLog {
     }
 
     byte[] registers() {
-        bytes = bytes();
         byte[] registers = new byte[REGISTERS];
         raise(registers);
         return registers;
@@ -158,7 +193,7 @@ final class HyperLogLog {
     void raise(byte[] registers) {
         if (isDense()) {
             for (int i = 0; i < REGISTERS; i++) {
-                registers[i] = (byte) Math.max(registers[i], get(i));
+                registers[i] = (byte) Math.max(registers[i], getInWindow(bytes, windowOffset(i), i));
             }
             return;
         }
@@ -171,7 +206,6 @@ final class HyperLogLog {
 
     /** Takes the given registers, in the sparse form if that is allowed and small enough. */
     void fill(byte[] registers, boolean dense) {
-        unpacked = null;
         byte[] sparse = dense ? null : sparse(registers);
         if (sparse != null) {
             bytes = sparse;
@@ -179,33 +213,29 @@ final class HyperLogLog {
         }
         bytes = Arrays.copyOf(bytes, DENSE_SIZE);
         bytes[ENCODING] = 0;
+        Arrays.fill(bytes, HEADER_SIZE, DENSE_SIZE, (byte) 0);
         for (int i = 0; i < REGISTERS; i++) {
-            set(i, registers[i]);
+            boolean ignored = raiseInWindow(bytes, windowOffset(i), i, registers[i]);
         }
     }
 
     private byte @Nullable [] sparse(byte[] registers) {
-        EntryBytes out = new EntryBytes(bytes.length + 4).add(bytes, 0, HEADER_SIZE);
+        byte[] out = Arrays.copyOf(bytes, capacityFor(0));
+        int size = HEADER_SIZE;
         int index = 0;
-        while (index < REGISTERS && out.size() <= sparseBytesMax && registers[index] <= SPARSE_VALUE_MAX) {
+        while (index < REGISTERS && size <= sparseBytesMax && registers[index] <= SparseRegisters.VALUE_MAX) {
             int value = registers[index];
-            int end = value == 0 ? REGISTERS : Math.min(REGISTERS, index + REPEATED_MAX);
-            int more = Arrays.mismatch(registers, index, end, registers, index + 1, end);
-            if (value > 0) {
-                out.addByte(0x80 | (value - 1) << 2 | more);
-            } else if (more < SHORT_ZEROS_MAX) {
-                out.addByte(more);
-            } else {
-                out.addByte(0x40 | more >> 8).addByte(more);
-            }
-            index += more + 1;
+            int end = value == 0 ? REGISTERS : Math.min(REGISTERS, index + SparseRegisters.REPEATED_MAX);
+            int count = Arrays.mismatch(registers, index, end, registers, index + 1, end) + 1;
+            size = SparseRegisters.put(out, size, count, value);
+            index += count;
         }
-        return index == REGISTERS && out.size() <= sparseBytesMax ? out.copy() : null;
+        return index == REGISTERS && size <= sparseBytesMax ? Arrays.copyOf(out, size) : null;
     }
 
     /** How Redis names a run. */
     static String describe(int count, int value) {
-        return value > 0 ? "v:" + value + "," + count : (count > SHORT_ZEROS_MAX ? "Z:" : "z:") + count;
+        return value > 0 ? "v:" + value + "," + count : (count > SparseRegisters.SHORT_ZEROS_MAX ? "Z:" : "z:") + count;
     }
 
     // ---- the estimate

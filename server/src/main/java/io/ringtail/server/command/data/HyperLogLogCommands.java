@@ -7,17 +7,18 @@ import static io.ringtail.server.command.CommandFlag.EXCLUSIVE;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
 import static io.ringtail.server.command.CommandFlag.READONLY;
+import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.protocol.ReplyWriter;
-import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
+import io.ringtail.server.command.StringEditor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,8 +31,8 @@ final class HyperLogLogCommands {
     private HyperLogLogCommands() {}
 
     static void register(CommandTable table) {
-        table.add("pfadd", -2, HyperLogLogCommands::pfadd)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_PART)
+        table.add("pfadd", -2, HyperLogLogAdd::pfadd)
+                .flags(WRITE, DENYOOM, FAST, CHANGES_PART, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs("hyperloglog", "2.8.9", "O(1) for each element", "Counts elements in.",
                         "key [element [element ...]]");
@@ -62,36 +63,26 @@ final class HyperLogLogCommands {
     }
 
     /** Writes over what was read last. Of a dense one only the bytes that differ are written. */
-    private static void write(Call call, int key, byte[] bytes) {
+    static void write(Call call, int key, byte[] bytes, int size) {
         Record before = call.record();
-        if (before.valueSize() != bytes.length) {
-            call.data().write(call.key(key), bytes, 0, bytes.length, before.expireAtMillis());
+        if (before.valueSize() != size) {
+            call.data().write(call.key(key), bytes, 0, size, before.expireAtMillis());
             return;
         }
         int offset = before.valueOffset();
-        int first = Arrays.mismatch(bytes, 0, bytes.length, before.valueArray(), offset, offset + bytes.length);
-        int last = bytes.length - 1;
-        while (last > first && bytes[last] == before.valueArray()[offset + last]) {
+        int first = Arrays.mismatch(bytes, 0, size, before.valueArray(), offset, offset + size);
+        if (first < 0) {
+            return;
+        }
+        if (StringEditor.isRewritten(size)) {
+            call.data().write(call.key(key), bytes, 0, size, before.expireAtMillis());
+            return;
+        }
+        int last = size - 1;
+        while (bytes[last] == before.valueArray()[offset + last]) {
             last--;
         }
-        if (first >= 0) {
-            call.strings().change(call.key(key), before, first, bytes, first, last + 1 - first);
-        }
-    }
-
-    private static void pfadd(Call call) {
-        HyperLogLog counter = read(call, 1);
-        Request request = call.request();
-        boolean isChanged = call.record().isEmpty();
-        for (int i = 2; i < request.count(); i++) {
-            isChanged |= counter.add(request.array(), request.offset(i), request.size(i));
-        }
-        if (isChanged) {
-            counter.markStale();
-            write(call, 1, counter.bytes());
-            call.changed(KeyEvent.PFADD, 1);
-        }
-        call.reply().integer(isChanged ? 1 : 0);
+        call.data().patch(call.key(key), before, first, bytes, first, last + 1 - first);
     }
 
     /** Unites all keys; returns whether any of them is dense. */
@@ -116,8 +107,8 @@ final class HyperLogLogCommands {
         boolean isDense = unite(call, registers);
         HyperLogLog counter = read(call, 1);
         counter.fill(registers, isDense);
-        counter.markStale();
-        write(call, 1, counter.bytes());
+        HyperLogLog.markStale(counter.bytes());
+        write(call, 1, counter.bytes(), counter.bytes().length);
         call.changed(KeyEvent.PFADD, 1);
         call.reply().ok();
     }
@@ -151,17 +142,24 @@ final class HyperLogLogCommands {
             }
             default -> throw new CommandException("ERR Unknown PFDEBUG subcommand '" + call.quoted(1) + "'");
         }
-        write(call, 2, counter.bytes());
+        write(call, 2, counter.bytes(), counter.bytes().length);
     }
 
     private static void pfselftest(Call call) {
-        HyperLogLog counter = new HyperLogLog(null, call.typeSettings().sparseBytesMax());
+        long sparseBytesMax = call.typeSettings().sparseBytesMax();
+        byte[] bytes = new byte[HyperLogLog.capacityFor(0)];
+        int size = HyperLogLog.putEmpty(bytes);
         EntryBytes element = new EntryBytes();
         for (int count = 1; count <= TESTED_COUNT; count++) {
-            boolean ignored = counter.add(element.clear().addInt(count).array(), 0, element.size());
+            long hash = HyperLogLog.hash(element.clear().addInt(count).array(), 0, element.size());
+            int after = HyperLogLog.add(bytes, size, hash, sparseBytesMax);
+            size = after == HyperLogLog.UNCHANGED ? size : after;
+            if (Integer.bitCount(count) != 1) {
+                continue;
+            }
+            HyperLogLog counter = new HyperLogLog(Arrays.copyOf(bytes, size), sparseBytesMax);
             // Six standard errors are 5 %.
-            if (Integer.bitCount(count) == 1
-                    && Math.abs(HyperLogLog.estimate(counter.registers()) - count) > count / 20) {
+            if (Math.abs(HyperLogLog.estimate(counter.registers()) - count) > count / 20) {
                 throw new CommandException("ERR TESTFAILED the estimate of " + count + " elements is wrong");
             }
         }
