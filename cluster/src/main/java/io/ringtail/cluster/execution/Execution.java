@@ -32,8 +32,6 @@ import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -74,14 +72,14 @@ public final class Execution implements AutoCloseable {
     private @Nullable ClusterCommit loopCommit;
     private boolean isDistributed;
 
-    private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock, LongConsumer pause) {
+    private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock) {
         this.node = node;
         this.peers = peers;
         section = new CriticalSection(node.lock(), node.wallClock(), mayBlock);
         store = node.store().session();
         StoreReader reader = new StoreReader(store, section);
         storeSource = new StoreSource(node.store(), reader, section, node.knownMembers(), node.census());
-        storeCommit = new StoreCommit(node.store(), store, reader, section, pause);
+        storeCommit = new StoreCommit(node.store(), store, reader, section);
         aloneSource = storeSource;
         aloneCommit = storeCommit;
         clusterSource = storeSource;
@@ -96,12 +94,12 @@ public final class Execution implements AutoCloseable {
 
     /** Over a store that no other node has a part in. */
     public static Execution alone(LocalCoordinator node, boolean mayBlock) {
-        return new Execution(node, null, mayBlock, LockSupport::parkNanos);
+        return new Execution(node, null, mayBlock);
     }
 
     /** For the event loop of {@code peers}. */
     public static Execution onLoop(LocalCoordinator node, Peers peers) {
-        Execution made = new Execution(node, peers, false, peers.loop()::pause);
+        Execution made = new Execution(node, peers, false);
         RunContext context = made.context;
         made.fetcher = new Fetcher(context, made.store, peers);
         made.owners = new SlotOwners(peers);
@@ -120,7 +118,7 @@ public final class Execution implements AutoCloseable {
      * @param timeoutMillis a little more than a read may take
      */
     public static Execution onWorker(LocalCoordinator node, Peers peers, long timeoutMillis) {
-        Execution made = new Execution(node, peers, true, LockSupport::parkNanos);
+        Execution made = new Execution(node, peers, true);
         made.clusterSource = new QuorumSource(made.context, node, peers, timeoutMillis);
         return made;
     }

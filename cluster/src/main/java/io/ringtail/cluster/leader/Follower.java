@@ -69,10 +69,18 @@ final class Follower {
             if (verdict != Verdict.ACCEPTED || body[0] == LogEntry.CHECK) {
                 send(from, MessageType.PROPOSE_REPLY, id, verdict);
             } else {
-                at.afterLog(failure ->
-                        send(from, MessageType.PROPOSE_REPLY, id, failure == null ? verdict : Verdict.UNLOGGED));
+                at.afterLog(failure -> acknowledge(from, id, failure == null ? verdict : Verdict.UNLOGGED));
             }
         });
+    }
+
+    private void acknowledge(ReplyPath to, long id, Verdict verdict) {
+        long millis = at.around.data().throttleMillis();
+        if (millis == 0) {
+            send(to, MessageType.PROPOSE_REPLY, id, verdict);
+        } else {
+            at.later(millis, () -> send(to, MessageType.PROPOSE_REPLY, id, verdict));
+        }
     }
 
     /** Also for this node's own proposals. The caller holds the write lock. */

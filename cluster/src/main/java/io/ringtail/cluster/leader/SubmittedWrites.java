@@ -145,8 +145,14 @@ final class SubmittedWrites {
     }
 
     private void endOne() {
-        if (--open == 0) {
+        if (--open > 0) {
+            return;
+        }
+        long millis = at.around.data().throttleMillis();
+        if (millis == 0) {
             answer.accept(failure);
+        } else {
+            at.later(millis, () -> answer.accept(failure));
         }
     }
 

@@ -945,6 +945,20 @@ public final class Replica implements AutoCloseable {
     }
 
     private void send(Reply reply) {
+        long millis = reply.type == MessageType.WRITE_REPLY ? data.throttleMillis() : 0;
+        if (millis == 0) {
+            sendNow(reply);
+            return;
+        }
+        loop.schedule(
+                () -> {
+                    beginTurn.run();
+                    sendNow(reply);
+                },
+                millis);
+    }
+
+    private void sendNow(Reply reply) {
         reply.path.send(reply.message.bytes(), 0, reply.message.size());
         reply.message.sent();
         uncount(reply);

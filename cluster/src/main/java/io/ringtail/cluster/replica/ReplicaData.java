@@ -55,7 +55,12 @@ public final class ReplicaData implements AutoCloseable {
         return store.refusal();
     }
 
-    /** The same of one write. */
+    /** How long the answer to a write should wait, so that its sender slows down while flushes or syncs are behind. */
+    public long throttleMillis() {
+        return store.throttleNanos() / 1_000_000;
+    }
+
+    /** Why one write is refused now; null when it is taken. */
     public @Nullable String refusal(WriteKind kind, long bytes) {
         return store.refusal(kind, bytes);
     }

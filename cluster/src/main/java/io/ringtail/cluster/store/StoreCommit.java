@@ -13,7 +13,6 @@ import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Commits to this node's own store, and hands each turn to the commit log. Confined to its thread. */
@@ -28,19 +27,15 @@ public final class StoreCommit implements Commit {
     private final StoreSession data;
     private final StoreReader source;
     private final CriticalSection section;
-    private final LongConsumer pause;
     private final Record held = new Record();
     private boolean wrote;
     private long loggedPosition;
 
-    /** @param pause holds up the thread for so many nanoseconds */
-    public StoreCommit(
-            Store store, StoreSession data, StoreReader source, CriticalSection section, LongConsumer pause) {
+    public StoreCommit(Store store, StoreSession data, StoreReader source, CriticalSection section) {
         this.store = store;
         this.data = data;
         this.source = source;
         this.section = section;
-        this.pause = pause;
     }
 
     @Override
@@ -170,9 +165,6 @@ public final class StoreCommit implements Commit {
         // Also after a turn that only read: what it read may be another thread's, and not in the log yet.
         if (wroteNow || store.hasPending()) {
             append();
-            if (wroteNow) {
-                throttle();
-            }
         }
         long position = store.durabilityToAwait(wroteNow);
         // Asked in this order: a sync that fails in between breaks off the wait for the position.
@@ -198,14 +190,6 @@ public final class StoreCommit implements Commit {
             throw new WriteRefusedException(
                     "MISCONF the outcome of this write is unknown, the commit log could not take it yet: "
                             + e.getMessage());
-        }
-    }
-
-    /** Lets flushing catch up, a little every turn, when writes come in faster than they can be flushed. */
-    private void throttle() {
-        long nanos = store.throttleNanos();
-        if (nanos > 0) {
-            pause.accept(nanos);
         }
     }
 }

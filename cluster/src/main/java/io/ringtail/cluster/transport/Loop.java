@@ -1,7 +1,6 @@
 package io.ringtail.cluster.transport;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A thread that runs one thing at a time, with timers: an event loop, or the one thread of a simulation. Safe for
@@ -44,10 +43,5 @@ public interface Loop extends Executor {
      */
     default void runUnhurried(Runnable blocking) {
         blocking.run();
-    }
-
-    /** Holds up the loop, on whose thread this is called, for about so long: what it does next comes later. */
-    default void pause(long nanos) {
-        LockSupport.parkNanos(nanos);
     }
 }

@@ -35,7 +35,7 @@ final class Arrivals {
 
     private final SharedSection section;
     private final EventLoop loop;
-    private final Runnable endTurn;
+    private final CurrentTurn turns;
     private final Execution data;
     private final ArrayDeque<Arrival> waiting = new ArrayDeque<>();
     private final Key[] keys = new Key[Execution.PREFETCH_MAX];
@@ -43,10 +43,10 @@ final class Arrivals {
     private final Runnable serveAll = this::serveAll;
     private boolean isServing;
 
-    Arrivals(EventLoop loop, Execution data, SharedSection section, Runnable endTurn) {
+    Arrivals(EventLoop loop, Execution data, SharedSection section, CurrentTurn turns) {
         this.section = section;
         this.loop = loop;
-        this.endTurn = endTurn;
+        this.turns = turns;
         this.data = data;
         Arrays.setAll(keys, _ -> new Key());
     }
@@ -88,10 +88,9 @@ final class Arrivals {
             } catch (RuntimeException | OutOfMemoryError e) {
                 next.failed(e);
             }
-            // Replies in a cluster wait for other nodes, whose messages should be few and large.
-            if (replyBytes >= REPLY_BYTES && !waiting.isEmpty() && !data.isDistributed()) {
+            if ((replyBytes >= REPLY_BYTES || turns.isOver()) && !waiting.isEmpty()) {
                 replyBytes = 0;
-                endTurn.run();
+                turns.maybeEndEarly();
             }
         }
     }

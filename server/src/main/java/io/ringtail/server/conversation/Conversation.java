@@ -55,11 +55,16 @@ public final class Conversation
     private final Pipeline pipeline;
     private final Output output;
     private final ClientBuffers buffers;
+    private final Runnable serveFromBacklog = this::serveFromBacklog;
 
     private Stage stage = Stage.SERVING;
     private boolean isAtTurnEnd;
     private boolean sendsAtTurnEnd;
     private boolean hasMoreToServe;
+    private boolean isInBacklog;
+    /** The socket has failed, so there is no later turn for the requests that have come. */
+    private boolean isBroken;
+
     private boolean hasInputEnded;
     private boolean isStalled;
     /** The last command was answered by a push. The next one waits for the next turn, or its reply would go first. */
@@ -140,6 +145,9 @@ public final class Conversation
         } else {
             loop.arrivals().serveAll();
             serveReceived();
+            if (loop.turns().isOver()) {
+                loop.turns().maybeEndEarly();
+            }
         }
     }
 
@@ -162,8 +170,8 @@ public final class Conversation
     }
 
     private void serveReceived() {
-        if (!takesRequests()) {
-            if (input.bufferedBytes() > ClientBuffers.BEHIND_BYTES_MAX) {
+        if (!takesRequests() || isInBacklog) {
+            if (isFarBehind()) {
                 wire.reads(false);
             }
         } else if (mayAnswer()) {
@@ -177,7 +185,11 @@ public final class Conversation
         }
     }
 
-    /** Runs requests until there are no more, or one has to wait, or the turn's replies are many enough. */
+    private boolean isFarBehind() {
+        return input.bufferedBytes() > ClientBuffers.BEHIND_BYTES_MAX;
+    }
+
+    /** Runs requests until there are no more, or one has to wait, or the connection has had its share of the turn. */
     private void serve() {
         joinTurn();
         loop.post().inbox.drain();
@@ -197,6 +209,7 @@ public final class Conversation
 
     /** Returns whether requests may be left that could run at once. */
     private boolean runRequests() throws ProtocolException {
+        long beginNanos = loop.dispatcher().clockNanos();
         Request request;
         while (takesRequests() && !hasPushedAnswer && (request = input.next()) != null) {
             run(request);
@@ -206,7 +219,8 @@ public final class Conversation
             }
             if (pipeline.turnBytes() >= TURN_REPLY_BYTES
                     || output.isOverLimit()
-                    || loop.dispatcher().hasRunScriptsLong()) {
+                    || loop.dispatcher().hasRunScriptsLong()
+                    || (loop.turns().hasHadShare(beginNanos) && input.bufferedBytes() > 0 && !isBroken)) {
                 return true;
             }
         }
@@ -324,6 +338,11 @@ public final class Conversation
     }
 
     @Override
+    public boolean acknowledgesWrites() {
+        return pipeline.acknowledgesWrites();
+    }
+
+    @Override
     public void refuse(String error) {
         pipeline.refuseTurn(error);
     }
@@ -348,8 +367,9 @@ public final class Conversation
         if (stage != Stage.SERVING) {
             closeWhenSent();
         } else {
-            if (hasMoreToServe && mayAnswer()) {
-                loop.turns().execute(this::serveMore);
+            if (hasMoreToServe && !isInBacklog && mayAnswer()) {
+                isInBacklog = true;
+                loop.turns().backlog.add(serveFromBacklog);
             }
             if (pipeline.holdsMany()) {
                 wire.reads(false);
@@ -392,6 +412,18 @@ public final class Conversation
         }
     }
 
+    private void serveFromBacklog() {
+        isInBacklog = false;
+        try {
+            if (wire.isOpen()) {
+                serveMore();
+                readAgain();
+            }
+        } catch (RuntimeException | OutOfMemoryError e) {
+            failed(e);
+        }
+    }
+
     private void serveMore() {
         if (takesRequests()) {
             loop.turns().beginTurn();
@@ -429,6 +461,7 @@ public final class Conversation
     private void readAgain() {
         if (takesRequests()
                 && !isStalled
+                && !(hasMoreToServe && isFarBehind() && mayAnswer())
                 && !input.awaitsMemory()
                 && !pipeline.holdsMany()
                 && !hasInputEnded
@@ -481,7 +514,12 @@ public final class Conversation
 
     @Override
     public void failed(Throwable cause) {
-        // First, so that no client waits for one that fails to write its log.
+        if (cause instanceof IOException && !isBroken && hasMoreToServe && wire.isOpen() && mayAnswer()) {
+            // A client may send a pipeline and go away. This task comes before the one that tells of the closing.
+            isBroken = true;
+            loop.turns().execute(this::serveMore);
+        }
+        // Before logging, so that no client waits for one that fails to write its log.
         wire.close();
         if (cause instanceof IOException) {
             LOG.debug("connection of {} broke: {}", session.peer(), cause.toString());

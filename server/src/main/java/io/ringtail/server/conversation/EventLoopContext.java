@@ -38,7 +38,6 @@ public final class EventLoopContext {
                 new Pipelines.Context(
                         services, turns, loop, execution, data.links(), blockedClients, workers, clientMemory),
                 dispatcher);
-        Arrivals arrivals = new Arrivals(loop, execution, dispatcher.section(), turns::endTurn);
         MemoryShare memory = new MemoryShare(clientMemory.budget());
         share = new LoopShare(
                 loop,
@@ -49,7 +48,7 @@ public final class EventLoopContext {
                 turns,
                 dispatcher,
                 pipelines,
-                arrivals,
+                turns.arrivals,
                 blockedClients,
                 turns.post);
     }

@@ -39,13 +39,16 @@ import org.slf4j.LoggerFactory;
  * these bring more clients. They wait for nothing: a message costs the nodes much more than a request in it, and while
  * the first requests were run others came.
  *
- * <p>When the log wants the turn synced first, its replies wait in a queue in turn order, and every later turn waits
- * behind it (so no reply overtakes another, and nobody reads what may yet be lost in a power cut); requests are read
- * and run meanwhile, up to {@value #MAX_HELD_TURNS} turns ahead.
+ * <p>A turn {@linkplain #isOver is over} after about two milliseconds. A connection with more requests then goes on in
+ * the {@link Backlog}. A node alone also sends the replies that it has before it serves the next connection.
+ *
+ * <p>When the log wants the turn synced first, its replies wait in a queue in turn order. Requests are read and run
+ * meanwhile, up to {@value #MAX_HELD_TURNS} turns ahead. With {@code appendfsync always} all replies wait, also those
+ * of later turns, so nobody reads what may yet be lost in a power cut. Otherwise only clients that have written wait.
  *
  * <p>Confined to the event loop, except {@link #durable}.
  */
-final class LoopTurns implements Turns {
+final class LoopTurns implements Turns, CurrentTurn {
     /** Turns whose replies wait for the disk before connections are no longer read. */
     private static final int MAX_HELD_TURNS = 1024;
 
@@ -65,11 +68,15 @@ final class LoopTurns implements Turns {
     final LoopData data;
     final Dispatcher dispatcher;
     final PostOffice post;
+    final Arrivals arrivals;
+    final Backlog backlog;
     final byte[] pushScratch = new byte[16 << 10];
 
     private final EventLoop loop;
     private final Services services;
     private final Execution execution;
+    private final Backpressure backpressure;
+    private final long turnNanosMax;
     private final ArrayDeque<Runnable> beforeEnd = new ArrayDeque<>();
     private final List<TurnMember> ready = new ArrayList<>();
     private final Runnable endIteration = this::endIteration;
@@ -103,6 +110,10 @@ final class LoopTurns implements Turns {
         post = services.messaging().openLoop(loop, this::beginTurn, data.links());
         busyNanos = services.metrics().newLoop();
         dispatcher = new Dispatcher(services, execution);
+        turnNanosMax = services.data().turnNanosMax();
+        arrivals = new Arrivals(loop, execution, dispatcher.section(), this);
+        backlog = new Backlog(loop, this);
+        backpressure = new Backpressure(loop, services.data(), dispatcher.writeGate(), this, backlog);
     }
 
     @Override
@@ -166,6 +177,34 @@ final class LoopTurns implements Turns {
         ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(endIteration);
     }
 
+    @Override
+    public boolean isOver() {
+        return inTurn && dispatcher.clockNanos() - turnNanos >= turnNanosMax;
+    }
+
+    /**
+     * Whether a connection that has been served since {@code sinceNanos} should let others go first. Each gets a
+     * quarter of a turn at least, so that the end of a turn does not split a short pipeline.
+     */
+    boolean hasHadShare(long sinceNanos) {
+        return dispatcher.clockNanos() - sinceNanos >= turnNanosMax / 4 && isOver();
+    }
+
+    @Override
+    public void maybeEndEarly() {
+        if (inTurn && !execution.isDistributed()) {
+            endTurn();
+        }
+    }
+
+    @Override
+    public void answerArrivals() {
+        arrivals.serveAll();
+        if (!answered.isEmpty()) {
+            maybeEndEarly();
+        }
+    }
+
     /** The wall clock at the turn's begin. */
     long turnMillis() {
         return turnMillis;
@@ -200,7 +239,7 @@ final class LoopTurns implements Turns {
         neededPosition = Math.max(neededPosition, position);
     }
 
-    void endTurn() {
+    private void endTurn() {
         dispatcher.section().leave();
         for (Runnable step = beforeEnd.poll(); step != null; step = beforeEnd.poll()) {
             try {
@@ -236,7 +275,9 @@ final class LoopTurns implements Turns {
                 ended.get(i).refuse(refusal);
             }
         }
-        boolean hold = position > durablePosition || !held.isEmpty();
+        backpressure.turnEnded();
+        boolean readsWait = services.data().readsAwaitSync();
+        boolean hold = position > durablePosition || (readsWait && !held.isEmpty());
         HeldTurn turn = hold ? new HeldTurn(Math.max(position, held.isEmpty() ? 0 : held.getLast().position)) : null;
         if (turn != null) {
             held.add(turn);
@@ -245,7 +286,7 @@ final class LoopTurns implements Turns {
         for (int i = 0; i < ended.size(); i++) {
             TurnMember member = ended.get(i);
             try {
-                member.endTurn(turn);
+                member.endTurn(turn != null && (readsWait || member.acknowledgesWrites()) ? turn : null);
             } catch (RuntimeException | OutOfMemoryError e) {
                 member.failed(e);
             }

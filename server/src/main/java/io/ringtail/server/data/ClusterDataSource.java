@@ -498,6 +498,16 @@ public final class ClusterDataSource implements DataSource {
     }
 
     @Override
+    public long throttleNanos() {
+        return store.throttleNanos();
+    }
+
+    @Override
+    public boolean readsAwaitSync() {
+        return store.syncPolicy() == SyncPolicy.ALWAYS;
+    }
+
+    @Override
     public void syncPolicy(String policy) {
         store.syncPolicy(policy(policy));
         hints.store().syncPolicy(policy(policy));

@@ -38,6 +38,8 @@ public final class Job implements CurrentJob {
         WAITING,
         /** A moment has to pass, or {@code CLIENT PAUSE} has to end. */
         POSTPONED,
+        /** It writes, and the {@link WriteGate} is closed. */
+        THROTTLED,
         /** It needs a thread that may wait for the disk. */
         FOR_WORKER,
         ON_WORKER,

@@ -42,4 +42,7 @@ public interface JobExecutor {
 
     /** The jobs that follow begin now. */
     void startClock();
+
+    /** Where {@linkplain Job.State#THROTTLED throttled} jobs wait. */
+    WriteGate writeGate();
 }

@@ -41,6 +41,26 @@ final class HeapData implements DataSource {
 
     volatile @Nullable String refusal;
 
+    volatile long throttleNanos;
+    volatile boolean readsAwaitSync = true;
+    /** To be changed before the server is made. Tests that count turns must not depend on the clock. */
+    long turnNanosMax = Long.MAX_VALUE;
+
+    @Override
+    public long throttleNanos() {
+        return throttleNanos;
+    }
+
+    @Override
+    public boolean readsAwaitSync() {
+        return readsAwaitSync;
+    }
+
+    @Override
+    public long turnNanosMax() {
+        return turnNanosMax;
+    }
+
     /** What clients may occupy; to be changed before the server is made. */
     MemoryBudget memory = new MemoryBudget(512 << 20);
 

@@ -56,6 +56,12 @@ final class NodeData implements DataSource, ClusterView {
         return clock.millis();
     }
 
+    /** Commands are timed by the real clock, on which a simulation must not depend. */
+    @Override
+    public long turnNanosMax() {
+        return Long.MAX_VALUE;
+    }
+
     /** Workers would wait for other nodes: only commands of a node that is alone come to one. */
     @Override
     public Execution workerExecution() {

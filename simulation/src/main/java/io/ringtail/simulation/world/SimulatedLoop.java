@@ -120,7 +120,7 @@ public final class SimulatedLoop implements Loop {
         return true;
     }
 
-    @Override
+    /** Holds up the loop for so long: what it does next comes later. */
     public void pause(long nanos) {
         freeAtNanos = Math.max(freeAtNanos, world.nowNanos() + nanos);
     }

@@ -97,6 +97,21 @@ public interface DataSource extends AutoCloseable {
         return false;
     }
 
+    /** How long writers should wait after a turn that has written, so that flushes and syncs keep up. */
+    default long throttleNanos() {
+        return 0;
+    }
+
+    /** Whether a client that has only read waits for the sync of other clients' writes too. */
+    default boolean readsAwaitSync() {
+        return true;
+    }
+
+    /** How long an event loop runs commands before it sends their replies and looks for other clients. */
+    default long turnNanosMax() {
+        return 2_000_000;
+    }
+
     /** Changes when writes are synced: {@code always}, {@code everysec} or {@code no}. */
     void syncPolicy(String policy);
 

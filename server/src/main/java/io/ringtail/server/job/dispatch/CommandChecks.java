@@ -13,6 +13,7 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Job.State;
 import io.ringtail.server.job.QueuedTransaction;
+import io.ringtail.server.job.WriteGate;
 import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.job.run.WriteKinds;
 import io.ringtail.server.job.transaction.SplitTransaction;
@@ -34,10 +35,12 @@ final class CommandChecks {
     private final Runner runner;
     private final ScriptThreads scriptThreads;
     private final WriteKinds kinds;
+    private final WriteGate gate;
 
-    CommandChecks(Runner runner, WriteKinds kinds) {
+    CommandChecks(Runner runner, WriteKinds kinds, WriteGate gate) {
         this.runner = runner;
         this.kinds = kinds;
+        this.gate = gate;
         services = runner.services;
         table = services.table();
         execution = runner.call.execution();
@@ -147,6 +150,11 @@ final class CommandChecks {
                     writes && !isDistributed ? services.data().writeRefusal(kind, WriteKinds.bytesOf(job)) : null;
             if (refusal != null) {
                 return reject(job, command, reply, refusal);
+            }
+            // A job that has begun may have locks, and a job without a session is a part of one that has begun.
+            boolean isNew = session != null && open == null && !job.isAnnounced();
+            if (isNew && (writes || (job.hasScripts() && !command.has(CommandFlag.READONLY))) && !gate.tryPass()) {
+                return State.THROTTLED;
             }
         } else {
             job.client().placement.kind(WriteKind.REMOVES);

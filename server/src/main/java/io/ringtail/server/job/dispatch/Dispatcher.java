@@ -23,6 +23,7 @@ import io.ringtail.server.job.Job.State;
 import io.ringtail.server.job.JobExecutor;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.QueuedTransaction;
+import io.ringtail.server.job.WriteGate;
 import io.ringtail.server.job.parts.Trace;
 import io.ringtail.server.job.run.Databases;
 import io.ringtail.server.job.run.ErrorReplies;
@@ -55,6 +56,7 @@ public final class Dispatcher implements JobExecutor {
     private final WriteKinds kinds;
     private final CommandChecks checks;
     private final BusySlots busySlots = new BusySlots();
+    private final WriteGate writeGate = new WriteGate();
     private final JobRoutes routes;
     private final JobDriver driver;
     private final LookAhead ahead;
@@ -68,7 +70,7 @@ public final class Dispatcher implements JobExecutor {
         call = context.call();
         runner = new Runner(context);
         kinds = new WriteKinds(services.table());
-        checks = new CommandChecks(runner, kinds);
+        checks = new CommandChecks(runner, kinds, writeGate);
         routes = new JobRoutes(call, services.messaging(), busySlots);
         driver = new JobDriver(runner, routes);
         ahead = new LookAhead(services.table(), call);
@@ -88,6 +90,11 @@ public final class Dispatcher implements JobExecutor {
 
     public BusySlots busySlots() {
         return busySlots;
+    }
+
+    @Override
+    public WriteGate writeGate() {
+        return writeGate;
     }
 
     // ---- in a pipeline
@@ -291,6 +298,11 @@ public final class Dispatcher implements JobExecutor {
         call.startClock();
         startNanos = call.clockNanos();
         ahead.forget();
+    }
+
+    /** The clock as it was at the end of the last command, or at {@link #startClock}. Does not read the clock. */
+    public long clockNanos() {
+        return call.clockNanos();
     }
 
     /** Whether scripts have taken so long since {@link #startClock} that other clients should go first. */

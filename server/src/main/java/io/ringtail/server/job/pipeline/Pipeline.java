@@ -45,6 +45,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
 
     private Delegates.@Nullable Blocked blocked;
     private boolean hasWrittenInTurn;
+    private boolean hasWorkerAwaitedLog;
     private boolean looksBehindSoon;
     private boolean isClosed;
 
@@ -154,6 +155,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
             case FOR_OWNER -> leave(job);
             case BEHIND -> lookBehindSoon();
             case POSTPONED -> postpone(job);
+            case THROTTLED -> executor.writeGate().await(() -> runAgainIf(State.THROTTLED));
             case IN_PARTS ->
                 loop.delegates().runParts(Objects.requireNonNull(job.parts()), job.caller(), client, this::answer);
             case BLOCKED, BLOCKED_UNTRIED -> {
@@ -365,6 +367,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         }
         turns.beginTurn();
         turns.needDurable(position);
+        hasWorkerAwaitedLog |= position > 0;
         if (state == State.ANSWERED) {
             answered(job, 0);
         } else {
@@ -386,9 +389,15 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         }
     }
 
+    /** Whether a reply of this turn may acknowledge a write. */
+    public boolean acknowledgesWrites() {
+        return hasWrittenInTurn || hasWorkerAwaitedLog;
+    }
+
     /** Returns the turn's replies if they can be sent at once. Not while the head is on a worker. */
     public @Nullable ByteBuf endTurn(@Nullable HeldTurn turn, ByteBufAllocator allocator) {
         hasWrittenInTurn = false;
+        hasWorkerAwaitedLog = false;
         ByteBuf out = replies.endTurn(turn, allocator);
         Job job = head;
         if (job != null && job.state() == State.FOR_WORKER) {

@@ -8,6 +8,11 @@ public interface TurnMember {
     /** The log did not take what the turn wrote. Called before {@link #endTurn}. */
     void refuse(String error);
 
+    /** Whether a reply of this turn may acknowledge a write. Called before {@link #endTurn}. */
+    default boolean acknowledgesWrites() {
+        return true;
+    }
+
     /** Sends what was answered, or hands it to {@code turn} to wait. */
     void endTurn(@Nullable HeldTurn turn);
 

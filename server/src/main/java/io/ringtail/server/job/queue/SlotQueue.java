@@ -11,6 +11,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.QueuedTransaction;
+import io.ringtail.server.job.WriteGate;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.dispatch.Followers;
 import io.ringtail.server.job.pipeline.HeldTurn;
@@ -147,6 +148,12 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
     private void runFirst(JobBatch batch) {
         Job job = batch.next();
         if (job != first) {
+            WriteGate gate = context.dispatcher.writeGate();
+            if (!job.isRead() && !gate.tryPass()) {
+                stage = Stage.WAITING;
+                gate.await(this::resume);
+                return;
+            }
             begin(job, batch);
         }
         if (job.isCancelled()) {
@@ -180,7 +187,7 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
                 endFirst();
                 batch.handBack(state == Job.State.IN_PARTS ? JobBatch.Rest.IN_PARTS : JobBatch.Rest.TOO_LONG);
             }
-            case READY, ON_WORKER, BLOCKED, BLOCKED_UNTRIED, ANSWERED ->
+            case READY, THROTTLED, ON_WORKER, BLOCKED, BLOCKED_UNTRIED, ANSWERED ->
                 throw new IllegalStateException("the first job of a slot is " + state);
         }
     }

@@ -13,6 +13,7 @@ import io.ringtail.server.job.Footprint.Reach;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Job.State;
 import io.ringtail.server.job.JobExecutor;
+import io.ringtail.server.job.WriteGate;
 import io.ringtail.server.session.Session;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,4 +110,9 @@ final class FakeExecutor implements JobExecutor {
 
     @Override
     public void startClock() {}
+
+    @Override
+    public WriteGate writeGate() {
+        return new WriteGate();
+    }
 }
