@@ -8,6 +8,7 @@ import io.ringtail.engine.record.ValuePart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shortens a log that clients have filled by overwriting the same keys: logs all records of the active memtable again,
@@ -15,7 +16,8 @@ import java.util.List;
  * then be read from tables.
  *
  * <p>Clients go on writing. A copy may follow a later record of its key, because merges commute. Patches do not: they
- * have to follow their value. So a memtable with patches is not rewritten. Confined to the flusher's thread.
+ * have to follow their value. So a memtable with patches is not rewritten. A copy is never the base of a difference:
+ * the first header of each key behind the rewrite's start is logged whole. Confined to the flusher's thread.
  */
 final class LogRewrite {
     /** Bytes that are copied under the write lock at a time, and the largest value that is. */
@@ -34,13 +36,28 @@ final class LogRewrite {
 
     /** Returns false if the memtable has to be flushed instead. */
     boolean run() throws IOException {
-        LogPosition start = log.position();
-        if (!add(store.notes()::logAgain) || !copyRecords()) {
+        LogPosition start = restart();
+        if (start == null || !add(store.notes()::logAgain) || !copyRecords()) {
             return false;
         }
         log.sync();
         store.installLogStart(start, List.of(), null);
         return true;
+    }
+
+    /** Returns null if the memtable has to be flushed instead. */
+    private @Nullable LogPosition restart() {
+        store.writeLock().lock();
+        try {
+            return canRun() && active.memtable.forgetBases() ? log.restart() : null;
+        } finally {
+            store.writeLock().unlock();
+        }
+    }
+
+    /** The caller holds the write lock. */
+    private boolean canRun() {
+        return !active.isPatched && store.view().active == active && log.writable();
     }
 
     private boolean copyRecords() throws IOException {
@@ -64,7 +81,7 @@ final class LogRewrite {
     private boolean add(Runnable entries) throws IOException {
         store.writeLock().lock();
         try {
-            if (active.isPatched || store.view().active != active || !log.writable()) {
+            if (!canRun()) {
                 return false;
             }
             entries.run();

@@ -1,7 +1,6 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
-import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.Map;
 import java.util.TreeMap;
@@ -63,12 +62,12 @@ public final class Notes {
         quoted = null;
     }
 
-    void logOrQuote(Key key, Record record) {
+    /** Returns whether the record is the quoted one, and has been logged as a quote. */
+    boolean maybeLogQuote(Record record) {
         if (record == quoted) {
             log.addQuote(quotedId, quotedOffset);
-        } else {
-            log.add(key, record);
         }
+        return record == quoted;
     }
 
     void logAgain() {

@@ -17,6 +17,7 @@ import io.ringtail.engine.io.DiskFullException;
 import io.ringtail.engine.manifest.ManifestState;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.ClearFloors;
+import io.ringtail.engine.record.Difference;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
@@ -65,6 +66,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The view changes under the write lock only; the manifest under the manifest lock only, and before the view that reflects it.
  *   <li>A flush is installed only after everything that was written by then is in the log and synced: what was written in one holding of the write lock, a
  *       transaction for example, survives a power cut whole or not at all though it fell into two memtables.
+ *   <li>A header is logged as a difference only from the last header entry of its key, and only if no restart entry
+ *       lies between them. Each new memtable and each rewrite begins with a restart entry.
  * </ol>
  */
 public final class Store implements Closeable {
@@ -436,12 +439,21 @@ public final class Store implements Closeable {
     void merge(Key key, Record record, boolean isWhole) {
         assert writeLock.isHeldByCurrentThread();
         putIntoMemtable(key, record, isWhole);
-        if (isWhole) {
+        logMerged(key, record, isWhole);
+        noteChange(key, record);
+    }
+
+    /** Logs the record that the active memtable has just merged. */
+    private void logMerged(Key key, Record record, boolean isWhole) {
+        if (record.isCollection() && record.size() <= Difference.RECORD_BYTES_MAX) {
+            Memtable active = view.active.memtable;
+            log.addHeader(key, record, isWhole, active.base(), active.baseSize());
+            active.keepAsBase(record);
+        } else if (isWhole) {
             log.addWhole(key, record);
         } else {
             log.add(key, record);
         }
-        noteChange(key, record);
     }
 
     /**
@@ -453,7 +465,9 @@ public final class Store implements Closeable {
         Memtable.Outcome outcome = view.active.memtable.accept(key, record);
         switch (outcome) {
             case MERGED, REFUSED_MERGED -> {
-                notes.logOrQuote(key, record);
+                if (!notes.maybeLogQuote(record)) {
+                    logMerged(key, record, false);
+                }
                 noteChange(key, record);
             }
             case NO_ROOM -> rotate(Memtable.capacityFor(key.size(), record.size()));
@@ -653,7 +667,7 @@ public final class Store implements Closeable {
             fresh = new Memtable(Math.max(capacity, capacityNeeded), writeLock);
         }
         View current = view;
-        LogPosition start = replaying ? replayStart() : log.position();
+        LogPosition start = replaying ? replayStart() : log.restart();
         if (!replaying) {
             notes.logAgain();
         }
@@ -1071,6 +1085,12 @@ public final class Store implements Closeable {
         @Override
         public void misnamedSegmentRead(Path file, Path copy) {
             listener.misnamedSegmentRead(file, copy);
+        }
+
+        @Override
+        public void basesMissing(long count) {
+            String what = count + " changes of collections are left out, because a repair has lost their base";
+            listener.backgroundFailure("replay of the commit log", new IOException(what));
         }
 
         @Override

@@ -53,20 +53,25 @@ public final class ArchivedLog {
         Key key = new Key();
         Record record = new Record();
         Latest latest = new Latest();
-        CommitLogReplay looking = new Quotes(latest);
-        CommitLogReplay taking = new Quotes(into);
         long end = from;
-        for (Map.Entry<Long, Path> segment : segments.entrySet()) {
-            try (SegmentReader reader = SegmentReader.open(files, segment.getValue(), segment.getKey())) {
-                while (end < to && reader.next()) {
-                    long position = LogPosition.toLong(segment.getKey(), reader.frameOffset());
-                    if (position == end || reader.link() == end) {
-                        int ignored = reader.replay(looking, key, record);
-                        if (Long.compareUnsigned(latest.hlc, throughHlc) > 0) {
-                            return;
+        // Only a log that was repaired lacks bases, and its server has left those differences out too.
+        try (Differences looking = new Differences(new Quotes(latest), _ -> {});
+                Differences taking = new Differences(new Quotes(into), _ -> {})) {
+            long restart = RestartAhead.find(files, segments, from);
+            looking.beginAtRestart(restart);
+            taking.beginAtRestart(restart);
+            for (Map.Entry<Long, Path> segment : segments.entrySet()) {
+                try (SegmentReader reader = SegmentReader.open(files, segment.getValue(), segment.getKey())) {
+                    while (end < to && reader.next()) {
+                        long position = LogPosition.toLong(segment.getKey(), reader.frameOffset());
+                        if (position == end || reader.link() == end) {
+                            int ignored = throughHlc == -1 ? 0 : reader.replay(looking, key, record);
+                            if (Long.compareUnsigned(latest.hlc, throughHlc) > 0) {
+                                return;
+                            }
+                            ignored = reader.replay(taking, key, record);
+                            end = position + reader.frameSize();
                         }
-                        ignored = reader.replay(taking, key, record);
-                        end = position + reader.frameSize();
                     }
                 }
             }

@@ -72,6 +72,8 @@ public final class CommitLog implements Closeable {
 
     // Guarded by writeLock (pending is swapped under appendLock and writeLock).
     private FrameBuffer pending = new FrameBuffer();
+    private boolean hasHeaders;
+    private long lastRestart;
 
     // Guarded by appendLock.
     private final ReentrantLock appendLock = new ReentrantLock();
@@ -143,6 +145,7 @@ public final class CommitLog implements Closeable {
         this.retryIntervalNanos = options.retryInterval().toNanos();
         this.sealed = new TreeMap<>(recovery.segments());
         this.lastId = recovery.lastId();
+        this.lastRestart = recovery.replayFrom();
         this.appended = recovery.end();
         this.synced = recovery.end();
         this.replayedFrames = recovery.frameCount();
@@ -193,6 +196,35 @@ public final class CommitLog implements Closeable {
     /** The same of a record that contains all earlier ones of its key. The frame may leave those out. */
     public void addWhole(Key key, Record record) {
         pending.addWhole(key, record);
+    }
+
+    /**
+     * Adds the header of a collection to the next frame, as a difference if that is clearly shorter. The caller holds
+     * the write lock.
+     *
+     * @param header of at most {@link io.ringtail.engine.record.Difference#RECORD_BYTES_MAX} bytes
+     * @param isWhole as for {@link #addWhole}
+     * @param base begins with the header that this method was last given for the key
+     * @param baseSize 0 if the caller does not have that header, or if there was a {@link #restart} since, or another
+     *     record of the key
+     */
+    public void addHeader(Key key, Record header, boolean isWhole, byte[] base, int baseSize) {
+        hasHeaders = true;
+        pending.addHeader(key, header, isWhole, base, baseSize);
+    }
+
+    /**
+     * Returns a {@link #position} from which a replay needs no earlier header as a base. Such a replay may leave out
+     * all records that were added before this call. The caller holds the write lock.
+     */
+    public LogPosition restart() {
+        long position = appended;
+        if (hasHeaders) {
+            // If two restarts share a position, a replay from there may be meant for the first one.
+            pending.addRestart(position == lastRestart ? LogFormat.NO_POSITION : position);
+        }
+        lastRestart = position;
+        return LogPosition.of(position);
     }
 
     /**

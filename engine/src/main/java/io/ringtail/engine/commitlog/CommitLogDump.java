@@ -19,6 +19,8 @@ public final class CommitLogDump {
     private final FileSystem fileSystem;
     private final Appendable out;
     private final boolean entries;
+    /** Follows the headers of all frames, to tell which differences have no base. */
+    private final Differences differences = new Differences(new Print(null), this::baseMissing);
 
     private CommitLogDump(FileSystem fileSystem, Appendable out, boolean entries) {
         this.fileSystem = fileSystem;
@@ -34,10 +36,9 @@ public final class CommitLogDump {
     public static void dumpDirectory(FileSystem fileSystem, Path directory, boolean entries, Appendable out)
             throws IOException {
         CommitLogDump dump = new CommitLogDump(fileSystem, out, entries);
-        for (Path file : fileSystem.list(directory)) {
-            Long id = LogFormat.segmentId(file);
-            if (id != null) {
-                dump.segment(file, id);
+        try (Differences _ = dump.differences) {
+            for (var segment : ArchivedLog.segments(fileSystem, directory).entrySet()) {
+                dump.segment(segment.getValue(), segment.getKey());
             }
         }
     }
@@ -49,7 +50,14 @@ public final class CommitLogDump {
         if (id == null) {
             throw new IllegalArgumentException(file + " has no name of a commit log segment");
         }
-        new CommitLogDump(fileSystem, out, entries).segment(file, id);
+        CommitLogDump dump = new CommitLogDump(fileSystem, out, entries);
+        try (Differences _ = dump.differences) {
+            dump.segment(file, id);
+        }
+    }
+
+    private void baseMissing(Key key) throws IOException {
+        line("    the base of a difference of db %d key %s is not among these frames", key.database(), printable(key));
     }
 
     private void segment(Path file, long id) throws IOException {
@@ -95,6 +103,7 @@ public final class CommitLogDump {
                 link < 0 ? "" : ", after " + LogPosition.of(link));
         if (entries) {
             reader.replay(new Print(out), new Key(), new Record());
+            reader.replay(differences, new Key(), new Record());
         }
     }
 
@@ -146,19 +155,35 @@ public final class CommitLogDump {
             return true;
         }
 
-        private static String printable(Key key) {
-            StringBuilder text = new StringBuilder("\"");
-            int end = Math.min(key.userKeySize(), SHOWN_KEY_BYTES);
-            for (int i = 0; i < end; i++) {
-                int b = key.bytes()[key.userKeyOffset() + i] & 0xFF;
-                if (b < ' ' || b > '~' || b == '"' || b == '\\') {
-                    text.append(String.format(Locale.ROOT, "\\x%02x", b));
-                } else {
-                    text.append((char) b);
-                }
+        @Override
+        public boolean header(Key key, HeaderEntry entry) throws IOException {
+            if (to != null) {
+                to.append("    header db " + key.database() + " key " + printable(key) + " " + entry + "\n");
             }
-            String more = end < key.userKeySize() ? "…" : "";
-            return text.append('"').append(more).toString();
+            return true;
         }
+
+        @Override
+        public void restart(long position) throws IOException {
+            if (to != null) {
+                String of = position == LogFormat.NO_POSITION ? "" : " for a replay from " + LogPosition.of(position);
+                to.append("    restart" + of + "\n");
+            }
+        }
+    }
+
+    static String printable(Key key) {
+        StringBuilder text = new StringBuilder("\"");
+        int end = Math.min(key.userKeySize(), SHOWN_KEY_BYTES);
+        for (int i = 0; i < end; i++) {
+            int b = key.bytes()[key.userKeyOffset() + i] & 0xFF;
+            if (b < ' ' || b > '~' || b == '"' || b == '\\') {
+                text.append(String.format(Locale.ROOT, "\\x%02x", b));
+            } else {
+                text.append((char) b);
+            }
+        }
+        String more = end < key.userKeySize() ? "…" : "";
+        return text.append('"').append(more).toString();
     }
 }

@@ -46,6 +46,9 @@ public interface CommitLogListener {
      */
     default void misnamedSegmentRead(Path file, Path copy) {}
 
+    /** At start, so many differences were left out because the log does not have their bases: it was repaired. */
+    default void basesMissing(long count) {}
+
     /**
      * At start, what follows {@code offset} was not whole and had never been synced; it was cut.
      *

@@ -66,7 +66,7 @@ public final class CommitLogRepair {
     /**
      * What was, or in a dry run would be, done. Immutable.
      *
-     * @param damages one sentence for each place
+     * @param damages one sentence for each place, and for each key whose differences have lost their base
      * @param savedFrames copied to new segments
      * @param savedEntries in them
      * @param lostBytes that belong to no whole frame
@@ -150,6 +150,9 @@ public final class CommitLogRepair {
             if (copying) {
                 copy(segment.getKey(), segment.getValue());
             }
+        }
+        if (!damages.isEmpty()) {
+            damages.addAll(LostBases.in(fileSystem, segments, storeId, Discard.INSTANCE));
         }
         for (Path file : misnamed) {
             lookAtMisnamed(file);
@@ -333,6 +336,17 @@ public final class CommitLogRepair {
         public boolean quote(long noteId, int offset) {
             frame.addQuote(noteId, offset);
             return true;
+        }
+
+        @Override
+        public boolean header(Key key, HeaderEntry entry) {
+            frame.addHeader(key, entry);
+            return true;
+        }
+
+        @Override
+        public void restart(long position) {
+            frame.addRestart(position);
         }
     }
 

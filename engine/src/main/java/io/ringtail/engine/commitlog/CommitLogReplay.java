@@ -35,4 +35,17 @@ public interface CommitLogReplay {
     default boolean quote(long noteId, int offset) throws IOException {
         return true;
     }
+
+    /**
+     * A header, or its difference from the last one. Only tools meet this: replays go through {@link Differences}. Both
+     * arguments are valid during the call only.
+     *
+     * @return false if the entry yields no record
+     */
+    default boolean header(Key key, HeaderEntry entry) throws IOException {
+        return true;
+    }
+
+    /** See {@link CommitLog#restart}. Only tools meet this. */
+    default void restart(long position) throws IOException {}
 }

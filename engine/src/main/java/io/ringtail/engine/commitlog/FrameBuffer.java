@@ -8,6 +8,7 @@ import static io.ringtail.engine.commitlog.LogFormat.ENTRY_RECORD;
 import static io.ringtail.engine.commitlog.LogFormat.FRAME_HEADER_SIZE;
 import static io.ringtail.engine.commitlog.LogFormat.LINK_SIZE;
 
+import io.ringtail.engine.record.Difference;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
@@ -47,11 +48,15 @@ final class FrameBuffer implements AutoCloseable {
     private ByteBuffer buffer;
     private int entryCount;
 
-    /** The key of the last record that was added whole, and where its entry begins and ends. */
+    /** The key of the last records that were added whole, where their entries begin and end, and how many they are. */
     private final Key wholeKey = new Key();
 
     private int wholeStart;
     private int wholeEnd;
+    private int wholeCount;
+
+    private final HeaderEntry headerEntry = new HeaderEntry();
+    private final Difference encoder = new Difference();
 
     @SuppressWarnings("MustBeClosedChecker") // closed by close
     FrameBuffer() {
@@ -126,18 +131,72 @@ final class FrameBuffer implements AutoCloseable {
      */
     void addWhole(Key key, Record record) {
         boolean ignored = makeRoom(11L + key.size() + record.size());
-        if (wholeEnd == end()
-                && key.token() == wholeKey.token()
-                && Arrays.equals(key.bytes(), 0, key.size(), wholeKey.bytes(), 0, wholeKey.size())) {
-            staged = Math.max(0, wholeStart - buffer.position());
-            buffer.position(wholeStart - staged);
-            entryCount--;
-        } else {
+        continueWholes(key);
+        dropWholes();
+        add(key, record);
+        wholeCount++;
+        wholeEnd = end();
+    }
+
+    /** Begins a new row of whole records, unless the last entries are such a row of this key. */
+    private void continueWholes(Key key) {
+        if (wholeEnd != end()
+                || key.token() != wholeKey.token()
+                || !Arrays.equals(key.bytes(), 0, key.size(), wholeKey.bytes(), 0, wholeKey.size())) {
             wholeKey.setEncoded(key.bytes(), 0, key.size());
             wholeStart = end();
+            wholeCount = 0;
         }
-        add(key, record);
+    }
+
+    private void dropWholes() {
+        if (wholeCount > 0) {
+            staged = Math.max(0, wholeStart - buffer.position());
+            buffer.position(wholeStart - staged);
+            entryCount -= wholeCount;
+            wholeCount = 0;
+        }
+    }
+
+    /** See {@link CommitLog#addHeader}. Once a row of one key's entries is as long as its header, that replaces it. */
+    void addHeader(Key key, Record header, boolean isWhole, byte[] base, int baseSize) {
+        if (!isWhole) {
+            addHeader(key, headerEntry.set(header, base, baseSize, encoder));
+            return;
+        }
+        boolean ignored = makeRoom(12L + key.size() + header.size());
+        continueWholes(key);
+        // About what one more difference would take.
+        int nextSize = key.size() + header.size() / 8;
+        if (wholeCount > 0 && wholeEnd - wholeStart + nextSize >= header.size()) {
+            dropWholes();
+            addHeader(key, headerEntry.setWhole(header));
+        } else {
+            addHeader(key, headerEntry.set(header, base, baseSize, encoder));
+        }
+        wholeCount++;
         wholeEnd = end();
+    }
+
+    void addHeader(Key key, HeaderEntry entry) {
+        int keySize = key.size();
+        if (makeRoom(6L + keySize + entry.encodedSizeMax())) {
+            stage[staged] = LogFormat.ENTRY_HEADER;
+            int at = putVarint(stage, staged + 1, keySize);
+            System.arraycopy(key.bytes(), 0, stage, at, keySize);
+            staged = entry.encode(stage, at + keySize);
+        } else {
+            buffer.put(LogFormat.ENTRY_HEADER).put(scratch, 0, putVarint(scratch, 0, keySize));
+            buffer.put(key.bytes(), 0, keySize);
+            staged = entry.encode(stage, 0);
+        }
+        entryCount++;
+    }
+
+    void addRestart(long position) {
+        ensureRoom(LogFormat.RESTART_SIZE);
+        buffer.put(LogFormat.ENTRY_RESTART).putLong(position);
+        entryCount++;
     }
 
     /**
@@ -202,7 +261,7 @@ final class FrameBuffer implements AutoCloseable {
         entryCount++;
     }
 
-    private static int putVarint(byte[] target, int offset, int value) {
+    static int putVarint(byte[] target, int offset, int value) {
         while ((value & ~0x7F) != 0) {
             target[offset++] = (byte) (value | 0x80);
             value >>>= 7;

@@ -23,12 +23,17 @@ import org.jspecify.annotations.Nullable;
  *           | 4 · varint key size · internal key · {@link PatchEntry}       change a part of a value
  *           | 5 · id (8) · size (4) · bytes                  a note
  *           | 6 · id (8) · offset (4)                        key and record as in entry 1, which stand in that note
+ *           | 7 · varint key size · internal key · {@link HeaderEntry}      a header, whole or as a difference
+ *           | 9 · position (8)                               restart: no later difference has its base before this
  * </pre>
  */
 final class LogFormat {
     static final String FILE_TYPE = "RLOG";
-    /** Version 2 has {@link #ENTRY_PATCH}, version 3 {@link #ENTRY_NOTE}, version 4 {@link #ENTRY_QUOTE}. */
-    static final int VERSION = 4;
+    /**
+     * Version 2 has {@link #ENTRY_PATCH}, version 3 {@link #ENTRY_NOTE}, version 4 {@link #ENTRY_QUOTE}, version 5 the
+     * entries from {@link #ENTRY_HEADER} on.
+     */
+    static final int VERSION = 5;
 
     static final int SALT_OFFSET = FileHeader.SIZE;
     static final int SALT_CRC_OFFSET = SALT_OFFSET + 8;
@@ -46,10 +51,14 @@ final class LogFormat {
     static final byte ENTRY_PATCH = 4;
     static final byte ENTRY_NOTE = 5;
     static final byte ENTRY_QUOTE = 6;
+    static final byte ENTRY_HEADER = 7;
+    static final byte ENTRY_RESTART = 9;
     static final int NOTE_HEADER_SIZE = 13;
     static final int QUOTE_SIZE = 13;
     static final int CLEAR_SIZE = 10;
     static final int LINK_SIZE = 9;
+    static final int RESTART_SIZE = 9;
+    static final long NO_POSITION = -1;
 
     static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);

@@ -40,7 +40,7 @@ final class Recovery {
     private final Path directory;
     private final CommitLogOptions options;
     private final long replayFrom;
-    private final CommitLogReplay target;
+    private final Differences target;
     private final CommitLogListener listener;
 
     private final Key key = new Key();
@@ -57,6 +57,7 @@ final class Recovery {
     private long maxSynced;
     private long frameCount;
     private long entryCount;
+    private long baselessCount;
 
     private @Nullable Path holeFile;
     private long holePosition = -1;
@@ -82,7 +83,7 @@ final class Recovery {
         this.replayFrom = replayFrom.toLong();
         this.end = this.replayFrom;
         this.lastId = replayFrom.segmentId();
-        this.target = new Quotes(target);
+        this.target = new Differences(new Quotes(target), _ -> baselessCount++);
         this.listener = listener;
     }
 
@@ -95,11 +96,20 @@ final class Recovery {
             CommitLogListener listener)
             throws IOException {
         Recovery recovery = new Recovery(fileSystem, directory, options, replayFrom, target, listener);
-        recovery.readAll(replayFrom.segmentId());
-        recovery.judge();
-        recovery.tidy();
-        recovery.bringBackMisnamed();
+        try (Differences _ = recovery.target) {
+            recovery.readAll(replayFrom.segmentId());
+            recovery.judge();
+            recovery.tidy();
+            recovery.bringBackMisnamed();
+        }
+        if (recovery.baselessCount > 0) {
+            listener.basesMissing(recovery.baselessCount);
+        }
         return recovery;
+    }
+
+    long replayFrom() {
+        return replayFrom;
     }
 
     /** Position at which the last frame ended; everything before it is durable. */
@@ -143,6 +153,7 @@ final class Recovery {
                 listener.unknownFile(file);
             }
         }
+        target.beginAtRestart(RestartAhead.find(fileSystem, files, replayFrom));
         for (var file : files.entrySet()) {
             if (file.getKey() < firstId) {
                 deletable.add(file.getValue()); // released; the deletion was not durable

@@ -44,6 +44,7 @@ final class SegmentReader implements Closeable {
     private final CRC32C crc = new CRC32C();
     private final CRC32C frameCrcs = new CRC32C();
     private final ValuePatch patch = new ValuePatch();
+    private final HeaderEntry headerEntry = new HeaderEntry();
     private byte[] window = new byte[0];
     private long windowOffset;
     private int windowSize;
@@ -343,6 +344,20 @@ final class SegmentReader implements Closeable {
                     }
                     at = entry + LogFormat.QUOTE_SIZE;
                     count++;
+                }
+                case LogFormat.ENTRY_HEADER -> {
+                    at = headerEntry.decode(window, readKey(at, end, key, entry - start), end);
+                    if (at < 0 || !target.header(key, headerEntry)) {
+                        throw malformed(entry - start, "header that is cut or is no record");
+                    }
+                    count++;
+                }
+                case LogFormat.ENTRY_RESTART -> {
+                    if (end - entry < LogFormat.RESTART_SIZE) {
+                        throw malformed(entry - start, "restart entry cut");
+                    }
+                    target.restart((long) LONG.get(window, at));
+                    at = entry + LogFormat.RESTART_SIZE;
                 }
                 case LogFormat.ENTRY_LINK -> {
                     if (entry != start + FRAME_HEADER_SIZE || end - entry < LINK_SIZE) {

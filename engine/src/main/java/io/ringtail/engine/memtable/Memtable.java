@@ -10,6 +10,7 @@ import io.ringtail.engine.record.ValuePatch;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,15 @@ public final class Memtable implements AutoCloseable {
      */
     private static final int HAS_ALL = Integer.MIN_VALUE;
 
+    /**
+     * Beside the size of a small record, from this bit on: the generation in which just these bytes were {@linkplain
+     * #keepAsBase kept as a base}; 0 if they were not.
+     */
+    private static final int GENERATION_SHIFT = 16;
+
+    private static final int GENERATION_MAX = 0x7FFF;
+    private static final int SMALL_SIZE_MASK = (1 << GENERATION_SHIFT) - 1;
+
     /** From this capacity on a cell has the form for large records. */
     private static final int LARGE_CAPACITY = 4096;
 
@@ -100,6 +110,13 @@ public final class Memtable implements AutoCloseable {
     private long nestFound;
     private long refusedHlc;
     private long refusedActor;
+    private int generation = 1;
+    private final byte[] base = new byte[LARGE_CAPACITY];
+    private int baseSize;
+    /** The cell that a merge has written last, and whether it got the {@link #existing} record. */
+    private long writtenCell;
+
+    private boolean wroteMerged;
 
     /**
      * A memtable that can hold {@code capacityBytes}, overheads included, up to 16 GiB, for one thread or with a lock
@@ -185,6 +202,44 @@ public final class Memtable implements AutoCloseable {
             return false;
         }
         insert(key, incoming, 0, isWhole ? HAS_ALL : 0);
+        return true;
+    }
+
+    /**
+     * Begins with the header that the last merge of a header has overwritten, if that was {@linkplain #keepAsBase kept
+     * as a base}. For the writer.
+     */
+    public byte[] base() {
+        return base;
+    }
+
+    /** Of the {@link #base}; 0 if there is none. */
+    public int baseSize() {
+        return baseSize;
+    }
+
+    /**
+     * Makes the header that was merged last the {@link #base} of its key's next merge. Does nothing if the key holds
+     * other bytes than the header's, or has a large cell.
+     */
+    public void keepAsBase(Record header) {
+        if (region.getInt(writtenCell + CELL_CAPACITY) < LARGE_CAPACITY && (!wroteMerged || isExisting(header))) {
+            long at = writtenCell + CELL_SIZE;
+            region.putInt(at, region.getInt(at) | generation << GENERATION_SHIFT);
+        }
+    }
+
+    private boolean isExisting(Record header) {
+        return existing.isCausal()
+                && Arrays.equals(existing.encoded(), 0, existing.size(), header.encoded(), 0, header.size());
+    }
+
+    /** Has no header that is held now be a {@link #base}. False, and nothing done, after 32,766 times. */
+    public boolean forgetBases() {
+        if (generation == GENERATION_MAX) {
+            return false;
+        }
+        generation++;
         return true;
     }
 
@@ -487,7 +542,10 @@ public final class Memtable implements AutoCloseable {
     private void insert(Key key, Record incoming, int spare, int hasAll) {
         noteHlc(incoming);
         long node = makeNode(key);
-        link(node, newCell(incoming, incoming.size(), spare, hasAll));
+        baseSize = 0;
+        wroteMerged = false;
+        writtenCell = newCell(incoming, incoming.size(), spare, hasAll);
+        link(node, writtenCell);
     }
 
     private void link(long node, long cell) {
@@ -590,6 +648,9 @@ public final class Memtable implements AutoCloseable {
             return false;
         }
         noteHlc(record);
+        copyBase(cell, !isLarge && record.isCausal());
+        wroteMerged = record == existing;
+        writtenCell = inPlace ? cell : newCell(record, size, spare, hasAll);
         if (inPlace) {
             int sequence = beginChange(cell);
             if (isLarge) {
@@ -600,9 +661,20 @@ public final class Memtable implements AutoCloseable {
             }
             region.putIntRelease(cell, sequence + 2);
         } else {
-            region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(newCell(record, size, spare, hasAll)));
+            region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(writtenCell));
         }
         return true;
+    }
+
+    private void copyBase(long cell, boolean isWanted) {
+        baseSize = 0;
+        if (isWanted) {
+            int sizeAndFlags = region.getInt(cell + CELL_SIZE);
+            if ((sizeAndFlags & ~HAS_ALL) >>> GENERATION_SHIFT == generation) {
+                baseSize = sizeAndFlags & SMALL_SIZE_MASK;
+                region.read(cell + CELL_BYTES, base, 0, baseSize);
+            }
+        }
     }
 
     /**
@@ -733,7 +805,8 @@ public final class Memtable implements AutoCloseable {
         }
         scratch.touched += touched;
         if (found > 0) {
-            int size = region.getInt(cells[0] + CELL_SIZE) & ~HAS_ALL;
+            boolean isLarge = region.getInt(cells[0] + CELL_CAPACITY) >= LARGE_CAPACITY;
+            int size = region.getInt(cells[0] + CELL_SIZE) & (isLarge ? ~HAS_ALL : SMALL_SIZE_MASK);
             scratch.reachBytes = CELL_BYTES + Math.min(size, PREFETCHED_BYTES_MAX) - Integer.BYTES;
         }
     }
@@ -869,7 +942,7 @@ public final class Memtable implements AutoCloseable {
                 continue;
             }
             int sizeAndFlag = region.getInt(cell + CELL_SIZE);
-            int size = sizeAndFlag & ~HAS_ALL;
+            int size = sizeAndFlag & SMALL_SIZE_MASK;
             if (size > capacity) {
                 continue;
             }

@@ -1,0 +1,107 @@
+package io.ringtail.engine.commitlog;
+
+import io.ringtail.engine.record.Difference;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePatch;
+import java.io.IOException;
+
+/**
+ * Turns each {@link HeaderEntry} of a replay into the record that was logged. It takes the bases from the log alone, so
+ * it does not matter what tables hold, what a flush has purged, or where the memtables of the replay end.
+ *
+ * <p>Confined to the thread that made it. {@link #close} frees its memory.
+ */
+final class Differences implements CommitLogReplay, AutoCloseable {
+    /** Hears of each difference whose base the log does not have. The key is valid during the call only. */
+    @FunctionalInterface
+    interface Losses {
+        void baseMissing(Key key) throws IOException;
+    }
+
+    private final CommitLogReplay target;
+    private final Losses losses;
+    private final Bases bases = new Bases();
+    private final byte[] base = new byte[Difference.RECORD_BYTES_MAX];
+    private final byte[] resolved = new byte[Difference.RECORD_BYTES_MAX];
+    private final Record header = new Record();
+    /** Until the restart entry with this position, records are left out. */
+    private long awaitedRestart = LogFormat.NO_POSITION;
+
+    Differences(CommitLogReplay target, Losses losses) {
+        this.target = target;
+        this.losses = losses;
+    }
+
+    /** Leaves out all records before a restart entry that {@link RestartAhead} has found. */
+    void beginAtRestart(long position) {
+        awaitedRestart = position;
+    }
+
+    private boolean hasBegun() {
+        return awaitedRestart == LogFormat.NO_POSITION;
+    }
+
+    @Override
+    public void restart(long position) {
+        bases.clear();
+        if (position == awaitedRestart) {
+            awaitedRestart = LogFormat.NO_POSITION;
+        }
+    }
+
+    @Override
+    public boolean header(Key key, HeaderEntry entry) throws IOException {
+        if (!hasBegun()) {
+            return true;
+        }
+        int baseSize = entry.isDifference() ? bases.get(key, base) : 0;
+        if (entry.isDifference() && !entry.hasBase(base, baseSize)) {
+            losses.baseMissing(key);
+            return true;
+        }
+        int size = entry.resolve(base, baseSize, resolved);
+        try {
+            header.wrap(resolved, 0, size);
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+        bases.put(key, resolved, size);
+        target.record(key, header);
+        return true;
+    }
+
+    @Override
+    public void record(Key key, Record record) throws IOException {
+        if (hasBegun()) {
+            target.record(key, record);
+        }
+    }
+
+    @Override
+    public void patch(Key key, ValuePatch patch) throws IOException {
+        if (hasBegun()) {
+            target.patch(key, patch);
+        }
+    }
+
+    @Override
+    public boolean quote(long noteId, int offset) throws IOException {
+        return !hasBegun() || target.quote(noteId, offset);
+    }
+
+    @Override
+    public void clear(int database, long hlc) throws IOException {
+        target.clear(database, hlc);
+    }
+
+    @Override
+    public void note(long id, byte[] note) throws IOException {
+        target.note(id, note);
+    }
+
+    @Override
+    public void close() {
+        bases.clear();
+    }
+}

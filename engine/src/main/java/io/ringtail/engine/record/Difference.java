@@ -1,0 +1,187 @@
+package io.ringtail.engine.record;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * Delta encoding: the bytes of one encoded record, the <i>target</i>, as runs that are copied from another, the
+ * <i>base</i>, with literal bytes between them.
+ *
+ * <pre>
+ *   difference = run …
+ *   run        = varint size · literal bytes · varint size of the copy · [ varint shift ]
+ * </pre>
+ *
+ * The shift is the offset of the copy in the base minus its offset in the target, in zigzag form. A copy of size 0 has
+ * no shift.
+ *
+ * <p>An instance is room for encoding, and is confined to one thread. Results depend on the arguments alone. Nothing is
+ * allocated, and the time is linear in the sizes.
+ *
+ * <p>Most changes replace a few bytes, or insert or remove one stretch. So the encoder first tries the shift of the
+ * last copy and the shift that aligns the ends. Only behind a longer literal does it index the base, as rsync does.
+ */
+public final class Difference {
+    /** The largest base and the largest target. */
+    public static final int RECORD_BYTES_MAX = 4096;
+
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    /** Three varints of two bytes. */
+    private static final int RUN_OVERHEAD_MAX = 6;
+
+    private static final int LITERAL_BYTES_BEFORE_INDEX = 40;
+    private static final int INDEX_STRIDE = 16;
+    private static final int INDEX_BITS = 9;
+    private static final int NO_SHIFT = Integer.MIN_VALUE;
+
+    /** Offsets in the base, by the hash of the eight bytes there. */
+    private final short[] index = new short[1 << INDEX_BITS];
+
+    private final byte[] bytes = new byte[RECORD_BYTES_MAX];
+
+    /** Begins with what {@link #encode} has made last. */
+    public byte[] bytes() {
+        return bytes;
+    }
+
+    /**
+     * Encodes the first {@code size} bytes of the target against the first {@code baseSize} bytes of the base.
+     *
+     * @return the size of the difference; -1 if it might exceed {@code sizeMax}, or a record is too large
+     */
+    public int encode(byte[] base, int baseSize, byte[] target, int size, int sizeMax) {
+        if (baseSize > RECORD_BYTES_MAX || size > RECORD_BYTES_MAX) {
+            return -1;
+        }
+        int limit = Math.min(sizeMax, bytes.length) - RUN_OVERHEAD_MAX;
+        int written = 0;
+        int literal = 0;
+        int lastShift = 0;
+        boolean isIndexed = false;
+        int at = 0;
+        while (at <= size - Integer.BYTES && written + at - literal <= limit) {
+            int shift = NO_SHIFT;
+            if (matches(base, baseSize, target, at, lastShift)) {
+                shift = lastShift;
+            } else if (matches(base, baseSize, target, at, baseSize - size)) {
+                shift = baseSize - size;
+            } else if (at - literal >= LITERAL_BYTES_BEFORE_INDEX
+                    && at <= size - Long.BYTES
+                    && baseSize >= Long.BYTES) {
+                if (!isIndexed) {
+                    index(base, baseSize);
+                    isIndexed = true;
+                }
+                long word = (long) LONG.get(target, at);
+                int found = index[hash(word)];
+                shift = (long) LONG.get(base, found) == word ? found - at : NO_SHIFT;
+            }
+            if (shift == NO_SHIFT) {
+                at++;
+                continue;
+            }
+            int start = at;
+            while (start > literal && start + shift > 0 && target[start - 1] == base[start - 1 + shift]) {
+                start--;
+            }
+            int equal = Arrays.mismatch(target, at, size, base, at + shift, baseSize);
+            at = equal < 0 ? size : at + equal;
+            written = putVarint(putLiteral(written, target, literal, start), at - start);
+            written = putVarint(written, (shift << 1) ^ (shift >> 31));
+            literal = at;
+            lastShift = shift;
+        }
+        if (literal == size) {
+            return written;
+        }
+        return written + size - literal > limit ? -1 : putVarint(putLiteral(written, target, literal, size), 0);
+    }
+
+    private static boolean matches(byte[] base, int baseSize, byte[] target, int at, int shift) {
+        int from = at + shift;
+        return from >= 0 && from <= baseSize - Integer.BYTES && (int) INT.get(base, from) == (int) INT.get(target, at);
+    }
+
+    private void index(byte[] base, int baseSize) {
+        Arrays.fill(index, (short) 0);
+        for (int at = 0; at <= baseSize - Long.BYTES; at += INDEX_STRIDE) {
+            index[hash((long) LONG.get(base, at))] = (short) at;
+        }
+    }
+
+    private static int hash(long word) {
+        return (int) ((word * 0x9E3779B97F4A7C15L) >>> (Long.SIZE - INDEX_BITS));
+    }
+
+    private int putLiteral(int offset, byte[] target, int from, int to) {
+        int at = putVarint(offset, to - from);
+        System.arraycopy(target, from, bytes, at, to - from);
+        return at + to - from;
+    }
+
+    /** No number here needs more than two bytes. */
+    private int putVarint(int offset, int value) {
+        if (value < 0x80) {
+            bytes[offset] = (byte) value;
+            return offset + 1;
+        }
+        bytes[offset] = (byte) (value | 0x80);
+        bytes[offset + 1] = (byte) (value >>> 7);
+        return offset + 2;
+    }
+
+    /**
+     * Writes the target of the difference in {@code source[from, to)} to the start of an array.
+     *
+     * @param into has room for {@link #RECORD_BYTES_MAX} bytes, and is not the base
+     * @return the size of the target; -1 if the bytes are no difference from a base of that size
+     */
+    public static int apply(byte[] base, int baseSize, byte[] source, int from, int to, byte[] into) {
+        int size = 0;
+        int at = from;
+        while (at < to) {
+            int literal = varint(source, at, to);
+            at += varintSize(literal);
+            if (literal < 0 || literal > to - at || literal > RECORD_BYTES_MAX - size) {
+                return -1;
+            }
+            System.arraycopy(source, at, into, size, literal);
+            size += literal;
+            at += literal;
+            int copied = varint(source, at, to);
+            at += varintSize(copied);
+            if (copied < 0 || copied > RECORD_BYTES_MAX - size) {
+                return -1;
+            }
+            if (copied > 0) {
+                int zigzag = varint(source, at, to);
+                at += varintSize(zigzag);
+                int start = size + ((zigzag >>> 1) ^ -(zigzag & 1));
+                if (zigzag < 0 || start < 0 || start > baseSize - copied) {
+                    return -1;
+                }
+                System.arraycopy(base, start, into, size, copied);
+                size += copied;
+            }
+        }
+        return size;
+    }
+
+    /** Returns -1 unless a varint of one or two bytes stands there in its shortest form. */
+    private static int varint(byte[] source, int at, int end) {
+        if (at >= end) {
+            return -1;
+        }
+        if (source[at] >= 0) {
+            return source[at];
+        }
+        return at + 1 < end && source[at + 1] > 0 ? (source[at] & 0x7F) | source[at + 1] << 7 : -1;
+    }
+
+    private static int varintSize(int value) {
+        return value < 0x80 ? 1 : 2;
+    }
+}
