@@ -15,5 +15,6 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-engine</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
   </dependencies>
 </project>

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param syncPolicy of the commit log
  * @param memtableBytes of one memtable
  * @param fullMemtablesMax memtables that may wait for their flush; writers are slowed before, and refused beyond
- * @param blockCacheBytes of decompressed blocks on the heap
+ * @param blockCacheBytes of decompressed blocks, outside the heap
  * @param compression of tables
  * @param tableBytes a table is split at about this size
  * @param logSegmentBytes of the commit log
@@ -88,7 +88,7 @@ public record StoreOptions(
 
     /**
      * Divides a memory limit: a half for memtables (the active one and two full ones; of a prepared one only the bucket
-     * table is touched), a quarter for the block cache, the rest for all else.
+     * table is touched), an eighth for the block cache, the rest for all else.
      */
     public StoreOptions withMemoryLimit(long bytes) {
         long memtable = Math.clamp(bytes / 6, 1 << 20, 256 << 20);
@@ -98,7 +98,7 @@ public record StoreOptions(
                 syncPolicy,
                 memtable,
                 fullMemtablesMax,
-                bytes / 4,
+                bytes / 8,
                 compression,
                 tableBytes,
                 Math.clamp(memtable / 2, 1 << 20, 64 << 20),

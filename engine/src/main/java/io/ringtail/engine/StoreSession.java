@@ -74,8 +74,7 @@ public final class StoreSession implements AutoCloseable {
     }
 
     /**
-     * Lets go of the view this session holds. Records read before stay valid: they are copies, or slices of blocks on
-     * the heap.
+     * Lets go of the view this session holds. Records read before stay valid: they are copies.
      */
     public void release() {
         View view = held;

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>The heap is divided like this:
  *
  * <pre>
- *   block cache                  a quarter of memory-limit
+ *   cached collections           a quarter of memory-limit
  *   the program itself           {@value #PROGRAM_BYTES} bytes
  *   what is left    half of it   this budget
  *                   half of it   flushes, compactions, and the garbage between two collections
@@ -45,7 +45,7 @@ public final class MemoryBudget {
      *
      * @param heapBytes the most that its heap may have
      * @param directBytes the most that its direct buffers may have
-     * @param cacheBytes of the heap, the block cache's part
+     * @param cacheBytes of the heap, the part of cached collections
      */
     public static MemoryBudget of(long heapBytes, long directBytes, long cacheBytes) {
         long ofHeap = (heapBytes - cacheBytes - PROGRAM_BYTES) / 2;

@@ -1,10 +1,13 @@
 package io.ringtail.engine.sstable;
 
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * The layout of a block's raw bytes, and search in it. Pure functions.
@@ -26,6 +29,9 @@ final class Block {
     static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
+
+    /** A smaller record is copied whole, whatever part of it is wanted. */
+    private static final int CUT_FROM_BYTES = 1024;
 
     private Block() {}
 
@@ -134,5 +140,39 @@ final class Block {
     static int recordOffset(byte[] block, int entryOffset) {
         int restSize = varint(block, entryOffset);
         return entryOffset + varintSize(restSize) + restSize;
+    }
+
+    /** Bytes of the header of a last-write-wins record with these flags. */
+    static int registerHeaderSize(byte flags) {
+        return 2 + ((flags & Record.FLAG_VALUE) != 0 ? 16 : 0) + ((flags & Record.FLAG_EXPIRY) != 0 ? 24 : 0);
+    }
+
+    /** Bytes of a record's header if only that and a part of the value are copied; 0 if the record is copied whole. */
+    static int cutHeaderSize(byte kind, byte flags, int size, ValuePart part) {
+        return part != ValuePart.ALL && size >= CUT_FROM_BYTES && kind == Record.KIND_REGISTER
+                ? registerHeaderSize(flags)
+                : 0;
+    }
+
+    /** Copies the record in {@code block[offset, offset + size)} into its own array, with at least a part. */
+    static void copyRecord(byte[] block, int offset, int size, Record into, ValuePart part) {
+        Objects.checkFromIndexSize(offset, size, block.length);
+        int headerSize = size < 2 ? 0 : cutHeaderSize(block[offset], block[offset + 1], size, part);
+        int from = headerSize == 0 ? 0 : part.start(size - headerSize);
+        int copied = headerSize == 0 ? size : part.end(size - headerSize) - from;
+        byte[] array = into.ownArray(headerSize + copied);
+        System.arraycopy(block, offset, array, 0, headerSize);
+        System.arraycopy(block, offset + headerSize + from, array, headerSize, copied);
+        wrapCopy(array, headerSize + copied, from, size, into);
+    }
+
+    /** Has a record be the copy in its own array, whose value begins with byte {@code from} of the whole value. */
+    static void wrapCopy(byte[] array, int size, int from, int wholeSize, Record into) {
+        if (size > 0 && array[0] == Record.KIND_ELEMENTS) {
+            // The block's checksum vouches for the elements. In an array of their own they need no decoding.
+            into.wrapOwn(array, 0, size);
+        } else {
+            into.wrapPart(array, 0, size, from, wholeSize);
+        }
     }
 }

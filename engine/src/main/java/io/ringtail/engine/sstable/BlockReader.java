@@ -22,6 +22,7 @@ final class BlockReader {
 
     private final CRC32C crc = new CRC32C();
     private byte[] stored = new byte[8192];
+    private byte[] summary = {};
     private Region region;
     private Path path;
     private long offset;
@@ -78,6 +79,15 @@ final class BlockReader {
         return rawSize;
     }
 
+    /** Where the block last loaded begins. */
+    long offset() {
+        return offset;
+    }
+
+    int rawSize() {
+        return rawSize;
+    }
+
     /** Whether the block last loaded is stored otherwise than raw. */
     boolean isCompressed() {
         return region.getByte(offset + 8) != Compression.NONE.id();
@@ -106,37 +116,58 @@ final class BlockReader {
                 crc.update(target, at, count);
             }
             requireChecksum((int) Block.INT.get(stored, 0));
+            MappedFaults.deliver();
         } else if (!Compression.decompress(stored[8], stored, header, size - header, target, rawSize)) {
             throw new CorruptionException(path, offset, "block does not decompress to " + rawSize + " bytes");
         }
     }
 
+    /** The summary of a {@link LargeBlock} if the ring has it, in an array that the next call overwrites; else null. */
+    byte @Nullable [] cachedSummary(BlockRing ring, long blockId) {
+        long position = ring.find(~blockId);
+        int summarySize = position == BlockRing.ABSENT ? 0 : ring.size(position);
+        if (summarySize == 0) {
+            return null;
+        }
+        if (summary.length < summarySize) {
+            summary = new byte[2 * summarySize];
+        }
+        ring.region().read(ring.offset(position), summary, 0, summarySize);
+        if (!ring.isIntact(position)) {
+            return null;
+        }
+        ring.hit(~blockId, position, summarySize);
+        return summary;
+    }
+
     /**
      * Verifies the raw block last loaded chunk by chunk, so that a large one is never in memory as a whole.
      *
-     * @return its summary, as {@link LargeBlock} has it; null when what it holds has no parts
+     * @return its summary, as {@link LargeBlock} has it; null, and nothing verified, when what it holds has no parts
      */
     byte @Nullable [] summarize() throws CorruptionException {
         int header = SstableFormat.BLOCK_HEADER_SIZE;
+        if (stored.length < LargeBlock.CHUNK_BYTES) {
+            stored = new byte[LargeBlock.CHUNK_BYTES];
+        }
         region.read(offset, stored, 0, header);
+        int expected = (int) Block.INT.get(stored, 0);
         crc.reset();
         crc.update(stored, 4, header - 4);
-        CRC32C ofChunk = new CRC32C();
-        int[] checksums = new int[LargeBlock.chunks(rawSize)];
-        byte[] first = new byte[Math.min(LargeBlock.CHUNK_BYTES, rawSize)];
-        byte[] chunk = first;
-        for (int i = 0; i < checksums.length; i++) {
-            int from = i * LargeBlock.CHUNK_BYTES;
+        byte[] made = null;
+        for (int from = 0; from < rawSize; from += LargeBlock.CHUNK_BYTES) {
             int count = Math.min(LargeBlock.CHUNK_BYTES, rawSize - from);
-            region.read(offset + header + from, chunk, 0, count);
-            crc.update(chunk, 0, count);
-            checksums[i] = LargeBlock.crcOf(ofChunk, chunk, 0, count);
-            if (i == 0) {
-                chunk = new byte[LargeBlock.CHUNK_BYTES];
+            region.read(offset + header + from, stored, 0, count);
+            MappedFaults.deliver();
+            made = made == null ? LargeBlock.beginSummary(stored, rawSize) : made;
+            if (made == null) {
+                return null;
             }
+            crc.update(stored, 0, count);
+            LargeBlock.addChecksums(made, rawSize, from, stored, count);
         }
-        requireChecksum((int) Block.INT.get(stored, 0));
-        return LargeBlock.summary(first, rawSize, checksums);
+        requireChecksum(expected);
+        return made;
     }
 
     private void requireChecksum(int expected) throws CorruptionException {

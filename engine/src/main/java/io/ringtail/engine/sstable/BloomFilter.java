@@ -50,18 +50,20 @@ final class BloomFilter {
         return (int) Math.min(Math.max(1, lines), Integer.MAX_VALUE / LINE_LONGS - 1);
     }
 
-    /** The words of a filter that holds {@code hashes[0, count)}. */
-    static long[] build(long[] hashes, int count, int lines) {
-        long[] words = new long[lines * LINE_LONGS];
-        for (int i = 0; i < count; i++) {
-            long hash = hashes[i];
+    /** Adds the words of a filter that holds these hashes to an empty list. */
+    static void build(Words hashes, int lines, Words words) {
+        for (int i = 0; i < lines * LINE_LONGS; i++) {
+            words.add(0);
+        }
+        for (int i = 0; i < hashes.count(); i++) {
+            long hash = hashes.get(i);
             int line = (int) Math.unsignedMultiplyHigh(hash, lines) * LINE_LONGS;
             long bits = hash * MIX;
             for (int probe = 0; probe < PROBES; probe++) {
-                words[line + (int) (bits >>> 61)] |= 1L << (bits >>> 55);
+                int index = line + (int) (bits >>> 61);
+                words.set(index, words.get(index) | 1L << (bits >>> 55));
                 bits <<= 9;
             }
         }
-        return words;
     }
 }

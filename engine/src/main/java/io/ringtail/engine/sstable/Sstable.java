@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * its own. After the last release the file is unmapped and, when {@link #markObsolete} was called, deleted, both on the
  * context's reclaimer. Reading without a reference may end the process.
  *
- * <p>A miss reads at most one cache line of the filter. A hit reads a few lines of the index and one block, taken from
+ * <p>A miss reads at most one cache line of the filter. A hit reads a few lines of the index and one block, found in
  * the {@link BlockCache} or decompressed; of keys looked up in their order, a {@link BlockRun} does that once.
  */
 public final class Sstable {
@@ -48,6 +47,7 @@ public final class Sstable {
     private final SparseIndex index;
     private final BloomFilter filter;
     private final Residency residency;
+    private final BlockRing ring;
     private final long minToken;
     private final long maxToken;
     private final AtomicInteger references = new AtomicInteger(1);
@@ -69,6 +69,7 @@ public final class Sstable {
         this.residency = new Residency(region.address(), region.size(), context.files().tellsResidency(path));
         this.minToken = properties.minToken();
         this.maxToken = properties.maxToken();
+        this.ring = context.cache().join(properties.rawBytes());
     }
 
     /**
@@ -93,17 +94,17 @@ public final class Sstable {
     }
 
     private static Sstable verified(SstableContext context, Path path, long fileId, Region region) throws IOException {
+        SstableProperties properties;
         try {
-            SstableProperties properties = verifyEnds(region, path, fileId);
-            Sstable table = new Sstable(context, path, fileId, region, properties);
-            String defect = table.index.defect(properties);
+            properties = verifyEnds(region, path, fileId);
+            String defect = new SparseIndex(region, properties).defect(properties);
             if (defect != null) {
                 throw new CorruptionException(path, properties.indexOffset(), defect);
             }
-            return table;
         } finally {
             MappedFaults.deliver();
         }
+        return new Sstable(context, path, fileId, region, properties);
     }
 
     private static SstableProperties verifyEnds(Region region, Path path, long fileId) throws CorruptionException {
@@ -277,9 +278,8 @@ public final class Sstable {
     /**
      * Looks for a key.
      *
-     * <p>When {@link Lookup#FOUND}, {@code into} is the record; its value is a slice of a cached block or of
-     * {@code into}'s own array, so that it stays as it is until {@code into} is next given to {@code get}. Nothing is
-     * copied but the block itself. Otherwise {@code into} is undefined.
+     * <p>When {@link Lookup#FOUND}, {@code into} is the record, in its own array. Otherwise {@code into} is
+     * undefined.
      *
      * @param filterHash the key's {@link Key#filterHash}, computed once for all tables
      * @param mayBlock whether to wait for the disk; when false, a block neither cached nor in the page cache is
@@ -340,89 +340,99 @@ public final class Sstable {
         if (block < 0) {
             return Lookup.MISSING;
         }
-        long id = BlockCache.id(fileId, block);
-        byte[] raw = context.cache().get(id);
-        int size;
-        boolean hasParts = false;
-        if (raw != null) {
-            size = raw.length;
-        } else {
-            long offset = index.offset(block);
-            long end = index.offset(block + 1);
-            if (end - offset > BlockCache.MAX_BLOCK_BYTES) {
-                byte[] summary = context.cache().get(~id);
-                if (summary != null && part.isEnough()) {
-                    return getPart(summary, key, offset, end, into, part, mayBlock);
-                }
-                // Who reads all of it makes the summary too: others may be waiting for just the versions, which an
-                // event loop reads from nowhere else.
-                hasParts = summary == null;
-            }
-            Scratch scratch = scratch();
-            BlockRun run = scratch.run;
-            boolean isRun = run.isIn(region, offset);
-            if (isRun && run.size() > 0) {
-                size = run.size();
-                raw = leavesValue(part, size) ? new byte[size] : into.ownArray(size);
-                run.copyTo(raw);
-                hasParts = false;
-            } else {
-                if (mayBlock) {
-                    residency.readWaiting(offset, end);
-                } else if (!residency.isResident(offset, end)) {
-                    return Lookup.COLD;
-                }
-                BlockReader reader = scratch.reader.of(region, path);
-                size = reader.load(offset, end);
-                boolean keep = size > BlockCache.MAX_BLOCK_BYTES
-                        ? reader.isCompressed() && context.cache().keepsLarge(size)
-                        : !isRun && context.cache().admits(id, size);
-                hasParts &= !reader.isCompressed();
-                raw = keep || leavesValue(part, size) ? new byte[size] : into.ownArray(size);
-                reader.copyTo(raw);
-                MappedFaults.deliver();
-                if (keep) {
-                    context.cache().put(id, raw);
-                } else if (isRun) {
-                    run.goOn(raw, size);
-                } else {
-                    run.begin(region, offset, id, context.cache());
-                }
-            }
-        }
         try {
-            int entry = Block.find(raw, size, key);
-            if (entry < 0) {
-                return Lookup.MISSING;
-            }
-            int count = Block.count(raw);
-            int record = Block.recordOffset(raw, Block.entryOffset(raw, size, count, entry));
-            int recordSize = Block.entryOffset(raw, size, count, entry + 1) - record;
-            if (recordSize > 0 && raw[record] == Record.KIND_ELEMENTS) {
-                // The block's checksum vouches for the elements. In an array of their own they need no decoding.
-                byte[] own = into.ownArray(recordSize);
-                System.arraycopy(raw, record, own, 0, recordSize);
-                into.wrapOwn(own, 0, recordSize);
-            } else {
-                into.wrap(raw, record, recordSize);
-            }
-            byte[] summary = hasParts ? LargeBlock.summary(raw, size, into) : null;
-            if (summary != null) {
-                context.cache().put(~id, summary);
-            }
-            if (leavesValue(part, size) && !into.isCausal()) {
-                int header = into.headerSize();
-                into.wrapPart(Arrays.copyOfRange(raw, record, record + header), 0, header, 0, into.size());
-            }
-            return Lookup.FOUND;
+            Lookup cached = CachedBlock.get(ring, BlockCache.id(fileId, block), key, into, part);
+            context.cache().count(cached != Lookup.COLD);
+            return cached != Lookup.COLD ? cached : findInFile(block, key, into, part, mayBlock);
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
+            MappedFaults.deliver();
             throw malformed(block, e);
         }
     }
 
-    /** Whether a large value that had to be read is let go at once: the caller may keep many such records. */
-    private static boolean leavesValue(ValuePart part, int blockSize) {
-        return part == ValuePart.NONE && blockSize > BlockCache.MAX_BLOCK_BYTES;
+    private Lookup findInFile(int block, Key key, Record into, ValuePart part, boolean mayBlock) throws IOException {
+        long id = BlockCache.id(fileId, block);
+        long offset = index.offset(block);
+        long end = index.offset(block + 1);
+        Scratch scratch = scratch();
+        BlockRun run = scratch.run;
+        if (run.goesOnIn(region, offset)) {
+            return copyOut(run.raw(), run.size(), key, into, part);
+        }
+        BlockReader reader = scratch.reader.of(region, path);
+        boolean isLarge = end - offset >= LargeBlock.MIN_BYTES;
+        byte[] summary = isLarge && part.isEnough() ? reader.cachedSummary(ring, id) : null;
+        if (summary != null) {
+            return getPart(summary, key, offset, end, into, part, mayBlock);
+        }
+        if (mayBlock) {
+            residency.readWaiting(offset, end);
+        } else if (!residency.isResident(offset, end)) {
+            return Lookup.COLD;
+        }
+        int size = reader.load(offset, end);
+        if (isLarge && !reader.isCompressed()) {
+            summary = part.isEnough() ? summarize(id, reader, mayBlock) : null;
+            return summary != null
+                    ? getPart(summary, key, offset, end, into, part, mayBlock)
+                    : getWhole(id, reader, key, into, mayBlock);
+        }
+        if (size > LargeBlock.HUGE_BYTES) {
+            // It is cached at its first miss, because decompressing it takes milliseconds.
+            byte[] raw = part.isEnough() ? new byte[size] : into.ownArray(size);
+            reader.copyTo(raw);
+            ring.put(id, raw, size, mayBlock);
+            return part.isEnough() ? copyOut(raw, size, key, into, part) : wrap(raw, size, key, into);
+        }
+        run.begin(region, id, reader, ring);
+        if (ring.wasMissed(id)) {
+            ring.put(id, run.raw(), size, mayBlock);
+        }
+        return copyOut(run.raw(), size, key, into, part);
+    }
+
+    /** Copies the record of a key out of a raw block. */
+    private static Lookup copyOut(byte[] raw, int size, Key key, Record into, ValuePart part) {
+        int entry = Block.find(raw, size, key);
+        if (entry < 0) {
+            return Lookup.MISSING;
+        }
+        int count = Block.count(raw);
+        int record = Block.recordOffset(raw, Block.entryOffset(raw, size, count, entry));
+        Block.copyRecord(raw, record, Block.entryOffset(raw, size, count, entry + 1) - record, into, part);
+        return Lookup.FOUND;
+    }
+
+    /** Finds the record of a key in a raw block that is in the record's own array. */
+    private static Lookup wrap(byte[] raw, int size, Key key, Record into) {
+        int entry = Block.find(raw, size, key);
+        if (entry < 0) {
+            return Lookup.MISSING;
+        }
+        int count = Block.count(raw);
+        int record = Block.recordOffset(raw, Block.entryOffset(raw, size, count, entry));
+        int recordSize = Block.entryOffset(raw, size, count, entry + 1) - record;
+        if (raw[record] == Record.KIND_ELEMENTS) {
+            Block.copyRecord(raw, record, recordSize, into, ValuePart.ALL);
+        } else {
+            into.wrap(raw, record, recordSize);
+        }
+        return Lookup.FOUND;
+    }
+
+    /** {@link #get} from the large raw block that a reader has loaded: one copy from the file, and its checksum. */
+    private Lookup getWhole(long id, BlockReader reader, Key key, Record into, boolean mayBlock)
+            throws CorruptionException {
+        int size = reader.rawSize();
+        byte[] raw = into.ownArray(size);
+        reader.copyTo(raw);
+        // Others may be waiting for just the versions, which an event loop reads only from the summary.
+        boolean lacksSummary = size > LargeBlock.HUGE_BYTES && ring.find(~id) == BlockRing.ABSENT;
+        byte[] summary = lacksSummary ? LargeBlock.summary(raw, size) : null;
+        if (summary != null) {
+            ring.put(~id, summary, summary.length, mayBlock);
+        }
+        return wrap(raw, size, key, into);
     }
 
     /** {@link #get} from a block that is stored raw, in {@code [offset, end)}, and has been verified. */
@@ -510,7 +520,7 @@ public final class Sstable {
         try {
             long bytes = index.offset(block + 1) - index.offset(block);
             MappedFaults.deliver();
-            return bytes > BlockCache.MAX_BLOCK_BYTES;
+            return bytes > LargeBlock.HUGE_BYTES;
         } catch (InternalError e) {
             throw new UncheckedIOException(damaged(MappedFaults.unreadable(path, properties.indexOffset(), e)));
         }
@@ -530,14 +540,15 @@ public final class Sstable {
      * @param reader that has loaded the block
      */
     byte @Nullable [] summary(int block, BlockReader reader) throws CorruptionException {
-        long id = ~BlockCache.id(fileId, block);
-        byte[] summary = context.cache().get(id);
-        if (summary == null) {
-            summary = reader.summarize();
-            MappedFaults.deliver();
-            if (summary != null) {
-                context.cache().put(id, summary);
-            }
+        long id = BlockCache.id(fileId, block);
+        byte[] summary = reader.cachedSummary(ring, id);
+        return summary != null ? summary : summarize(id, reader, true);
+    }
+
+    private byte @Nullable [] summarize(long id, BlockReader reader, boolean mayBlock) throws CorruptionException {
+        byte[] summary = reader.summarize();
+        if (summary != null) {
+            ring.put(~id, summary, summary.length, mayBlock);
         }
         return summary;
     }
@@ -553,9 +564,9 @@ public final class Sstable {
             for (int block = 0; block < index.blocks(); block++) {
                 long offset = index.offset(block);
                 long end = index.offset(block + 1);
-                if (end - offset > BlockCache.MAX_BLOCK_BYTES) {
+                if (end - offset > LargeBlock.HUGE_BYTES) {
                     int size = reader.load(offset, end);
-                    if (size > BlockCache.MAX_BLOCK_BYTES && !reader.isCompressed()) {
+                    if (size > LargeBlock.HUGE_BYTES && !reader.isCompressed()) {
                         byte[] ignored = summary(block, reader);
                     }
                 }
@@ -601,8 +612,8 @@ public final class Sstable {
 
     private void reclaim() {
         region.close();
+        context.cache().leave(ring, properties.rawBytes());
         if (obsolete) {
-            context.cache().forget(fileId, index.blocks());
             try {
                 context.files().delete(path);
             } catch (IOException e) {

@@ -45,7 +45,7 @@ final class SstableCursor implements RecordCursor {
     private boolean isResting;
     /**
      * Of a large block, when its value is not wanted: how many bytes come before that. Only they are in {@code raw},
-     * which is then the cache's. Else 0.
+     * which is then the reader's. Else 0.
      */
     private int headSize;
 
@@ -176,16 +176,17 @@ final class SstableCursor implements RecordCursor {
             rawSize = reader.load(index.offset(block), index.offset(block + 1));
             boolean isOwn = headSize == 0;
             headSize = 0;
-            if (part.hasNothing() && !readsWhole && rawSize > BlockCache.MAX_BLOCK_BYTES && !reader.isCompressed()) {
+            if (part.hasNothing() && !readsWhole && rawSize > LargeBlock.HUGE_BYTES && !reader.isCompressed()) {
                 byte[] summary = table.summary(block, reader);
                 if (summary != null) {
                     raw = summary;
-                    headSize = LargeBlock.headSize(summary);
+                    headSize = LargeBlock.headSize(summary, rawSize);
                     return;
                 }
             }
             if (!isOwn || raw.length < rawSize || raw.length > KEPT_BYTES) {
-                raw = new byte[Math.max(rawSize, 8192)];
+                // With room to spare, so that blocks of growing sizes do not need an array each.
+                raw = new byte[Math.max(rawSize, Math.clamp(2L * rawSize, 8192, KEPT_BYTES))];
             }
             reader.copyTo(raw);
         } finally {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * durable once the caller has synced the directory.
  *
  * <p>Holds a block, a write buffer, and for each entry 8 bytes (its filter hash) and for each block 16: about 7 MiB for
- * a table of 64 MiB of small entries. Confined to one thread.
+ * a table of 64 MiB of small entries, outside the heap. Confined to one thread.
  */
 public final class SstableWriter implements Closeable {
     private static final int WRITE_BUFFER_BYTES = 256 << 10;
@@ -48,10 +48,10 @@ public final class SstableWriter implements Closeable {
     private byte[] stored = new byte[8192];
     private long position;
 
-    private long[] hashes = new long[4096];
+    private final Words hashes = new Words();
     private int entries;
-    private long[] blockTokens = new long[256];
-    private long[] blockOffsets = new long[256];
+    private final Words blockTokens = new Words();
+    private final Words blockOffsets = new Words();
     private int blocks;
 
     private ByteBuffer boundaryHeads = ByteBuffer.allocate(SstableFormat.BOUNDARY_SIZE * 16);
@@ -129,10 +129,8 @@ public final class SstableWriter implements Closeable {
     }
 
     private void count(Key key, Record record) {
-        if (entries == hashes.length) {
-            hashes = Arrays.copyOf(hashes, entries * 2);
-        }
-        hashes[entries++] = key.filterHash();
+        hashes.add(key.filterHash());
+        entries++;
         databases[key.database() >>> 6] |= 1L << key.database();
         countHlc(record.minHlc());
         countHlc(record.maxHlc());
@@ -185,12 +183,8 @@ public final class SstableWriter implements Closeable {
     // ---- blocks
 
     private void beginBlock(Key key) {
-        if (blocks + 1 >= blockTokens.length) {
-            blockTokens = Arrays.copyOf(blockTokens, blockTokens.length * 2);
-            blockOffsets = Arrays.copyOf(blockOffsets, blockOffsets.length * 2);
-        }
-        blockTokens[blocks] = key.token();
-        blockOffsets[blocks] = position;
+        blockTokens.add(key.token());
+        blockOffsets.add(position);
         if (lastKeySize > 0 && Key.token(lastKey, 0) == key.token()) {
             addBoundary(key);
         }
@@ -272,11 +266,11 @@ public final class SstableWriter implements Closeable {
         if (block.count() > 0) {
             writeBlock();
         }
-        blockOffsets[blocks] = position;
+        blockOffsets.add(position);
         long indexOffset = position;
         crc.reset();
-        putLongs(blockTokens, blocks);
-        putLongs(blockOffsets, blocks + 1);
+        putLongs(blockTokens);
+        putLongs(blockOffsets);
         int indexCrc = (int) crc.getValue();
         long boundariesOffset = position;
         int boundaries = boundaryHeads.position() / SstableFormat.BOUNDARY_SIZE;
@@ -317,11 +311,12 @@ public final class SstableWriter implements Closeable {
     }
 
     /** Writes words and adds them to the checksum. */
-    private void putLongs(long[] words, int count) throws IOException {
+    private void putLongs(Words words) throws IOException {
+        int count = words.count();
         byte[] chunk = new byte[8192];
         int at = 0;
         for (int i = 0; i < count; i++) {
-            Block.LONG.set(chunk, at, words[i]);
+            Block.LONG.set(chunk, at, words.get(i));
             at += 8;
             if (at == chunk.length || i == count - 1) {
                 crc.update(chunk, 0, at);
@@ -345,8 +340,10 @@ public final class SstableWriter implements Closeable {
         crc.reset();
         crc.update(padding, 0, padding.length);
         put(padding, 0, padding.length);
-        long[] words = BloomFilter.build(hashes, entries, filterLines);
-        putLongs(words, words.length);
+        try (Words words = new Words()) {
+            BloomFilter.build(hashes, filterLines, words);
+            putLongs(words);
+        }
         return (int) crc.getValue();
     }
 
@@ -408,6 +405,9 @@ public final class SstableWriter implements Closeable {
 
     private void end() {
         finished = true;
+        hashes.close();
+        blockTokens.close();
+        blockOffsets.close();
         SPARE_BUFFER.set(buffer);
     }
 }

@@ -43,7 +43,8 @@ class LargeBlockTest {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         for (int round = 0; round < 6; round++) {
-            byte[] value = new byte[(1 << 20) + random.nextInt(1 << 20)];
+            int least = round % 2 == 0 ? 1 << 20 : 24_000;
+            byte[] value = new byte[least + random.nextInt(least)];
             if (round % 3 > 0) {
                 random.nextBytes(value); // else it is compressed
             }
@@ -78,7 +79,7 @@ class LargeBlockTest {
         byte[] value = new byte[3 << 20];
         new Random(1).nextBytes(value);
         Sstable table = write(value, 0);
-        assertThat(read(table, new ValuePart().bytes(0, 0)).isPart()).as("the first reads all, and verifies it").isFalse();
+        assertThat(read(table, new ValuePart().bytes(0, 0)).valueSize()).isLessThanOrEqualTo(LargeBlock.CHUNK_BYTES);
         assertThat(read(table, ValuePart.NONE).valueSize()).isZero();
         assertThat(read(table, new ValuePart().bytes(1 << 20, 1 << 20)).valueSize()).isLessThanOrEqualTo(LargeBlock.CHUNK_BYTES);
         assertThat(read(table, ValuePart.WARM).isPart()).isFalse();
@@ -112,7 +113,7 @@ class LargeBlockTest {
         int rawOffset = SstableFormat.BLOCKS_OFFSET + SstableFormat.BLOCK_HEADER_SIZE;
         Record whole = read(table, ValuePart.ALL);
         int size = whole.valueOffset() + whole.valueSize();
-        byte[] summary = LargeBlock.summary(whole.valueArray(), size, whole);
+        byte[] summary = LargeBlock.summary(whole.valueArray(), size);
         table.release();
         assertThat(summary).isNotNull();
         file[rawOffset + (1 << 20)] ^= 1;

@@ -135,7 +135,9 @@ public final class ClusterDataSource implements DataSource {
         users = NodeFile.users(options.fileSystem(), options.directory(), store.nodeId());
         peers = NodeFile.peers(options.fileSystem(), options.directory(), store.nodeId());
         memory = MemoryBudget.of(
-                Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory(), options.blockCacheBytes());
+                Runtime.getRuntime().maxMemory(),
+                PlatformDependent.maxDirectMemory(),
+                configuration.number(Settings.MEMORY_LIMIT) / 4);
         Sockets sockets = Sockets.best();
         pool = new OffloadPool(OFFLOAD_THREADS, ClusterDataSource::giveWay);
         control = new ControlLoop(sockets, pool);

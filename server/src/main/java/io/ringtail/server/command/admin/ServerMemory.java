@@ -36,7 +36,7 @@ record ServerMemory(
                 mapped += pool.getMemoryUsed();
             }
         }
-        long used = heap.getUsed() + direct + data.memtableBytes() + data.indexBytes();
+        long used = heap.getUsed() + direct + data.memtableBytes() + data.cacheBytes() + data.indexBytes();
         PEAK.accumulateAndGet(used, Math::max);
         START.compareAndSet(0, used);
         return new ServerMemory(
