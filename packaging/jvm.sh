@@ -149,17 +149,34 @@ use_cache() {
   [[ ! -s $cache ]] || flags+=("-XX:AOTCache=$cache" -Xlog:aot=off -Xlog:cds=off)
 }
 
+# Finds the options $1 followed by RINGTAIL_JAVA_OPTS. If those name another collector, the Serial collector and its tuning are left out: the JVM refuses two collectors,
+# and a fixed young generation would keep the others from meeting their goals for pauses.
+with_given_options() {
+  local given=${RINGTAIL_JAVA_OPTS:-} usual option
+  reply="$1 $given"
+  [[ $given =~ -XX:\+Use[A-Za-z0-9]+GC([[:space:]]|$) && $given != *-XX:+UseSerialGC* ]] || return 0
+  read -r -a usual <<< "$1"
+  reply=''
+  for option in "${usual[@]}"; do
+    # ZGC's heap is shared memory, for which huge pages have a switch of their own.
+    [[ $option != -XX:+UseTransparentHugePages || $given != *UseZGC* ]] || grep -qs '\[[aw]' "${huge_pages%/*}/shmem_enabled" || continue
+    [[ $option == -XX:+UseSerialGC || $option == -Xmn* || $option == -XX:*SurvivorRatio=* ]] || reply+="$option "
+  done
+  reply+=$given
+}
+
 # Replaces this shell by a JVM that runs the command line of Ringtail with these words.
 run() {
   local flags=() handover='' options
   jvm_flags
   options=$reply
   heap_flags "$@"
-  read -r -a flags <<< "$options $reply ${RINGTAIL_JAVA_OPTS:-}"
+  with_given_options "$options $reply ${shared_flags[*]}"
+  read -r -a flags <<< "$reply"
   [[ -z $handover ]] || flags+=(-Dringtail.handover=true)
   use_cache
   class_path
-  local command=("$java" "${flags[@]}" "${shared_flags[@]}" -cp "$reply" io.ringtail.server.cli.Main "$@")
+  local command=("$java" "${flags[@]}" -cp "$reply" io.ringtail.server.cli.Main "$@")
   if [[ -n $handover ]]; then exec "${command[@]}" <<< "$handover"; fi
   exec "${command[@]}"
 }

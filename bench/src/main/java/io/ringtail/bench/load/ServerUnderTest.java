@@ -9,6 +9,7 @@ import io.ringtail.protocol.client.Reply;
 import io.ringtail.protocol.client.ReplyDecoder;
 import io.ringtail.protocol.client.ReplyLimits;
 import io.ringtail.protocol.client.RequestEncoder;
+import io.ringtail.server.local.CollectorOptions;
 import io.ringtail.server.local.FreePorts;
 import java.io.Closeable;
 import java.io.File;
@@ -82,10 +83,17 @@ public final class ServerUnderTest implements Closeable {
      */
     public static ServerUnderTest ringtail(String mainClass, int core, int memoryLimitMegabytes, List<String> options)
             throws IOException {
+        return ringtail(mainClass, "", core, memoryLimitMegabytes, options);
+    }
+
+    /** The same with further {@code javaOptions}, which are separated by spaces. */
+    public static ServerUnderTest ringtail(
+            String mainClass, String javaOptions, int core, int memoryLimitMegabytes, List<String> options)
+            throws IOException {
         List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JVM_FLAGS);
-        command.addAll(List.of(
+        List<String> usual = new ArrayList<>(JVM_FLAGS);
+        usual.addAll(List.of(
                 "-Xms96m", "-Xmn48m", "-XX:SurvivorRatio=4",
                 "-Xmx" + (memoryLimitMegabytes / 2 + 192) + "m",
                 "-XX:MaxDirectMemorySize=" + (memoryLimitMegabytes + 256) + "m"));
@@ -95,15 +103,18 @@ public final class ServerUnderTest implements Closeable {
                     || option.startsWith("-XX:AOTCache=")
                     || option.startsWith("-Xlog:aot=")
                     || option.startsWith("-Xlog:cds=")) {
-                command.add(option);
+                usual.add(option);
             }
         }
-        String more = System.getenv("RINGTAIL_JAVA_OPTS");
-        if (more != null && !more.isBlank()) {
-            command.addAll(List.of(more.strip().split("\\s+")));
-        }
+        String ofEnvironment = System.getenv().getOrDefault("RINGTAIL_JAVA_OPTS", "");
+        List<String> ofAll = CollectorOptions.combine(usual, words(ofEnvironment));
+        command.addAll(CollectorOptions.combine(ofAll, words(javaOptions)));
         command.addAll(List.of("-cp", classPath(), mainClass));
         return ringtail(command, memoryLimitMegabytes, options);
+    }
+
+    private static List<String> words(String text) {
+        return text.isBlank() ? List.of() : List.of(text.strip().split("\\s+"));
     }
 
     /** Starts another version, by the launcher of its checkout. */

@@ -38,17 +38,16 @@ record ServerJvm(boolean outlivesUs, List<String> options, String classPath) {
             command.add(SETSID.toString());
         }
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(options);
-        command.addAll(jvmOptions);
+        List<String> usual = new ArrayList<>(options);
         long limitMegabytes = Long.parseLong(Settings.MEMORY_LIMIT.parse(memoryLimit)) / MIB;
         // As ./ringtail has it: half of the limit for block cache and requests, and a constant; off the heap all of it,
         // and some.
-        command.addAll(List.of(
+        usual.addAll(List.of(
                 "-Xms96m", "-Xmn48m", "-XX:SurvivorRatio=4",
                 "-Xmx" + (limitMegabytes / 2 + 192) + "m",
-                "-XX:MaxDirectMemorySize=" + (limitMegabytes + 256) + "m",
-                "-cp", classPath,
-                "io.ringtail.server.cli.Main", "server"));
+                "-XX:MaxDirectMemorySize=" + (limitMegabytes + 256) + "m"));
+        command.addAll(CollectorOptions.combine(usual, jvmOptions));
+        command.addAll(List.of("-cp", classPath, "io.ringtail.server.cli.Main", "server"));
         command.addAll(serverOptions);
         return command;
     }

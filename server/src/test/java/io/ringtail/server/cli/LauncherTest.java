@@ -92,6 +92,13 @@ class LauncherTest {
     }
 
     @Test
+    void anotherCollectorReplacesSerialAndItsTuning() throws Exception {
+        String usual = " with_given_options '-Xmn48m -Xmx1g -XX:+UseSerialGC -XX:TargetSurvivorRatio=10'";
+        assertThat(found("RINGTAIL_JAVA_OPTS='-XX:+UseG1GC -Xmn9m'" + usual)).isEqualTo("-Xmx1g -XX:+UseG1GC -Xmn9m");
+        assertThat(found("RINGTAIL_JAVA_OPTS=-Xmx2g" + usual)).contains("-Xmn48m", "Serial").endsWith("-Xmx2g");
+    }
+
+    @Test
     void fileThatMaySpeakOfMemoryIsReadAsTheServerReadsIt() throws Exception {
         write("my.conf", "port 1\ninclude more.conf");
         write("more.conf", "MEMORY-limit \"1gb\"");
