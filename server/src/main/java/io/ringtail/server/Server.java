@@ -159,6 +159,7 @@ public final class Server implements AutoCloseable {
             cluster.node().leadership().warmsUp(false);
         }
         listener.serve();
+        services.metrics().collectorPauses.start();
         upkeep.start(listener);
         if (tlsPort() != 0) {
             LOG.info("clients are served with TLS on port {}", tlsPort());
@@ -216,6 +217,7 @@ public final class Server implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
+        services.metrics().collectorPauses.stop();
         upkeep.close();
         services.messaging().close();
         services.security().tls().close();

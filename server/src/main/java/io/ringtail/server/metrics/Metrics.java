@@ -26,6 +26,7 @@ public final class Metrics {
     public final LongAdder evictedClients = new LongAdder();
     public final ErrorCounts errors = new ErrorCounts();
     public final HotKeys hotKeys = new HotKeys();
+    public final CollectorPauses collectorPauses = new CollectorPauses();
     /** Null unless a keyspace evicts by use. */
     public volatile @Nullable RecentUse recentUse;
     /** This node's share of each keyspace that evicts, by prefix, as last measured. */
@@ -179,6 +180,7 @@ public final class Metrics {
         evictedKeys.reset();
         evictedClients.reset();
         hotKeys.clear();
+        collectorPauses.reset();
         for (LongAdder adder : List.of(
                 connectionsReceived,
                 connectionsRejected,

@@ -24,6 +24,7 @@ import io.ringtail.server.command.service.DataStatistics;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.messaging.Messaging;
+import io.ringtail.server.metrics.CollectorPauses;
 import io.ringtail.server.metrics.LatencyHistogram;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.NodeUse;
@@ -234,6 +235,10 @@ final class InfoCommand {
                 .add("mem_fragmentation_bytes", now.residentBytes() - now.usedBytes())
                 .add("mem_clients_normal", services.data().memory().occupiedBytes())
                 .add("mem_allocator", "jvm");
+        CollectorPauses.Totals pauses = services.metrics().collectorPauses.totals();
+        lines.add("gc_pauses", pauses.count())
+                .add("gc_pause_millis", pauses.millis())
+                .add("gc_pause_max_millis", pauses.longestMillis());
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             String name = "gc_" + collector.getName().toLowerCase(Locale.ROOT).replace(' ', '_');
             lines.add(name + "_collections", collector.getCollectionCount()).add(name + "_millis", collector.getCollectionTime());
