@@ -2,7 +2,7 @@ package io.ringtail.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
  * decided here, as late as can be. Aggregates announce their element count first, and the caller writes that many
  * elements.
  *
- * <p>Confined to the connection's event loop, or to the worker that runs a command for it. Holds no memory that needs
- * to be freed; the buffers {@link #drain} gives away belong to who asked. Beyond {@link #KEPT_BYTES} it asks its
+ * <p>A writer that {@linkplain #usePool uses a pool} keeps its parts in direct buffers, which a socket takes without
+ * another copy. Its owner must {@link #release} it. Other writers hold no memory that needs to be freed.
+ *
+ * <p>Confined to the connection's event loop, or to the worker that runs a command for it. The buffers
+ * {@link #drain} gives away belong to who asked. Beyond {@link #KEPT_BYTES} it asks its
  * {@link BufferMemory} before it grows, and a reply that is refused memory ends with a {@link ReplyRefusedException};
  * errors are never refused. The server compares {@link #size} with the client's output limit.
  */
@@ -37,6 +40,12 @@ public final class ReplyWriter {
 
     private static final int NEXT_PART_BYTES = 4096;
 
+    /** From this size on a string goes straight into a pooled buffer. */
+    private static final int POOLED_STRING_BYTES = 16 << 10;
+
+    /** Room in a pooled buffer for the short replies that may follow a large one. */
+    private static final int POOLED_SPARE_BYTES = 256;
+
     private static final int MIN_BYTES = 512;
     private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -45,9 +54,6 @@ public final class ReplyWriter {
     private static final int WORD_BULK_BYTES_MAX = 14;
 
     private static final byte[] EMPTY = new byte[0];
-
-    /** What was written before {@link #array}: {@code size} bytes of an array. */
-    private record Part(byte[] array, int size) {}
 
     private static final byte[] OK = ascii("+OK\r\n");
     private static final byte[] QUEUED = ascii("+QUEUED\r\n");
@@ -62,8 +68,9 @@ public final class ReplyWriter {
     private byte[] array = EMPTY;
     private int size;
     private boolean resp3;
+    private @Nullable ByteBufAllocator pool;
     /** Full parts, oldest first; mostly none. Their sizes, and what they occupy. */
-    private final ArrayList<Part> parts = new ArrayList<>(0);
+    private final ArrayList<ByteBuf> parts = new ArrayList<>(0);
 
     private int partsSize;
     private long partsCapacity;
@@ -80,6 +87,11 @@ public final class ReplyWriter {
 
     public ReplyWriter(BufferMemory memory) {
         this.memory = memory;
+    }
+
+    /** Has large replies written into direct buffers of a pool. Called before anything is written. */
+    public void usePool(ByteBufAllocator allocator) {
+        pool = allocator;
     }
 
     /** 2 or 3. */
@@ -255,6 +267,10 @@ public final class ReplyWriter {
 
     /** Bytes that are encoded already. */
     public void raw(byte[] source, int offset, int size) {
+        if (size >= POOLED_STRING_BYTES && pool != null) {
+            moveToPool(pool, source, offset, size, true);
+            return;
+        }
         makeRoom(size);
         System.arraycopy(source, offset, array, this.size, size);
         this.size += size;
@@ -269,7 +285,9 @@ public final class ReplyWriter {
 
     /** Copies what another writer holds. */
     public void append(ReplyWriter other) {
-        other.parts.forEach(part -> raw(part.array, 0, part.size));
+        for (ByteBuf part : other.parts) {
+            raw(ByteBufUtil.getBytes(part, 0, part.writerIndex(), false), 0, part.writerIndex());
+        }
         raw(other.array, 0, other.size);
     }
 
@@ -283,10 +301,18 @@ public final class ReplyWriter {
             throw new IllegalArgumentException("mark " + mark + " is not within the " + size() + " bytes written");
         }
         while (mark < partsSize) {
-            Part last = parts.removeLast();
-            partsSize -= last.size;
-            partsCapacity -= last.array.length;
-            array = last.array;
+            ByteBuf last = parts.getLast();
+            int start = partsSize - last.writerIndex();
+            if (last.isDirect() && mark > start) {
+                last.writerIndex(mark - start);
+                partsSize = mark;
+            } else {
+                parts.removeLast();
+                partsSize = start;
+                partsCapacity -= last.capacity();
+                array = last.isDirect() ? array : last.array();
+                last.release();
+            }
         }
         size = mark - partsSize;
         count();
@@ -330,11 +356,11 @@ public final class ReplyWriter {
     /** Whether the reply that begins at a {@link #mark} is an error. */
     public boolean isErrorAt(int mark) {
         int at = mark;
-        for (Part part : parts) {
-            if (at < part.size) {
-                return part.array[at] == '-';
+        for (ByteBuf part : parts) {
+            if (at < part.writerIndex()) {
+                return part.getByte(at) == '-';
             }
-            at -= part.size;
+            at -= part.writerIndex();
         }
         return array[at] == '-';
     }
@@ -343,9 +369,9 @@ public final class ReplyWriter {
     public byte[] takeBytes() {
         byte[] all = new byte[size()];
         int at = 0;
-        for (Part part : parts) {
-            System.arraycopy(part.array, 0, all, at, part.size);
-            at += part.size;
+        for (ByteBuf part : parts) {
+            part.getBytes(0, all, at, part.writerIndex());
+            at += part.writerIndex();
         }
         System.arraycopy(array, 0, all, at, size);
         rollback(0);
@@ -354,15 +380,22 @@ public final class ReplyWriter {
     }
 
     private ByteBuf drainParts() {
-        CompositeByteBuf out = Unpooled.compositeBuffer(Integer.MAX_VALUE);
-        for (Part part : parts) {
-            out.addComponent(true, Unpooled.wrappedBuffer(part.array, 0, part.size));
+        if (pool != null) {
+            moveToPool(pool, EMPTY, 0, 0, false);
+        } else if (size > 0) {
+            parts.add(Unpooled.wrappedBuffer(array, 0, size));
+            array = EMPTY;
+            firstBytes = KEPT_BYTES;
         }
-        if (size > 0) {
-            out.addComponent(true, Unpooled.wrappedBuffer(array, 0, size));
-        }
-        release();
-        firstBytes = KEPT_BYTES;
+        ByteBuf out = parts.size() == 1
+                ? parts.getFirst()
+                : Unpooled.compositeBuffer(Integer.MAX_VALUE).addComponents(true, parts);
+        parts.clear();
+        partsSize = 0;
+        partsCapacity = 0;
+        size = 0;
+        shrink();
+        count();
         return out;
     }
 
@@ -377,6 +410,7 @@ public final class ReplyWriter {
 
     /** Gives its memory back, whatever it holds: its connection is gone. */
     public void release() {
+        parts.forEach(ByteBuf::release);
         parts.clear();
         partsSize = 0;
         partsCapacity = 0;
@@ -413,6 +447,11 @@ public final class ReplyWriter {
     }
 
     private void payload(byte[] source, int offset, int bytes) {
+        if (bytes >= POOLED_STRING_BYTES && pool != null) {
+            moveToPool(pool, source, offset, bytes, true);
+            crlf();
+            return;
+        }
         makeRoom(bytes + 2L);
         byte[] array = this.array;
         int at = size;
@@ -464,23 +503,24 @@ public final class ReplyWriter {
 
     /** @param asks whether it may be refused */
     private void grow(long bytes, boolean asks) {
-        long needed = size + bytes;
-        if (partsSize + needed > MAX_ARRAY_BYTES) {
-            throw new ReplyRefusedException("ERR a reply of " + (partsSize + needed) + " bytes is more than a client can be sent");
+        checkSize(bytes);
+        if (pool != null && size > 0 && size + bytes > KEPT_BYTES) {
+            moveToPool(pool, EMPTY, 0, 0, asks);
+            if (bytes <= array.length) {
+                return;
+            }
         }
+        long needed = size + bytes;
         boolean beginsPart = needed > PART_BYTES && size > 0;
         // Behind a part that one large string has filled there may be no more than the next one's size.
         long capacity = beginsPart
                 ? Math.max(bytes, array.length == PART_BYTES ? PART_BYTES : NEXT_PART_BYTES)
                 : Math.max(Math.max(firstBytes, needed), Math.min(PART_BYTES, 2L * array.length));
         if (asks && capacity > KEPT_BYTES) {
-            String refusal = memory.refusal(capacity);
-            if (refusal != null) {
-                throw new ReplyRefusedException(refusal);
-            }
+            ask(capacity);
         }
         if (beginsPart) {
-            parts.add(new Part(array, size));
+            parts.add(Unpooled.wrappedBuffer(array).writerIndex(size));
             partsSize += size;
             partsCapacity += array.length;
             array = new byte[(int) capacity];
@@ -489,6 +529,60 @@ public final class ReplyWriter {
             array = Arrays.copyOf(array, (int) capacity);
         }
         count();
+    }
+
+    /** Moves the array's bytes to the pooled parts, and copies those of {@code source} behind them. */
+    private void moveToPool(ByteBufAllocator allocator, byte[] source, int offset, int bytes, boolean asks) {
+        checkSize(bytes);
+        long moved = (long) size + bytes;
+        if (asks && partsCapacity + moved > KEPT_BYTES) {
+            ask(moved);
+        }
+        int before = partsSize;
+        int held = size;
+        try {
+            copyToPool(allocator, array, 0, held, bytes);
+        } catch (OutOfMemoryError e) {
+            // The array still has all of its bytes.
+            rollback(before);
+            size = held;
+            throw e;
+        }
+        size = 0;
+        copyToPool(allocator, source, offset, bytes, 0);
+        count();
+    }
+
+    /** @param followingBytes will be copied next, and share the last buffer if they can */
+    private void copyToPool(ByteBufAllocator allocator, byte[] source, int offset, int bytes, int followingBytes) {
+        int at = offset;
+        int left = bytes;
+        while (left > 0) {
+            if (parts.isEmpty() || !parts.getLast().isWritable()) {
+                int capacity = (int) Math.min(PART_BYTES, (long) left + followingBytes + POOLED_SPARE_BYTES);
+                parts.add(allocator.directBuffer(capacity, capacity));
+                partsCapacity += capacity;
+            }
+            int copied = Math.min(left, parts.getLast().writableBytes());
+            parts.getLast().writeBytes(source, at, copied);
+            partsSize += copied;
+            at += copied;
+            left -= copied;
+        }
+    }
+
+    private void checkSize(long added) {
+        long bytes = size() + added;
+        if (bytes > MAX_ARRAY_BYTES) {
+            throw new ReplyRefusedException("ERR a reply of " + bytes + " bytes is more than a client can be sent");
+        }
+    }
+
+    private void ask(long bytes) {
+        String refusal = memory.refusal(bytes);
+        if (refusal != null) {
+            throw new ReplyRefusedException(refusal);
+        }
     }
 
     /** Small arrays are not worth telling of: every connection has one. */

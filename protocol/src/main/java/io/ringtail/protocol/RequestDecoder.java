@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The request being decoded begins at {@code start}; its arguments found so far are kept in the caller's {@link
  *       Request}, and moved along ({@link Request#rebase}) when its bytes move. No argument is scanned twice.
  *   <li>Memory follows the bytes that arrived, never a length that was declared: the array is at most twice as large as
- *       what it must hold, or {@link #KEPT_BYTES}, whichever is larger.
+ *       what it must hold, or {@link #KEPT_BYTES}, whichever is larger. While large requests keep coming, an array of
+ *       up to {@link #REUSED_BYTES} stays.
  *   <li>Bytes move only when the array's end is reached: at most once per request, beyond the doublings.
  *   <li>A request that is too large for the memory there is does not end the connection: what came of it is dropped, the rest is
  *       passed over as it comes, and then the request is given out {@linkplain Request#refusal refused}.
@@ -32,6 +33,12 @@ import org.jspecify.annotations.Nullable;
 public final class RequestDecoder {
     /** Capacity it keeps when it holds nothing: two reads' worth, so that a steady pipeline never allocates. */
     static final int KEPT_BYTES = 128 * 1024;
+
+    /** Capacity it keeps while large requests follow each other. */
+    static final int REUSED_BYTES = 4 << 20;
+
+    /** A large request is remembered until the buffer has been empty so many times. */
+    static final int REMEMBERED_ROUNDS = 64;
 
     /** The least it allocates. */
     private static final int MIN_BYTES = 1024;
@@ -67,6 +74,9 @@ public final class RequestDecoder {
 
     /** Of the request that was given out last. */
     private int decodedBytes;
+
+    /** Grows with each large request, and falls whenever the buffer is empty. One request alone keeps no array. */
+    private int largeCredit;
 
     /** Next byte to look at. */
     private int position;
@@ -422,6 +432,9 @@ public final class RequestDecoder {
             missingArguments--;
         }
         decodedBytes = position - start;
+        if (decodedBytes >= BIG_BULK_BYTES) {
+            largeCredit = Math.min(largeCredit + REMEMBERED_ROUNDS, 4 * REMEMBERED_ROUNDS);
+        }
         start = position;
         return true;
     }
@@ -583,7 +596,11 @@ public final class RequestDecoder {
         int held = limit - start;
         decodedBytes = 0;
         filling = held == 0 && missingArguments == 0 ? null : request;
-        if (array.length > KEPT_BYTES && held <= array.length / 4) {
+        if (largeCredit > 0 && held == 0) {
+            largeCredit--;
+        }
+        int keptBytes = largeCredit > REMEMBERED_ROUNDS ? REUSED_BYTES : KEPT_BYTES;
+        if (array.length > keptBytes && held <= array.length / 4) {
             if (held == 0) {
                 trim();
             } else {

@@ -61,7 +61,7 @@ class RequestDecoderDifferentialTest {
                     requests.add(Wire.arguments(request));
                 }
                 assertThat(decoder.capacityBytes())
-                        .isLessThanOrEqualTo(Math.max(RequestDecoder.KEPT_BYTES, 4 * decoder.bufferedBytes()));
+                        .isLessThanOrEqualTo(Math.max(RequestDecoder.REUSED_BYTES, 4 * decoder.bufferedBytes()));
             }
         } catch (ProtocolException e) {
             assertThat(e.getMessage()).as("seed %s", seed).matches("[ -~]+");

@@ -98,19 +98,23 @@ final class BlockBuilder {
         return entriesAt;
     }
 
-    /**
-     * All of a one-entry block but the value's bytes, for a value too large to be copied about. The array is valid
-     * until the next call; returns its used size.
-     */
-    static byte[] headOfSingle(Key key, Record record) {
-        int restSize = key.size() - Key.DATABASE_OFFSET;
-        byte[] head = new byte[16 + Block.varintSize(restSize) + restSize + record.headerSize()];
-        Block.INT.set(head, 0, 1);
-        Block.LONG.set(head, 4, key.token());
-        Block.INT.set(head, 12, 16);
-        int at = putKey(key, head, 16);
-        record.encodeHeader(head, at);
-        return head;
+    /** Bytes of a one-entry block before the value, for a value too large to be copied about. */
+    static int headSizeOfSingle(Key key, Record record) {
+        return (int) (entryOffsetOfSingle(key, record) + entrySize(key, record) - record.tailSize());
+    }
+
+    private static int entryOffsetOfSingle(Key key, Record record) {
+        return 14 + entrySize(key, record) < Block.WIDE_FROM ? 14 : 16;
+    }
+
+    /** Writes those bytes. */
+    static void putHeadOfSingle(Key key, Record record, byte[] target, int offset) {
+        int entryOffset = entryOffsetOfSingle(key, record);
+        Block.INT.set(target, offset, 1);
+        // The entry's offset has two or four bytes. The token overwrites the two that a narrow one does not have.
+        Block.INT.set(target, offset + entryOffset - 4, entryOffset);
+        Block.LONG.set(target, offset + 4, key.token());
+        record.encodeHeader(target, putKey(key, target, offset + entryOffset));
     }
 
     void clear() {

@@ -3,7 +3,7 @@ package io.ringtail.engine.sstable;
 /**
  * How tables are written. Immutable.
  *
- * @param compression how blocks are stored when that saves at least an eighth
+ * @param compression how blocks are stored when that saves at least an eighth; see {@link #storesRaw}
  * @param zstdLevel zstd's level, 1 … 19; used with {@link Compression#ZSTD} only
  * @param blockTargetBytes raw bytes after which a block is closed, 512 … 1 MiB
  * @param filterBitsPerKey bits of Bloom filter for each key, 4 … 32
@@ -21,6 +21,14 @@ public record SstableOptions(Compression compression, int zstdLevel, int blockTa
         if (filterBitsPerKey < 4 || filterBitsPerKey > 32) {
             throw new IllegalArgumentException("filter of " + filterBitsPerKey + " bits a key, not 4 … 32");
         }
+    }
+
+    /**
+     * Whether a value is written without an attempt to compress it. Compressing a large value costs more than all else
+     * that is done with it, and each read would have to undo that. Who has chosen zstd wants small files all the same.
+     */
+    boolean storesRaw(int valueSize) {
+        return valueSize >= LargeBlock.MIN_BYTES && compression != Compression.ZSTD;
     }
 
     public SstableOptions withCompression(Compression other) {

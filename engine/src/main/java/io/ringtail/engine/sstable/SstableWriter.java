@@ -114,13 +114,14 @@ public final class SstableWriter implements Closeable {
             throw new IllegalArgumentException("keys out of order in " + path + ": " + key + " after token "
                     + Long.toUnsignedString(Key.token(lastKey, 0)));
         }
-        if (block.count() > 0 && block.rawSizeWith(entrySize) > options.blockTargetBytes()) {
+        boolean isStreamed = entrySize >= SstableFormat.STREAMED_ENTRY_BYTES || options.storesRaw(record.tailSize());
+        if (block.count() > 0 && (isStreamed || block.rawSizeWith(entrySize) > options.blockTargetBytes())) {
             writeBlock();
         }
         if (block.count() == 0) {
             beginBlock(key);
         }
-        if (entrySize >= SstableFormat.STREAMED_ENTRY_BYTES) {
+        if (isStreamed) {
             writeStreamed(key, record);
         } else {
             block.add(key, record);
@@ -232,22 +233,24 @@ public final class SstableWriter implements Closeable {
 
     /** A block of one entry with a value so large that it is written from where it is. */
     private void writeStreamed(Key key, Record record) throws IOException {
-        byte[] head = BlockBuilder.headOfSingle(key, record);
-        int rawSize = Math.addExact(head.length, record.tailSize());
-        byte[] header = new byte[SstableFormat.BLOCK_HEADER_SIZE];
-        Block.INT.set(header, 4, rawSize);
-        header[8] = Compression.NONE.id();
+        int header = SstableFormat.BLOCK_HEADER_SIZE;
+        int headSize = BlockBuilder.headSizeOfSingle(key, record);
+        if (stored.length < header + headSize) {
+            stored = new byte[header + headSize];
+        }
+        int rawSize = Math.addExact(headSize, record.tailSize());
+        Block.INT.set(stored, 4, rawSize);
+        stored[8] = Compression.NONE.id();
+        BlockBuilder.putHeadOfSingle(key, record, stored, header);
         crc.reset();
-        crc.update(header, 4, header.length - 4);
-        crc.update(head, 0, head.length);
+        crc.update(stored, 4, header - 4 + headSize);
         // The JVM cannot stop a thread within one update, and every other thread would wait for a large one.
         for (int at = 0; at < record.tailSize(); at += LargeBlock.CHUNK_BYTES) {
             int count = Math.min(LargeBlock.CHUNK_BYTES, record.tailSize() - at);
             crc.update(record.tailArray(), record.tailOffset() + at, count);
         }
-        Block.INT.set(header, 0, (int) crc.getValue());
-        put(header, 0, header.length);
-        put(head, 0, head.length);
+        Block.INT.set(stored, 0, (int) crc.getValue());
+        put(stored, 0, header + headSize);
         put(record.tailArray(), record.tailOffset(), record.tailSize());
         rawBytes += rawSize;
     }

@@ -25,7 +25,8 @@ class LargeBlockTest {
 
     private Sstable write(byte[] value, long expireAtMillis) throws IOException {
         files.createDirectories(DIRECTORY);
-        try (SstableWriter writer = new SstableWriter(files, PATH, 1, 7, SstableOptions.DEFAULT)) {
+        SstableOptions options = SstableOptions.DEFAULT.withCompression(Compression.ZSTD);
+        try (SstableWriter writer = new SstableWriter(files, PATH, 1, 7, options)) {
             writer.add(key, record.setValue(5, 1, expireAtMillis, value, 0, value.length));
             writer.finish();
         }

@@ -80,6 +80,7 @@ public final class Conversation
         session.loopIndex(loop.post().index());
         input = new Input(loop, session);
         pipeline = loop.pipelines().open(this, session);
+        pipeline.poolReplies(wire.allocator());
         output = new Output(loop, wire, session, pipeline);
         buffers = new ClientBuffers(loop, session, input, pipeline, output, this);
         handle.open(session, input, pipeline, output, buffers);

@@ -65,6 +65,11 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         lanes = new Lanes(loop, client, this);
     }
 
+    /** Has large replies written into the buffers of a socket's pool. {@link #close} gives them back. */
+    public void poolReplies(ByteBufAllocator allocator) {
+        writer.usePool(allocator);
+    }
+
     /** What the head waits for; {@link State#ANSWERED} if the pipeline takes the next job. */
     public State state() {
         return head == null ? State.ANSWERED : head.state();
