@@ -128,7 +128,7 @@ ask_memory_limit() {
   handover=${BASH_REMATCH[3]}
 }
 
-# Heap: the block cache, a quarter of memory-limit; a quarter for requests and replies; and a constant. The rest of the limit is off the heap.
+# Heap: a quarter of memory-limit for cached collections, a quarter for requests and replies, and a constant. Memtables and the block cache are off the heap.
 # Where nobody has set the limit, it is a quarter of the memory there is, and the server is told, so that it does not find another answer.
 heap_flags() {
   local limit megabytes told=''

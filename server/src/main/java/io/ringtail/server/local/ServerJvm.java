@@ -40,7 +40,7 @@ record ServerJvm(boolean outlivesUs, List<String> options, String classPath) {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         List<String> usual = new ArrayList<>(options);
         long limitMegabytes = Long.parseLong(Settings.MEMORY_LIMIT.parse(memoryLimit)) / MIB;
-        // As ./ringtail has it: half of the limit for block cache and requests, and a constant; off the heap all of it,
+        // As ./ringtail has it: half of the limit for collections and requests, and a constant; off the heap all of it,
         // and some.
         usual.addAll(List.of(
                 "-Xms96m", "-Xmn48m", "-XX:SurvivorRatio=4",
