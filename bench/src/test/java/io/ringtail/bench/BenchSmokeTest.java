@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
@@ -42,7 +44,19 @@ class BenchSmokeTest {
                 "--pipeline", "16", "--peers", "none", "--server-core", "-1", "--driver-core", "-1",
                 "--memory-limit", "64");
         assertThat(run.code).as(run.output).isZero();
-        assertThat(run.output).containsPattern("(?m)^\\| `sliding-window` \\| 16( \\| [0-9][0-9,.]*){8} \\|$");
+        assertThat(run.output).containsPattern("(?m)^\\| `sliding-window` \\| 16( \\| [0-9][0-9,.]*){9} \\|$");
+    }
+
+    @Test
+    void latencyIsMeasuredAndPlotted(@TempDir Path directory) {
+        Path plot = directory.resolve("plot.svg");
+        Run run = bench(
+                "latency", "--only", "hot-counter", "--seconds", "0.1", "--warmup-seconds", "0", "--clients", "5",
+                "--peers", "none", "--server-core", "-1", "--driver-core", "-1", "--memory-limit", "64",
+                "--plot", plot.toString());
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).containsPattern("(?m)^\\| `hot-counter` \\| Ringtail( \\| -?[0-9][0-9,.]*){13} \\|$");
+        assertThat(plot).content().contains("hot-counter").endsWith("</svg>\n");
     }
 
     @Test

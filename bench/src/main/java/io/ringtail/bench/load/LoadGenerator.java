@@ -5,14 +5,12 @@ import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.HdrHistogram.Histogram;
 
@@ -55,7 +53,8 @@ public final class LoadGenerator implements Driver {
         private final Extent extent;
         private final Selector selector;
         private final Histogram latencies = new Histogram(LATENCY_LIMIT_NANOS, 3);
-        private final List<Connection> connections = new ArrayList<>();
+        private final List<LoadConnection> connections = new ArrayList<>();
+        private final Consumer<SelectionKey> ready = this::ready;
         private int active;
         private long unsent;
         private long answered;
@@ -73,18 +72,18 @@ public final class LoadGenerator implements Driver {
                 for (int i = 0; i < extent.clients(); i++) {
                     InetSocketAddress address =
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), ports[i % ports.length]);
-                    connections.add(new Connection(this, address, clients.apply(i)));
+                    connections.add(new LoadConnection(address, clients.apply(i), selector));
                 }
                 long startCpuNanos = cpuNanos();
                 long startNanos = System.nanoTime();
                 stopNanos = startNanos + (long) (Math.min(extent.secondsMax(), 1e6) * 1e9);
                 lastReplyNanos = startNanos;
                 active = connections.size();
-                for (Connection connection : connections) {
-                    connection.send(System.nanoTime());
+                for (LoadConnection connection : connections) {
+                    send(connection, System.nanoTime());
                 }
                 while (active > 0) {
-                    selector.select(Run::ready, SELECT_MILLIS);
+                    selector.select(ready, SELECT_MILLIS);
                     if (System.nanoTime() - lastReplyNanos > SILENCE_LIMIT_NANOS) {
                         throw new IOException("no reply for " + SILENCE_LIMIT_NANOS / 1_000_000_000 + " s, "
                                 + active + " connections wait");
@@ -92,8 +91,8 @@ public final class LoadGenerator implements Driver {
                 }
                 return result(startNanos, cpuNanos() - startCpuNanos);
             } finally {
-                for (Connection connection : connections) {
-                    connection.channel.close();
+                for (LoadConnection connection : connections) {
+                    connection.close();
                 }
             }
         }
@@ -105,8 +104,8 @@ public final class LoadGenerator implements Driver {
 
         private LoadResult result(long startNanos, long spentCpuNanos) {
             long missing = 0;
-            for (Connection connection : connections) {
-                missing += connection.client.missing();
+            for (LoadConnection connection : connections) {
+                missing += connection.missing();
             }
             return new LoadResult(
                     answered,
@@ -117,11 +116,30 @@ public final class LoadGenerator implements Driver {
                     (double) spentCpuNanos / Math.max(1, lastReplyNanos - startNanos));
         }
 
-        private static void ready(SelectionKey key) {
+        private void ready(SelectionKey key) {
+            LoadConnection connection = (LoadConnection) key.attachment();
             try {
-                ((Connection) key.attachment()).ready();
+                int count = connection.ready();
+                if (count > 0) {
+                    long nowNanos = System.nanoTime();
+                    answered(count, nowNanos - connection.sinceNanos(), nowNanos);
+                    if (connection.isFree()) {
+                        send(connection, nowNanos);
+                    }
+                }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
+            }
+        }
+
+        /** Sends the next batch, or ends the client when there is none. */
+        private void send(LoadConnection connection, long nowNanos) throws IOException {
+            int count = take(nowNanos);
+            if (count == 0) {
+                connection.close();
+                active--;
+            } else {
+                connection.send(count, nowNanos);
             }
         }
 
@@ -139,84 +157,6 @@ public final class LoadGenerator implements Driver {
             answered += count;
             lastReplyNanos = nowNanos;
             latencies.recordValueWithCount(Math.min(nanos, LATENCY_LIMIT_NANOS), count);
-        }
-    }
-
-    /** One client: it either has a batch to finish writing, or replies to wait for. */
-    private static final class Connection {
-        private final Run run;
-        private final SocketChannel channel;
-        private final SelectionKey key;
-        private final Client client;
-        private final ByteBuffer in;
-        private ByteBuffer out = ByteBuffer.allocate(0);
-        private int awaited;
-        private long sentNanos;
-
-        Connection(Run run, InetSocketAddress address, Client client) throws IOException {
-            this.run = run;
-            this.client = client;
-            this.in = ByteBuffer.allocateDirect(client.readBufferBytes());
-            this.channel = SocketChannel.open();
-            try {
-                channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-                channel.socket().connect(address, 5_000);
-                channel.configureBlocking(false);
-                this.key = channel.register(run.selector, SelectionKey.OP_READ, this);
-            } catch (IOException e) {
-                channel.close();
-                throw e;
-            }
-        }
-
-        /** Sends the next batch, or ends this client when there is none. */
-        void send(long nowNanos) throws IOException {
-            int count = run.take(nowNanos);
-            if (count == 0) {
-                channel.close();
-                run.active--;
-                return;
-            }
-            out = client.next(count);
-            awaited = count;
-            sentNanos = nowNanos;
-            write();
-        }
-
-        private void write() throws IOException {
-            channel.write(out);
-            int interest = out.hasRemaining() ? SelectionKey.OP_READ | SelectionKey.OP_WRITE : SelectionKey.OP_READ;
-            if (key.interestOps() != interest) {
-                key.interestOps(interest);
-            }
-        }
-
-        void ready() throws IOException {
-            if (key.isWritable()) {
-                write();
-            }
-            if (!key.isReadable()) {
-                return;
-            }
-            if (channel.read(in) < 0) {
-                throw new IOException("the server closed a connection with " + awaited + " replies missing");
-            }
-            in.flip();
-            int count = client.scan(in, awaited);
-            if (in.hasRemaining()) {
-                in.compact();
-            } else {
-                in.clear();
-            }
-            if (count == 0) {
-                return;
-            }
-            long nowNanos = System.nanoTime();
-            run.answered(count, nowNanos - sentNanos, nowNanos);
-            awaited -= count;
-            if (awaited == 0) {
-                send(nowNanos);
-            }
         }
     }
 }

@@ -215,14 +215,14 @@ public final class SystemUnderTest implements Closeable {
     }
 
     /** Stops all its processes where they are, until {@link #resume}. */
-    void pause() throws IOException {
+    public void pause() throws IOException {
         for (ServerUnderTest server : servers) {
             server.pause();
         }
     }
 
     /** Goes on, and waits until its servers have found each other again. */
-    void resume() throws IOException {
+    public void resume() throws IOException {
         for (ServerUnderTest server : servers) {
             server.resume();
         }

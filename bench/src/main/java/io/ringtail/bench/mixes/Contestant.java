@@ -10,6 +10,6 @@ import java.io.IOException;
  */
 record Contestant(String name, boolean isPeer, Starter starter) {
     interface Starter {
-        SystemUnderTest start() throws IOException;
+        SystemUnderTest start(Mix mix) throws IOException;
     }
 }

@@ -10,6 +10,7 @@ enum Figure {
     LOGGED("logged B/op"),
     ALLOCATED("allocated B/op"),
     RESIDENT("resident MB"),
+    ABOVE_IDLE("MB above idle"),
     DRIVER_BUSY("driver busy");
 
     private final String title;

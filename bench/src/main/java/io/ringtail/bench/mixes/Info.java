@@ -56,8 +56,12 @@ record Info(Map<String, String> fields) {
         return wroteTables ? Double.NaN : growth("disk_written_bytes", before);
     }
 
-    private double growth(String field, Info before) {
-        return Double.parseDouble(fields.getOrDefault(field, "NaN"))
-                - Double.parseDouble(before.fields.getOrDefault(field, "NaN"));
+    /** NaN when the server has no such field. */
+    double number(String field) {
+        return Double.parseDouble(fields.getOrDefault(field, "NaN"));
+    }
+
+    double growth(String field, Info before) {
+        return number(field) - before.number(field);
     }
 }

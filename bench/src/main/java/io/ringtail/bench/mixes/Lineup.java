@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -53,12 +54,18 @@ final class Lineup {
             description = "a further option for 'ringtail server'; may be repeated")
     private @Nullable List<String> ringtailOptions;
 
+    @Option(
+            names = "--also-java",
+            paramLabel = "OPTIONS",
+            description = "measure Ringtail with these JVM options too, as in --also-java=-XX:+UseZGC; may be repeated")
+    private @Nullable List<String> javaVariants;
+
     int nodes() {
         return nodes;
     }
 
     /**
-     * Returns Ringtail, the peers, and the other checkout, which all run on {@code core}.
+     * Returns Ringtail, the peers, and other versions and variants of Ringtail, which all run on {@code core}.
      *
      * @throws IllegalArgumentException when an option asks for something that is not there
      */
@@ -67,9 +74,7 @@ final class Lineup {
             throw new IllegalArgumentException("--nodes " + nodes + ", must be 1 to 9");
         }
         List<Contestant> all = new ArrayList<>();
-        all.add(ringtail(
-                "Ringtail",
-                own -> ServerUnderTest.ringtail(Main.class.getName(), core, memoryLimitMegabytes, with(own))));
+        all.add(thisVersion("Ringtail", "", core));
         String redisProgram = program(Peer.redis, redis, "redis-server");
         if (redisProgram != null) {
             all.add(likeRedis("Redis", redisProgram, core));
@@ -83,15 +88,17 @@ final class Lineup {
             all.add(new Contestant(
                     "Kvrocks",
                     true,
-                    () -> SystemUnderTest.of("Kvrocks", ServerUnderTest.kvrocks(kvrocksProgram, core))));
+                    _ -> SystemUnderTest.of("Kvrocks", ServerUnderTest.kvrocks(kvrocksProgram, core))));
         } else if (kvrocksProgram != null && (peers != null || kvrocks != null)) {
             throw new IllegalArgumentException("Kvrocks is measured with --nodes 1 only");
         }
         Path checkout = other;
         if (checkout != null) {
             requireProgram("--other", checkout.resolve("ringtail"));
-            all.add(ringtail(
-                    "other", own -> ServerUnderTest.ofCheckout(checkout, core, memoryLimitMegabytes, with(own))));
+            all.add(ringtail("other", mix -> own -> ServerUnderTest.ofCheckout(checkout, core, limit(mix), with(own))));
+        }
+        if (javaVariants != null) {
+            javaVariants.stream().distinct().forEach(options -> all.add(thisVersion(options, options, core)));
         }
         return all;
     }
@@ -120,20 +127,29 @@ final class Lineup {
         }
     }
 
-    private Contestant ringtail(String name, SystemUnderTest.Starter node) {
+    private int limit(Mix mix) {
+        return mix.memoryLimitMegabytes().orElse(memoryLimitMegabytes);
+    }
+
+    private Contestant thisVersion(String name, String javaOptions, int core) {
+        String main = Main.class.getName();
+        return ringtail(name, mix -> own -> ServerUnderTest.ringtail(main, javaOptions, core, limit(mix), with(own)));
+    }
+
+    private Contestant ringtail(String name, Function<Mix, SystemUnderTest.Starter> node) {
         return new Contestant(
                 name,
                 false,
-                () -> nodes == 1
-                        ? SystemUnderTest.of(name, node.start(List.of()))
-                        : SystemUnderTest.ringtailCluster(name, nodes, true, node));
+                mix -> nodes == 1
+                        ? SystemUnderTest.of(name, node.apply(mix).start(List.of()))
+                        : SystemUnderTest.ringtailCluster(name, nodes, true, node.apply(mix)));
     }
 
     private Contestant likeRedis(String name, String program, int core) {
         return new Contestant(
                 name,
                 true,
-                () -> nodes == 1
+                _ -> nodes == 1
                         ? SystemUnderTest.of(name, ServerUnderTest.redis(program, core, List.of()))
                         : SystemUnderTest.redisWithReplicas(program, nodes - 1, core, List.of()));
     }

@@ -6,16 +6,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 
 /**
  * The work of one kind of application: the data it starts with, and the operations it draws from. {@code
  * docs/benchmarks.md} describes the text that mixes are read from. Immutable.
  *
  * @param pipelineMax deeper pipelines are not measured
+ * @param memoryLimitMegabytes of each node of Ringtail, in place of the usual limit
  * @param fills each is sent {@code count} times before anything is measured
  * @param operations each is drawn with a weight of {@code count}
  */
-record Mix(String name, int pipelineMax, List<Operation> fills, List<Operation> operations) {
+record Mix(
+        String name,
+        int pipelineMax,
+        OptionalInt memoryLimitMegabytes,
+        List<Operation> fills,
+        List<Operation> operations) {
     /** Commands that are sent together and count as one operation. */
     record Operation(int count, boolean writes, Template template) {}
 
@@ -54,6 +61,7 @@ record Mix(String name, int pipelineMax, List<Operation> fills, List<Operation> 
     private static Mix parseOne(List<String> lines) {
         String name = lines.getFirst().substring("mix".length()).strip();
         int pipelineMax = Integer.MAX_VALUE;
+        OptionalInt memoryLimit = OptionalInt.empty();
         List<Operation> fills = new ArrayList<>();
         List<Operation> operations = new ArrayList<>();
         for (String line : lines.subList(1, lines.size())) {
@@ -63,10 +71,12 @@ record Mix(String name, int pipelineMax, List<Operation> fills, List<Operation> 
                 String commands = words.length > 2 ? words[2] : "";
                 switch (words[0]) {
                     case "pipeline-max" -> pipelineMax = count;
+                    case "memory-limit" -> memoryLimit = OptionalInt.of(count);
                     case "fill" -> fills.add(new Operation(count, true, new Template(commands)));
                     case "read" -> operations.add(new Operation(count, false, new Template(commands)));
                     case "write" -> operations.add(new Operation(count, true, new Template(commands)));
-                    default -> throw new IllegalArgumentException("expected fill, read, write or pipeline-max");
+                    default ->
+                        throw new IllegalArgumentException("expected fill, read, write, pipeline-max or memory-limit");
                 }
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("'" + line + "': " + e.getMessage(), e);
@@ -75,7 +85,7 @@ record Mix(String name, int pipelineMax, List<Operation> fills, List<Operation> 
         if (operations.isEmpty()) {
             throw new IllegalArgumentException("the mix " + name + " neither reads nor writes");
         }
-        return new Mix(name, pipelineMax, List.copyOf(fills), List.copyOf(operations));
+        return new Mix(name, pipelineMax, memoryLimit, List.copyOf(fills), List.copyOf(operations));
     }
 
     /** Those of {@code pipelines} that this mix is measured with. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 
 /**
  * Collects the figures of all trials, and lays them out as two Markdown tables: rates with ratios, and costs. A figure
@@ -52,6 +53,7 @@ final class Report {
                             .toList()));
         }
         if (contestants.size() > 1) {
+            table.append(summary("lowest", "all", List.copyOf(rows.keySet()), columns, Report::lowest));
             Map<Integer, List<Row>> byPipeline = rows.keySet().stream()
                     .collect(Collectors.groupingBy(Row::pipeline, LinkedHashMap::new, Collectors.toList()));
             if (byPipeline.size() > 1) {
@@ -91,19 +93,29 @@ final class Report {
                 .orElse(Double.NaN);
     }
 
-    /** A row that only the other system has failed is left out. A failure of Ringtail must not improve the mean. */
     private String means(String pipeline, List<Row> rows, List<Column> columns) {
+        return summary("geometric mean", pipeline, rows, columns, Report::geometricMean);
+    }
+
+    private static double geometricMean(DoubleStream ratios) {
+        return Math.exp(ratios.map(Math::log).average().orElse(Double.NaN));
+    }
+
+    private static double lowest(DoubleStream ratios) {
+        return ratios.min().orElse(Double.NaN);
+    }
+
+    /** A row that only the other system has failed is left out. A failure of Ringtail must not improve the result. */
+    private String summary(
+            String title, String pipeline, List<Row> rows, List<Column> columns, ToDoubleFunction<DoubleStream> of) {
         List<String> cells = new ArrayList<>();
         for (Column column : columns) {
-            double logarithm = rows.stream()
+            DoubleStream ratios = rows.stream()
                     .filter(row -> !Double.isNaN(column.value.applyAsDouble(row)) || Double.isNaN(ownRate(row)))
-                    .mapToDouble(column.value)
-                    .map(Math::log)
-                    .average()
-                    .orElse(Double.NaN);
-            cells.add(column.isRatio ? TextTable.number(Math.exp(logarithm)) : "");
+                    .mapToDouble(column.value);
+            cells.add(column.isRatio ? TextTable.number(of.applyAsDouble(ratios)) : "");
         }
-        return line("geometric mean", pipeline, cells);
+        return line(title, pipeline, cells);
     }
 
     /** Each cell has the figures of all contestants, in their order; those of a JVM are left out for peers. */

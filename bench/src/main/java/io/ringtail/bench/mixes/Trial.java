@@ -3,8 +3,11 @@ package io.ringtail.bench.mixes;
 import io.ringtail.bench.load.LoadGenerator;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.LoadResult;
+import io.ringtail.bench.load.ScheduledLoad;
+import io.ringtail.bench.load.ScheduledLoad.Schedule;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SystemUnderTest;
+import io.ringtail.bench.load.Waits;
 import io.ringtail.bench.mixes.Mix.Operation;
 import io.ringtail.bench.mixes.MixClient.Waiting;
 import java.io.IOException;
@@ -17,7 +20,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * One mix on one system that has just started: fill, warm up, time each depth of pipeline, then count the bytes that an
- * operation logs and allocates. The caller starts and closes the system. Confined to one thread, which is the driver's.
+ * operation logs and allocates. Or, after the warm-up, run it on schedule. The caller starts and closes the system.
+ * Confined to one thread, which is the driver's.
  */
 final class Trial {
     private static final long ELECTION_LIMIT_NANOS = 60_000_000_000L;
@@ -26,6 +30,7 @@ final class Trial {
     private static final int FILL_PIPELINE_MAX = 64;
     private static final int FILL_BATCH_BYTES = 1 << 20;
     private static final double WARM_UP_STEP_SECONDS = 0.5;
+    private static final double SETTLE_SECONDS = 2;
     private static final double COUNT_SECONDS = 0.3;
     private static final int COUNT_ATTEMPTS_MAX = 4;
 
@@ -44,11 +49,23 @@ final class Trial {
             double seconds,
             Waiting waiting) {}
 
+    /** What a run on schedule came to. Counts are sums over all nodes, and NaN for a peer. Immutable. */
+    record OnSchedule(
+            Waits waits,
+            double flushes,
+            double compactions,
+            double collectorPauses,
+            double longestPauseMillis,
+            double cpuMicros,
+            double megabytesAboveIdle) {}
+
     private final Plan plan;
     private final Mix mix;
     private final SystemUnderTest system;
     private final ErrorTally errors;
     private final Draws draws = new Draws(1, System::currentTimeMillis);
+    private boolean isRingtail;
+    private double idleMegabytes;
 
     Trial(Plan plan, Mix mix, SystemUnderTest system, ErrorTally errors) {
         this.plan = plan;
@@ -57,23 +74,70 @@ final class Trial {
         this.errors = errors;
     }
 
-    /**
-     * Returns the figures of each depth of pipeline.
-     *
-     * @throws IOException when the system refuses a part of its data, closes a connection or stops answering
-     */
-    Map<Integer, Map<Figure, Double>> run() throws IOException {
-        boolean isRingtail = Info.of(system.servers().getFirst()).isRingtail();
-        List<Integer> pipelines = mix.pipelinesOf(plan.pipelines);
+    /** Fills the system and warms it up. */
+    void prepare() throws IOException {
+        isRingtail = Info.of(system.servers().getFirst()).isRingtail();
         awaitLeaders();
+        idleMegabytes = residentMegabytes();
         for (Operation fill : mix.fills()) {
             fill(fill);
         }
         if (plan.warmupSeconds > 0) {
-            warmUp(pipelines, isRingtail ? plan.warmupSeconds : 0);
+            warmUp(mix.pipelinesOf(plan.pipelines), isRingtail ? plan.warmupSeconds : 0);
         }
+    }
+
+    /** Operations a second of a system that is prepared. */
+    double highestRate(int pipeline) throws IOException {
+        double rate = drive(pipeline, plan.seconds).requestsPerSecond();
+        requireNoErrors();
+        return rate;
+    }
+
+    /** Gives a system that is prepared so many operations a second. */
+    OnSchedule onSchedule(int pipeline, double rate, double seconds) throws IOException {
+        awaitLeaders();
+        // The system catches up on what it has missed while it was stopped, and the driver's code is compiled.
+        Waits ignored = driveOnSchedule(pipeline, rate, Math.min(SETTLE_SECONDS, plan.warmupSeconds));
+        List<Info> before = new ArrayList<>();
+        for (ServerUnderTest server : isRingtail ? system.servers() : List.<ServerUnderTest>of()) {
+            server.request("CONFIG", "RESETSTAT");
+            before.add(Info.of(server));
+        }
+        double cpuBefore = system.cpuSeconds();
+        Waits waits = driveOnSchedule(pipeline, rate, seconds);
+        double cpuMicros = (system.cpuSeconds() - cpuBefore) * 1e6 / waits.count();
+        requireNoErrors();
+        double flushes = isRingtail ? 0 : Double.NaN;
+        double compactions = flushes;
+        double pauses = flushes;
+        double longestMillis = flushes;
+        for (int i = 0; i < before.size(); i++) {
+            Info after = Info.of(system.servers().get(i));
+            flushes += after.growth("rdb_saves", before.get(i));
+            compactions += after.growth("compactions", before.get(i));
+            pauses += after.number("gc_pauses");
+            longestMillis = Math.max(longestMillis, after.number("gc_pause_max_millis"));
+        }
+        double megabytes = residentMegabytes() - idleMegabytes;
+        return new OnSchedule(waits, flushes, compactions, pauses, longestMillis, cpuMicros, megabytes);
+    }
+
+    private void requireNoErrors() throws IOException {
+        if (errors.count() > 0) {
+            throw new IOException(system.name() + " gave " + errors.summary());
+        }
+    }
+
+    /**
+     * Prepares the system, and returns the figures of each depth of pipeline.
+     *
+     * @throws IOException when the system refuses a part of its data, closes a connection or stops answering
+     */
+    Map<Integer, Map<Figure, Double>> run() throws IOException {
+        prepare();
         Map<Integer, Map<Figure, Double>> rows = new LinkedHashMap<>();
-        for (int pipeline : pipelines) {
+        for (int pipeline : mix.pipelinesOf(plan.pipelines)) {
             rows.put(pipeline, time(pipeline));
         }
         try (Allocations allocations = new Allocations()) {
@@ -135,10 +199,7 @@ final class Trial {
         LoadResult result = drive(pipeline, plan.seconds);
         double cpuSeconds = system.cpuSeconds() - cpuBefore;
         double compilerSeconds = Math.max(0, system.compilerSeconds() - compilerBefore);
-        double megabytes = 0;
-        for (ServerUnderTest server : system.servers()) {
-            megabytes += server.anonymousMegabytes();
-        }
+        double megabytes = residentMegabytes();
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
         figures.put(Figure.RATE, errors.count() == errorsBefore ? result.requestsPerSecond() : Double.NaN);
         figures.put(Figure.P50, result.p50Micros());
@@ -146,8 +207,17 @@ final class Trial {
         figures.put(Figure.CPU, cpuSeconds * 1e6 / result.requests());
         figures.put(Figure.COMPILING, compilerSeconds / result.seconds());
         figures.put(Figure.RESIDENT, megabytes);
+        figures.put(Figure.ABOVE_IDLE, Math.max(0, megabytes - idleMegabytes));
         figures.put(Figure.DRIVER_BUSY, result.driverBusy());
         return figures;
+    }
+
+    private double residentMegabytes() throws IOException {
+        double megabytes = 0;
+        for (ServerUnderTest server : system.servers()) {
+            megabytes += server.anonymousMegabytes();
+        }
+        return megabytes;
     }
 
     /** Repeats a short load until no table was written during it, because a table hides the logged bytes. */
@@ -172,11 +242,17 @@ final class Trial {
     }
 
     private LoadResult drive(int pipeline, double seconds) throws IOException {
+        Extent extent = new Extent(plan.clients, pipeline, Long.MAX_VALUE, seconds);
+        return new LoadGenerator().run(system.ports(), extent, _ -> client(pipeline));
+    }
+
+    private Waits driveOnSchedule(int pipeline, double rate, double seconds) throws IOException {
+        Schedule schedule = new Schedule(plan.clients, pipeline, rate, seconds);
+        return ScheduledLoad.run(system.ports(), schedule, _ -> client(pipeline));
+    }
+
+    private MixClient client(int pipeline) {
         Waiting waiting = system.replicasAwaited() > 0 ? plan.waiting : Waiting.NEVER;
-        return new LoadGenerator()
-                .run(
-                        system.ports(),
-                        new Extent(plan.clients, pipeline, Long.MAX_VALUE, seconds),
-                        _ -> new MixClient(mix.operations(), pipeline, waiting, draws, errors));
+        return new MixClient(mix.operations(), pipeline, waiting, draws, errors);
     }
 }

@@ -22,6 +22,7 @@ class ReportTest {
             |---|---|---|---|---|---|---|---|
             | `one` | 1 | 400 | 100 | 4.00 | 200 | 2.00 | 2.00 |
             | `two` | 1 | 100 | 100 | 1.00 | 800 | 0.13 | 0.13 |
+            | lowest | all |  |  | 1.00 |  | 0.13 | 0.13 |
             | geometric mean | all |  |  | 2.00 |  | 0.50 | 0.50 |
             """);
     }
@@ -49,7 +50,7 @@ class ReportTest {
     }
 
     private static Contestant contestant(String name, boolean isPeer) {
-        return new Contestant(name, isPeer, () -> {
+        return new Contestant(name, isPeer, _ -> {
             throw new IOException("a report starts nothing");
         });
     }
