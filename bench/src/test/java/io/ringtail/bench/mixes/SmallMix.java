@@ -1,0 +1,71 @@
+package io.ringtail.bench.mixes;
+
+import io.ringtail.bench.load.LoadGenerator;
+import io.ringtail.bench.load.LoadGenerator.Extent;
+import io.ringtail.bench.mixes.Mix.Operation;
+import io.ringtail.bench.mixes.MixClient.Waiting;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/**
+ * A built-in mix with fewer keys, and the same operations at every run: one client sends them, and the time goes by
+ * their number. Hashes, sets and lists of which a mix has many keep their sizes.
+ */
+final class SmallMix {
+    private static final Pattern KEY_COUNT =
+            Pattern.compile("(fill |\\{(?:uniform|zipf|mod|div):|follows:\\{random:)([0-9]+)");
+    private static final int PIPELINE = 16;
+    /** The full mixes run at some 50 operations a millisecond. */
+    private static final int FULL_OPERATIONS_PER_MILLI = 50;
+
+    private final Mix mix;
+    private final int divisor;
+    private final int port;
+    private final ErrorTally errors = new ErrorTally();
+    private final Draws draws = new Draws(1, this::nowMillis);
+
+    /** @param divisor of the number of keys */
+    SmallMix(String name, int divisor, int port) throws IOException {
+        this.divisor = divisor;
+        this.port = port;
+        try (InputStream in = Objects.requireNonNull(Mix.class.getResourceAsStream("mixes.txt"))) {
+            String text = KEY_COUNT
+                    .matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8))
+                    .replaceAll(found -> "$1" + Math.max(1, Integer.parseInt(found.group(2)) / divisor));
+            mix = Mix.parse(text).stream()
+                    .filter(each -> each.name().equals(name))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private long nowMillis() {
+        return 1_800_000_000_000L + draws.index() * divisor / FULL_OPERATIONS_PER_MILLI;
+    }
+
+    void fill() throws IOException {
+        for (Operation fill : mix.fills()) {
+            send(List.of(fill), fill.count(), new Draws(0, this::nowMillis));
+        }
+    }
+
+    void run(int count) throws IOException {
+        send(mix.operations(), count, draws);
+    }
+
+    private void send(List<Operation> operations, int count, Draws from) throws IOException {
+        int pipeline = Math.min(PIPELINE, mix.pipelineMax());
+        new LoadGenerator()
+                .run(
+                        new int[] {port},
+                        new Extent(1, pipeline, count, Double.MAX_VALUE),
+                        _ -> new MixClient(operations, pipeline, Waiting.NEVER, from, errors));
+        if (errors.count() > 0) {
+            throw new IOException(errors.summary());
+        }
+    }
+}
