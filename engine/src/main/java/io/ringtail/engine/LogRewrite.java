@@ -37,7 +37,7 @@ final class LogRewrite {
     /** Returns false if the memtable has to be flushed instead. */
     boolean run() throws IOException {
         LogPosition start = restart();
-        if (start == null || !add(store.notes()::logAgain) || !copyRecords()) {
+        if (start == null || !copyRecords()) {
             return false;
         }
         log.sync();
@@ -49,7 +49,13 @@ final class LogRewrite {
     private @Nullable LogPosition restart() {
         store.writeLock().lock();
         try {
-            return canRun() && active.memtable.forgetBases() ? log.restart() : null;
+            if (!canRun() || !active.memtable.forgetBases()) {
+                return null;
+            }
+            LogPosition start = log.restart();
+            // At once: a quote behind the restart may be a base, and so needs its note.
+            store.notes().logAgain();
+            return start;
         } finally {
             store.writeLock().unlock();
         }

@@ -1,8 +1,11 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
+import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +33,20 @@ public final class Notes {
 
     /** The array is not empty, is not copied, and must not change. */
     public void put(long id, byte[] note) {
-        log.addNote(id, note);
+        put(id, note, null);
+    }
+
+    /**
+     * The same, and the log gets the short form.
+     *
+     * @param abridged from {@link AbridgedNotes}; the store has not changed since. Null if there is none
+     */
+    public void put(long id, byte[] note, byte @Nullable [] abridged) {
+        if (abridged == null) {
+            log.addNote(id, note);
+        } else {
+            log.addAbridgedNote(id, abridged);
+        }
         live.put(id, note);
     }
 
@@ -65,9 +81,22 @@ public final class Notes {
     /** Returns whether the record is the quoted one, and has been logged as a quote. */
     boolean maybeLogQuote(Record record) {
         if (record == quoted) {
-            log.addQuote(quotedId, quotedOffset);
+            log.addQuote(quotedId, quotedOffset, record.isCollection());
         }
         return record == quoted;
+    }
+
+    /** Whether the quoted header still has just the bytes that stand in its note, which a replay takes as a base. */
+    boolean isQuotedExactly(Key key, Record header) {
+        byte[] note = Objects.requireNonNull(live.get(quotedId));
+        int size = header.size();
+        int from = quotedOffset + varintSize(key.size()) + key.size() + varintSize(size);
+        // No record begins with all the bytes of another.
+        return size <= note.length - from && Arrays.equals(note, from, from + size, header.encoded(), 0, size);
+    }
+
+    private static int varintSize(int positive) {
+        return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(positive), 7);
     }
 
     void logAgain() {

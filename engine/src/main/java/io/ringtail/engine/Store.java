@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The view changes under the write lock only; the manifest under the manifest lock only, and before the view that reflects it.
  *   <li>A flush is installed only after everything that was written by then is in the log and synced: what was written in one holding of the write lock, a
  *       transaction for example, survives a power cut whole or not at all though it fell into two memtables.
- *   <li>A header is logged as a difference only from the last header entry of its key, and only if no restart entry
+ *   <li>A header is logged as a difference only from the last logged header of its key, and only if no restart entry
  *       lies between them. Each new memtable and each rewrite begins with a restart entry.
  * </ol>
  */
@@ -467,6 +467,8 @@ public final class Store implements Closeable {
             case MERGED, REFUSED_MERGED -> {
                 if (!notes.maybeLogQuote(record)) {
                     logMerged(key, record, false);
+                } else if (record.isCollection() && notes.isQuotedExactly(key, record)) {
+                    view.active.memtable.keepAsBase(record);
                 }
                 noteChange(key, record);
             }

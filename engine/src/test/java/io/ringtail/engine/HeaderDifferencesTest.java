@@ -14,6 +14,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,6 +73,7 @@ class HeaderDifferencesTest {
         for (int i = 0; i < KEYS; i++) {
             all.add(hex(read(store, i)));
         }
+        store.notes().all().values().forEach(note -> all.add(HexFormat.of().formatHex(note)));
         return all;
     }
 
@@ -120,11 +122,50 @@ class HeaderDifferencesTest {
             session.replace(key(number), header.expire(++hlc, 1, Long.MAX_VALUE / 2 + hlc % 1000));
         } else {
             withField(header, 1, random.nextInt(12), way == 3 && number == 0 ? 1500 : 10 + random.nextInt(30));
-            switch (way % 3) {
+            switch (way % 4) {
+                case 3 -> acceptFromNote(store, session, number, header);
                 case 0 -> session.replace(key(number), header);
                 case 1 -> session.merge(key(number), header);
                 default -> session.accept(key(number), header, true);
             }
+        }
+    }
+
+    /** As a replica does. The note stays until the key's next one. */
+    private static void acceptFromNote(Store store, StoreSession session, int number, Record header)
+            throws IOException {
+        Key key = key(number);
+        ByteBuffer note = ByteBuffer.allocate(key.size() + header.size() + 4);
+        note.put((byte) 0).put((byte) key.size()).put(key.bytes(), 0, key.size());
+        if (header.size() >= 0x80) {
+            note.put((byte) (header.size() | 0x80)).put((byte) (header.size() >> 7));
+        } else {
+            note.put((byte) header.size());
+        }
+        note.put(header.encoded(), 0, header.size());
+        AbridgedNotes abridged = new AbridgedNotes(store, (_, _) -> false);
+        abridged.markHeader(1);
+        store.notes().put(number, note.array(), abridged.abridge(note.array()));
+        store.notes().quote(number, 1, header);
+        session.accept(key, header, true);
+        store.notes().unquote();
+    }
+
+    @Test
+    void aHeaderInANoteIsLoggedAsADifferenceAndBecomesTheNextBase() throws IOException {
+        Store store = open(1 << 20);
+        fill(store, 0);
+        long before = store.loggedBytes();
+        for (int i = 0; i < 10; i++) {
+            write(store, session -> acceptFromNote(store, session, 0, withField(read(store, 0), 1, 3, 24)));
+        }
+        store.append();
+        assertThat(store.loggedBytes() - before).isLessThan(10 * 140);
+        List<String> expected = state(store);
+        store.abandon();
+
+        try (Store again = open(1 << 20)) {
+            assertThat(state(again)).isEqualTo(expected);
         }
     }
 

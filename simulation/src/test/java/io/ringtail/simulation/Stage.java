@@ -63,6 +63,11 @@ final class Stage implements AutoCloseable {
         return Objects.requireNonNull(cluster.node(index));
     }
 
+    /** Of all messages between nodes so far. */
+    long sentBytes() {
+        return world.network().bytes();
+    }
+
     /** Keys of different slots. */
     List<String> keysLedBy(int node) {
         String step = String.format(Locale.ROOT, "%012x leader", node(node).memberId());
@@ -134,6 +139,12 @@ final class Stage implements AutoCloseable {
 
     void holdUpElections(boolean isSo) {
         world.network().lose(type -> isSo && type == MessageType.ELECT.code());
+    }
+
+    /** Of the next messages with proposals, the one with this index is lost. */
+    void loseProposal(int index) {
+        int[] count = {0};
+        world.network().lose(type -> type == MessageType.PROPOSE.code() && count[0]++ == index);
     }
 
     /** Only so many more requests of elections arrive. */

@@ -30,6 +30,7 @@ final class ChangeCursor {
     long clearedHlc;
 
     private final MessageReader in = new MessageReader();
+    private int recordSize;
 
     ChangeCursor of(LogEntry entry) {
         in.wrap(entry.body, entry.changesOffset(), entry.end - entry.changesOffset());
@@ -62,9 +63,16 @@ final class ChangeCursor {
             return next();
         }
         kind = in.readByte();
+        keyOffset = in.skip(0);
         token = Key.token(in.array(), in.skip(in.readVarint(Integer.MAX_VALUE)));
-        int ignored = in.skip(in.readVarint(Integer.MAX_VALUE));
+        recordSize = in.readVarint(Integer.MAX_VALUE);
+        int ignored = in.skip(recordSize);
         return true;
+    }
+
+    /** After {@link #nextToken}: whether the change is the header of a collection. */
+    boolean isHeader() {
+        return kind == RECORD && recordSize > 0 && in.array()[in.skip(0) - recordSize] >= Record.KIND_COLLECTION;
     }
 
     int remainingBytes() {

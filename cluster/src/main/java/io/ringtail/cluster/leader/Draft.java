@@ -27,6 +27,9 @@ public final class Draft {
 
     WriteKind kind = WriteKind.ADDS;
 
+    /** Whether it changes the header of a collection. */
+    boolean hasHeaders;
+
     private int fenceCount;
 
     Draft(Shards shards) {
@@ -39,6 +42,7 @@ public final class Draft {
         isQuick = true;
         oldestHlc = Long.MAX_VALUE;
         kind = WriteKind.ADDS;
+        hasHeaders = false;
         fenceCount = 0;
         bytes.beginBare().writeLong(0);
         return this;
@@ -63,6 +67,7 @@ public final class Draft {
 
     public void write(Key key, Record record) {
         isQuick &= shards.isPlain(key, level, true);
+        hasHeaders |= record.isCollection();
         change(ChangeCursor.RECORD, record.maxHlc()).writeKey(key).writeRecord(record);
     }
 

@@ -148,13 +148,14 @@ final class EntryLog {
         return held.values();
     }
 
-    Held accept(long id, byte[] body, List<LogEntry> entries, long proposerId) {
+    /** @param abridged the body's short form, or null; see {@link Notes#put(long, byte[], byte[])} */
+    Held accept(long id, byte[] body, byte @Nullable [] abridged, List<LogEntry> entries, long proposerId) {
         if (id == TERMS) {
             throw new MalformedMessageException("a proposal with the id " + id);
         }
         Held accepted = hold(id, body, entries, proposerId == node.selfId);
         accepted.proposerId = proposerId;
-        notes.put(id, body);
+        notes.put(id, body, abridged);
         return accepted;
     }
 

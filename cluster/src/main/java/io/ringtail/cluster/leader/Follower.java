@@ -1,13 +1,16 @@
 package io.ringtail.cluster.leader;
 
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
+import io.ringtail.engine.AbridgedNotes;
 import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,10 +25,13 @@ final class Follower {
 
     private final Leaders at;
     private final Leadership node;
+    private final AbridgedNotes abridgedNotes;
+    private final ChangeCursor change = new ChangeCursor();
 
     Follower(Leaders at) {
         this.at = at;
         this.node = at.node;
+        this.abridgedNotes = new AbridgedNotes(node.store, (key, into) -> at.around.data().read(key, into));
     }
 
     /** Whether this node can take part now. The caller holds the write lock. */
@@ -62,16 +68,25 @@ final class Follower {
         long proposalId = in.readLong();
         byte[] body = in.readBytes(in.remaining());
         in.finish();
+        if (body.length > 0 && body[0] == LogEntry.APPLY_ABRIDGED) {
+            body[0] = LogEntry.APPLY;
+            node.locked(() -> answerProposal(from, id, acceptAbridged(from.memberId(), epoch, proposalId, body), true));
+            return;
+        }
         List<LogEntry> entries = LogEntry.allOf(body);
         WriteKind kind = LogEntry.takeKind(body);
         node.locked(() -> {
-            Verdict verdict = accept(from.memberId(), epoch, proposalId, body, entries, kind);
-            if (verdict != Verdict.ACCEPTED || body[0] == LogEntry.CHECK) {
-                send(from, MessageType.PROPOSE_REPLY, id, verdict);
-            } else {
-                at.afterLog(failure -> acknowledge(from, id, failure == null ? verdict : Verdict.UNLOGGED));
-            }
+            Verdict verdict = accept(from.memberId(), epoch, proposalId, body, null, entries, kind);
+            answerProposal(from, id, verdict, body[0] != LogEntry.CHECK);
         });
+    }
+
+    private void answerProposal(ReplyPath to, long id, Verdict verdict, boolean hasChanges) {
+        if (verdict != Verdict.ACCEPTED || !hasChanges) {
+            send(to, MessageType.PROPOSE_REPLY, id, verdict);
+        } else {
+            at.afterLog(failure -> acknowledge(to, id, failure == null ? verdict : Verdict.UNLOGGED));
+        }
     }
 
     private void acknowledge(ReplyPath to, long id, Verdict verdict) {
@@ -83,8 +98,50 @@ final class Follower {
         }
     }
 
-    /** Also for this node's own proposals. The caller holds the write lock. */
-    Verdict accept(long proposerId, long epoch, long id, byte[] body, List<LogEntry> entries, WriteKind kind) {
+    private Verdict acceptAbridged(long proposerId, long epoch, long id, byte[] abridged) {
+        AbridgedNotes.Expanded expanded;
+        try {
+            expanded = abridgedNotes.expand(abridged);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedMessageException(String.valueOf(e.getMessage()));
+        } catch (UncheckedIOException e) {
+            // The whole proposal needs no table.
+            return Verdict.NO_BASE;
+        }
+        if (expanded == null) {
+            return Verdict.NO_BASE;
+        }
+        byte[] body = expanded.note();
+        return accept(proposerId, epoch, id, body, expanded.abridged(), LogEntry.allOf(body), WriteKind.ADDS);
+    }
+
+    /** Returns the short form of this node's own proposal; null if it has none. The caller holds the write lock. */
+    byte @Nullable [] abridge(byte[] body, List<LogEntry> entries) {
+        abridgedNotes.begin();
+        for (int i = 0; i < entries.size(); i++) {
+            for (change.of(entries.get(i)); change.nextToken(); ) {
+                if (change.isHeader()) {
+                    abridgedNotes.markHeader(change.keyOffset);
+                }
+            }
+        }
+        change.release();
+        return abridgedNotes.abridge(body);
+    }
+
+    /**
+     * Also for this node's own proposals. The caller holds the write lock.
+     *
+     * @param abridged the body's short form, made under this hold of the lock; null if there is none
+     */
+    Verdict accept(
+            long proposerId,
+            long epoch,
+            long id,
+            byte[] body,
+            byte @Nullable [] abridged,
+            List<LogEntry> entries,
+            WriteKind kind) {
         Verdict verdict = admit(proposerId, epoch, body[0] == LogEntry.CHECK ? null : kind, body.length);
         if (verdict != Verdict.ACCEPTED || node.log.find(id) != null) {
             return verdict;
@@ -98,7 +155,7 @@ final class Follower {
         }
         node.clock.observe(hlc);
         if (body[0] != LogEntry.CHECK) {
-            node.log.accept(id, body, entries, proposerId);
+            node.log.accept(id, body, abridged, entries, proposerId);
         }
         if (body[0] == LogEntry.APPLY) {
             boolean isKept = false;

@@ -36,6 +36,9 @@ final class LogEntry {
      */
     private static final byte KINDS_ABOVE = APPLY;
 
+    /** In a message only: {@link #APPLY}, and the body is in a short form, with headers as differences. */
+    static final byte APPLY_ABRIDGED = 127;
+
     static final int OLDEST_OFFSET = 1;
     static final int NEWEST_OFFSET = 9;
     static final int BODY_HEADER_SIZE = 17;

@@ -52,6 +52,7 @@ final class Proposal {
     private final List<Long> holders = new ArrayList<>(4);
 
     private boolean isQuick;
+    private boolean hasHeaders;
     private WriteKind kind;
     private long oldestHlc = Long.MAX_VALUE;
     private byte[] body = {};
@@ -85,6 +86,7 @@ final class Proposal {
         entry.appendTo(draft);
         oldestHlc = Math.min(oldestHlc, entry.oldestHlc);
         kind = kind.and(entry.kind);
+        hasHeaders |= entry.hasHeaders;
         listeners.add(listener);
         commandCount += listener.commandCount();
         at.pendingEntries++;
@@ -125,6 +127,7 @@ final class Proposal {
         /** The only other member that is sent it at once; 0 when all are. */
         private long hurriedId;
 
+        private byte mode;
         private boolean isOver;
         private boolean isWorthAnother;
         private boolean hasMetFullDisk;
@@ -133,9 +136,14 @@ final class Proposal {
 
         private @Nullable ThirdReplica third;
 
+        /** The body with its headers as differences, until it is sent; null if there is no such form. */
+        private byte @Nullable [] abridged;
+
         void acceptHere() {
             isQuick &= shards == draftedOn && hasChanges();
-            Verdict verdict = at.follower.accept(node.selfId, shards.ring.epoch(), id, body, entries, kindHere());
+            abridged = isQuick && hasHeaders ? at.follower.abridge(body, entries) : null;
+            Verdict verdict =
+                    at.follower.accept(node.selfId, shards.ring.epoch(), id, body, abridged, entries, kindHere());
             held = held == null ? node.log.find(id) : held;
             if (isQuick && node.has(Flaw.STORED_BEFORE_COMMITTED)) {
                 node.log.apply(id, entries, at.around.data());
@@ -161,20 +169,50 @@ final class Proposal {
             sentNanos = at.loop.nanoTime();
             long secondId = isQuick ? second().chooseFor(commandCount) : 0;
             hurriedId = secondId != 0 && at.speaksWith(secondId) ? secondId : 0;
+            mode = isQuick ? LogEntry.APPLY : hasChanges() ? LogEntry.holdMode(kind) : LogEntry.CHECK;
             try {
-                MessageWriter message = Calls.begin(at.message, MessageType.PROPOSE);
-                message.writeLong(shards.ring.epoch()).writeLong(id).writeBytes(body, 0, body.length);
-                message.bytes()[message.size() - body.length] =
-                        isQuick ? LogEntry.APPLY : hasChanges() ? LogEntry.holdMode(kind) : LogEntry.CHECK;
+                byte[] written = null;
                 for (Long member : members()) {
                     if (member != node.selfId && at.speaksWith(member)) {
-                        send(member, message);
+                        byte[] form = abridged != null && at.proposer.abridging.suits(member) ? abridged : body;
+                        send(member, form == written ? at.message : write(form));
+                        written = form;
                     }
                 }
             } catch (OutOfMemoryError e) {
                 isWorthAnother = true;
             }
+            abridged = null;
             at.message.sent();
+        }
+
+        private MessageWriter write(byte[] form) {
+            MessageWriter message = Calls.begin(at.message, MessageType.PROPOSE);
+            message.writeLong(shards.ring.epoch()).writeLong(id).writeBytes(form, 0, form.length);
+            message.bytes()[message.size() - form.length] = form == body ? mode : LogEntry.APPLY_ABRIDGED;
+            return message;
+        }
+
+        /**
+         * Answers {@link Verdict#NO_BASE}. A round that has ended uncommitted sends nothing more, because its proposal
+         * may have been taken back.
+         */
+        private void sendWhole(long memberId) {
+            at.proposer.abridging.lackedBase(memberId);
+            holders.remove(Long.valueOf(memberId));
+            if (!isOver || third != null) {
+                try {
+                    send(memberId, write(body));
+                } catch (OutOfMemoryError e) {
+                    isWorthAnother = true;
+                }
+                at.message.sent();
+                if (third != null) {
+                    // The member may have been told already to forget the proposal.
+                    at.afterLog(failure -> forget(failure == null ? List.of(memberId) : List.of()));
+                }
+            }
+            failed(memberId, false);
         }
 
         private SecondReplica second() {
@@ -204,6 +242,10 @@ final class Proposal {
         @Override
         public void replied(long memberId, MessageType type, MessageReader in) {
             Verdict verdict = Verdict.read(memberId, in, node.ringView);
+            if (verdict == Verdict.NO_BASE) {
+                sendWhole(memberId);
+                return;
+            }
             if (!isUnhurried(memberId)) {
                 at.quorums.noteWriteLatency(memberId, at.loop.nanoTime() - sentNanos);
             }

@@ -25,6 +25,7 @@ public final class Proposer {
     private static final long FORGET_MILLIS = 20;
 
     final Stragglers stragglers = new Stragglers();
+    final Abridging abridging;
 
     private final Leaders at;
     private final List<Proposal> open = new ArrayList<>();
@@ -38,6 +39,7 @@ public final class Proposer {
 
     Proposer(Leaders at) {
         this.at = at;
+        abridging = new Abridging(at);
     }
 
     /** Begins an entry. Valid until the next call. */

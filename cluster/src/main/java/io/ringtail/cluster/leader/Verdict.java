@@ -11,7 +11,9 @@ enum Verdict {
     UNWRITABLE("a replica's disk takes no writes"),
     CLOCK("this node's clock is too far ahead"),
     /** The replica holds the proposal, and its log may take it later. */
-    UNLOGGED("a replica's log could not take it");
+    UNLOGGED("a replica's log could not take it"),
+    /** The replica lacks the base of a difference, and asks for the whole proposal. */
+    NO_BASE("a replica needs the whole entry");
 
     private static final Verdict[] ALL = values();
 

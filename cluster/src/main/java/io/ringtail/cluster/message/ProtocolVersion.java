@@ -55,6 +55,9 @@ public final class ProtocolVersion {
     /** From which on several jobs of a client are forwarded in one message. */
     public static final int JOBS = 12;
 
+    /** From which on a proposal may have the headers of collections as differences. */
+    public static final int ABRIDGED_PROPOSALS = 12;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

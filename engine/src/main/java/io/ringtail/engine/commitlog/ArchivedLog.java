@@ -55,8 +55,8 @@ public final class ArchivedLog {
         Latest latest = new Latest();
         long end = from;
         // Only a log that was repaired lacks bases, and its server has left those differences out too.
-        try (Differences looking = new Differences(new Quotes(latest), _ -> {});
-                Differences taking = new Differences(new Quotes(into), _ -> {})) {
+        try (Differences looking = new Differences(latest, _ -> {});
+                Differences taking = new Differences(into, _ -> {})) {
             long restart = RestartAhead.find(files, segments, from);
             looking.beginAtRestart(restart);
             taking.beginAtRestart(restart);

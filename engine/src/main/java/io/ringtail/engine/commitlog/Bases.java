@@ -46,7 +46,7 @@ final class Bases {
         return size;
     }
 
-    void put(Key key, byte[] header, int size) {
+    void put(Key key, byte[] source, int from, int size) {
         int slot = slotOf(key);
         long cell = slots[slot];
         if (cell == 0) {
@@ -57,7 +57,7 @@ final class Bases {
         }
         slots[slot] = cell;
         chunk(cell).set(INT, offset(cell) + SIZE, size);
-        MemorySegment.copy(header, 0, chunk(cell), ValueLayout.JAVA_BYTE, offset(cell) + KEY + key.size(), size);
+        MemorySegment.copy(source, from, chunk(cell), ValueLayout.JAVA_BYTE, offset(cell) + KEY + key.size(), size);
         if (count > slots.length / 4 * 3) {
             grow();
         }

@@ -255,8 +255,18 @@ public final class CommitLog implements Closeable {
         pending.addNote(id, note);
     }
 
-    /** Adds a record that stands in a live note to the next frame. The caller holds the write lock. */
-    public void addQuote(long noteId, int offset) {
+    /** The same of a {@linkplain Abridgement short form}, whose bases are as {@link #addHeader} asks. */
+    public void addAbridgedNote(long id, byte[] abridged) {
+        pending.addAbridgedNote(id, abridged);
+    }
+
+    /**
+     * Adds a record that stands in a live note to the next frame. The caller holds the write lock.
+     *
+     * @param isHeader whether it is the header of a collection, which can then be a base as after {@link #addHeader}
+     */
+    public void addQuote(long noteId, int offset, boolean isHeader) {
+        hasHeaders |= isHeader;
         pending.addQuote(noteId, offset);
     }
 

@@ -164,6 +164,14 @@ public final class CommitLogDump {
         }
 
         @Override
+        public boolean abridgedNote(long id, byte[] abridged) throws IOException {
+            if (to != null) {
+                to.append("    note " + Long.toHexString(id) + " abridged to " + abridged.length + " bytes\n");
+            }
+            return true;
+        }
+
+        @Override
         public void restart(long position) throws IOException {
             if (to != null) {
                 String of = position == LogFormat.NO_POSITION ? "" : " for a replay from " + LogPosition.of(position);

@@ -345,6 +345,12 @@ public final class CommitLogRepair {
         }
 
         @Override
+        public boolean abridgedNote(long id, byte[] abridged) {
+            frame.addAbridgedNote(id, abridged);
+            return true;
+        }
+
+        @Override
         public void restart(long position) {
             frame.addRestart(position);
         }

@@ -46,6 +46,15 @@ public interface CommitLogReplay {
         return true;
     }
 
+    /**
+     * A note in its {@linkplain Abridgement short form}. Only tools meet this.
+     *
+     * @return false if the bytes are none
+     */
+    default boolean abridgedNote(long id, byte[] abridged) throws IOException {
+        return true;
+    }
+
     /** See {@link CommitLog#restart}. Only tools meet this. */
     default void restart(long position) throws IOException {}
 }

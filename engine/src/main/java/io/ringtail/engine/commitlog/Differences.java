@@ -7,8 +7,9 @@ import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
 
 /**
- * Turns each {@link HeaderEntry} of a replay into the record that was logged. It takes the bases from the log alone, so
- * it does not matter what tables hold, what a flush has purged, or where the memtables of the replay end.
+ * Turns each {@link HeaderEntry} and each {@link Abridgement} of a replay into what was logged, and has {@link Quotes}
+ * resolve the quotes. It takes the bases from the log alone, so it does not matter what tables hold, what a flush
+ * has purged, or where the memtables of the replay end.
  *
  * <p>Confined to the thread that made it. {@link #close} frees its memory.
  */
@@ -24,12 +25,13 @@ final class Differences implements CommitLogReplay, AutoCloseable {
     private final Bases bases = new Bases();
     private final byte[] base = new byte[Difference.RECORD_BYTES_MAX];
     private final byte[] resolved = new byte[Difference.RECORD_BYTES_MAX];
+    private final Abridgement abridgement = new Abridgement();
     private final Record header = new Record();
     /** Until the restart entry with this position, records are left out. */
     private long awaitedRestart = LogFormat.NO_POSITION;
 
     Differences(CommitLogReplay target, Losses losses) {
-        this.target = target;
+        this.target = new Quotes(target, bases);
         this.losses = losses;
     }
 
@@ -66,7 +68,7 @@ final class Differences implements CommitLogReplay, AutoCloseable {
         } catch (IllegalArgumentException e) {
             return false;
         }
-        bases.put(key, resolved, size);
+        bases.put(key, resolved, 0, size);
         target.record(key, header);
         return true;
     }
@@ -98,6 +100,26 @@ final class Differences implements CommitLogReplay, AutoCloseable {
     @Override
     public void note(long id, byte[] note) throws IOException {
         target.note(id, note);
+    }
+
+    @Override
+    public boolean abridgedNote(long id, byte[] abridged) throws IOException {
+        if (!hasBegun()) {
+            // If it is live, it is logged again behind the restart entry.
+            return true;
+        }
+        byte[] note;
+        try {
+            note = abridgement.expand(abridged, bases::get);
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+        if (note == null) {
+            losses.baseMissing(abridgement.lastKey());
+        } else {
+            target.note(id, note);
+        }
+        return true;
     }
 
     @Override

@@ -247,8 +247,16 @@ final class FrameBuffer implements AutoCloseable {
     }
 
     void addNote(long id, byte[] note) {
+        addNote(LogFormat.ENTRY_NOTE, id, note);
+    }
+
+    void addAbridgedNote(long id, byte[] abridged) {
+        addNote(LogFormat.ENTRY_ABRIDGED_NOTE, id, abridged);
+    }
+
+    private void addNote(byte type, long id, byte[] note) {
         ensureRoom((long) LogFormat.NOTE_HEADER_SIZE + note.length);
-        buffer.put(LogFormat.ENTRY_NOTE).putLong(id).putInt(note.length).put(note);
+        buffer.put(type).putLong(id).putInt(note.length).put(note);
         entryCount++;
     }
 

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *           | 6 · id (8) · offset (4)                        key and record as in entry 1, which stand in that note
  *           | 7 · varint key size · internal key · {@link HeaderEntry}      a header, whole or as a difference
  *           | 9 · position (8)                               restart: no later difference has its base before this
+ *           | 10 · id (8) · size (4) · {@link Abridgement}   a note whose headers are differences
  * </pre>
  */
 final class LogFormat {
@@ -53,6 +54,7 @@ final class LogFormat {
     static final byte ENTRY_QUOTE = 6;
     static final byte ENTRY_HEADER = 7;
     static final byte ENTRY_RESTART = 9;
+    static final byte ENTRY_ABRIDGED_NOTE = 10;
     static final int NOTE_HEADER_SIZE = 13;
     static final int QUOTE_SIZE = 13;
     static final int CLEAR_SIZE = 10;

@@ -1,5 +1,6 @@
 package io.ringtail.engine.commitlog;
 
+import io.ringtail.engine.record.Difference;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
@@ -10,11 +11,14 @@ import java.util.Map;
 /** Keeps the live notes of a replay, and turns each quote into the record that it names. Confined to its thread. */
 final class Quotes implements CommitLogReplay {
     private final CommitLogReplay target;
+    private final Bases bases;
     private final Map<Long, byte[]> notes = new HashMap<>();
     private final Key quotedKey = new Key();
     private final Record quoted = new Record();
 
-    Quotes(CommitLogReplay target) {
+    /** @param bases gets the quoted headers */
+    Quotes(CommitLogReplay target, Bases bases) {
+        this.bases = bases;
         this.target = target;
     }
 
@@ -40,7 +44,11 @@ final class Quotes implements CommitLogReplay {
         } catch (IllegalArgumentException e) {
             return false;
         }
-        target.record(quotedKey.setEncoded(note, keyOffset, keySize), quoted);
+        quotedKey.setEncoded(note, keyOffset, keySize);
+        if (quoted.isCollection() && size <= Difference.RECORD_BYTES_MAX) {
+            bases.put(quotedKey, note, from, size);
+        }
+        target.record(quotedKey, quoted);
         return true;
     }
 

@@ -83,7 +83,7 @@ final class Recovery {
         this.replayFrom = replayFrom.toLong();
         this.end = this.replayFrom;
         this.lastId = replayFrom.segmentId();
-        this.target = new Differences(new Quotes(target), _ -> baselessCount++);
+        this.target = new Differences(target, _ -> baselessCount++);
         this.listener = listener;
     }
 

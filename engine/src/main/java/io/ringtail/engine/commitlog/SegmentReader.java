@@ -327,13 +327,18 @@ final class SegmentReader implements Closeable {
                     at = entry + LogFormat.CLEAR_SIZE;
                     count++;
                 }
-                case LogFormat.ENTRY_NOTE -> {
+                case LogFormat.ENTRY_NOTE, LogFormat.ENTRY_ABRIDGED_NOTE -> {
                     int from = entry + LogFormat.NOTE_HEADER_SIZE;
                     int size = from > end ? -1 : (int) INT.get(window, from - Integer.BYTES);
                     if (size < 0 || size > end - from) {
                         throw malformed(entry - start, "note cut");
                     }
-                    target.note((long) LONG.get(window, at), Arrays.copyOfRange(window, from, from + size));
+                    byte[] note = Arrays.copyOfRange(window, from, from + size);
+                    if (type == LogFormat.ENTRY_NOTE) {
+                        target.note((long) LONG.get(window, at), note);
+                    } else if (!target.abridgedNote((long) LONG.get(window, at), note)) {
+                        throw malformed(entry - start, "abridged note that is none");
+                    }
                     at = from + size;
                     count++;
                 }

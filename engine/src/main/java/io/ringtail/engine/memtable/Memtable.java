@@ -234,6 +234,34 @@ public final class Memtable implements AutoCloseable {
                 && Arrays.equals(existing.encoded(), 0, existing.size(), header.encoded(), 0, header.size());
     }
 
+    /**
+     * Copies the bytes of a key's causal record to the start of an array of 4 KiB. For the writer.
+     *
+     * @param mustBeBase whether only a header will do that was {@linkplain #keepAsBase kept as a base}
+     * @return their size; 0 if there is no such record, or it has a large cell
+     */
+    public int copyCausal(Key key, byte[] into, boolean mustBeBase) {
+        long node = lookup(key);
+        long cell = node == 0 ? 0 : NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
+        if (node == 0
+                || region.getInt(cell + CELL_CAPACITY) >= LARGE_CAPACITY
+                || region.getByte(cell + CELL_BYTES) == Record.KIND_REGISTER
+                || (mustBeBase && !isBase(cell))) {
+            return 0;
+        }
+        return copySmall(cell, into);
+    }
+
+    private boolean isBase(long smallCell) {
+        return (region.getInt(smallCell + CELL_SIZE) & ~HAS_ALL) >>> GENERATION_SHIFT == generation;
+    }
+
+    private int copySmall(long cell, byte[] into) {
+        int size = region.getInt(cell + CELL_SIZE) & SMALL_SIZE_MASK;
+        region.read(cell + CELL_BYTES, into, 0, size);
+        return size;
+    }
+
     /** Has no header that is held now be a {@link #base}. False, and nothing done, after 32,766 times. */
     public boolean forgetBases() {
         if (generation == GENERATION_MAX) {
@@ -648,7 +676,7 @@ public final class Memtable implements AutoCloseable {
             return false;
         }
         noteHlc(record);
-        copyBase(cell, !isLarge && record.isCausal());
+        baseSize = !isLarge && record.isCausal() && isBase(cell) ? copySmall(cell, base) : 0;
         wroteMerged = record == existing;
         writtenCell = inPlace ? cell : newCell(record, size, spare, hasAll);
         if (inPlace) {
@@ -664,17 +692,6 @@ public final class Memtable implements AutoCloseable {
             region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(writtenCell));
         }
         return true;
-    }
-
-    private void copyBase(long cell, boolean isWanted) {
-        baseSize = 0;
-        if (isWanted) {
-            int sizeAndFlags = region.getInt(cell + CELL_SIZE);
-            if ((sizeAndFlags & ~HAS_ALL) >>> GENERATION_SHIFT == generation) {
-                baseSize = sizeAndFlags & SMALL_SIZE_MASK;
-                region.read(cell + CELL_BYTES, base, 0, baseSize);
-            }
-        }
     }
 
     /**
