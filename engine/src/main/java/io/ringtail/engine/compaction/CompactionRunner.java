@@ -1,6 +1,8 @@
 package io.ringtail.engine.compaction;
 
+import io.ringtail.engine.io.Courtesy;
 import io.ringtail.engine.io.FileSystem;
+import io.ringtail.engine.io.ThreadNice;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MergingCursor;
 import io.ringtail.engine.record.Record;
@@ -155,8 +157,10 @@ public final class CompactionRunner {
             throws IOException {
         Purge purge = new Purge(horizon, tables, SetHeaders.ofFlush(), options.clockSkewMillis(), TokenRanges.NONE);
         try (Outputs outputs = new Outputs(List.of())) {
+            Courtesy courtesy = ThreadNice.courtesy();
             while (memtable.next()) {
                 Key key = memtable.key();
+                courtesy.worked(key.size() + memtable.record().size());
                 Record record = isDeleted.test(key, memtable.record()) ? null : purge.apply(key, memtable.record());
                 if (record != null) {
                     outputs.add(key, record);
@@ -178,8 +182,10 @@ public final class CompactionRunner {
     private long copy(MergingCursor merged, Purge purge, Shadows shadows, Sink outputs) throws IOException {
         long paced = 0;
         long unpaced = 0;
+        Courtesy courtesy = ThreadNice.courtesy();
         while (merged.next()) {
             Key key = merged.key();
+            courtesy.worked(key.size() + merged.record().size());
             unpaced += key.size() + merged.record().size();
             if (unpaced >= PACE_BYTES) {
                 if (!pacer.pace(unpaced)) {
