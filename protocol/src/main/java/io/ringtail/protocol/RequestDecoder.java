@@ -35,7 +35,7 @@ public final class RequestDecoder {
     static final int KEPT_BYTES = 128 * 1024;
 
     /** Capacity it keeps while large requests follow each other. */
-    static final int REUSED_BYTES = 4 << 20;
+    static final int REUSED_BYTES = 1 << 20;
 
     /** A large request is remembered until the buffer has been empty so many times. */
     static final int REMEMBERED_ROUNDS = 64;

@@ -361,7 +361,8 @@ public final class Sstable {
         }
         BlockReader reader = scratch.reader.of(region, path);
         boolean isLarge = end - offset >= LargeBlock.MIN_BYTES;
-        byte[] summary = isLarge && part.isEnough() ? reader.cachedSummary(ring, id) : null;
+        boolean needsLittle = isLarge && (part.isEnough() || part == ValuePart.WARM && isWarm(offset, end, mayBlock));
+        byte[] summary = needsLittle ? reader.cachedSummary(ring, id) : null;
         if (summary != null) {
             return getPart(summary, key, offset, end, into, part, mayBlock);
         }
@@ -372,7 +373,7 @@ public final class Sstable {
         }
         int size = reader.load(offset, end);
         if (isLarge && !reader.isCompressed()) {
-            summary = part.isEnough() ? summarize(id, reader, mayBlock) : null;
+            summary = needsLittle ? summarize(id, reader, mayBlock) : null;
             return summary != null
                     ? getPart(summary, key, offset, end, into, part, mayBlock)
                     : getWhole(id, reader, key, into, mayBlock);
@@ -389,6 +390,19 @@ public final class Sstable {
             ring.put(id, run.raw(), size, mayBlock);
         }
         return copyOut(run.raw(), size, key, into, part);
+    }
+
+    /** Whether this thread could read a large block without waiting for the disk. */
+    private boolean isWarm(long offset, long end, boolean mayBlock) {
+        if (!mayBlock) {
+            return residency.isResident(offset, end);
+        }
+        for (long from = offset; from < end; from += Residency.MAX_BYTES) {
+            if (!residency.isResident(from, Math.min(end, from + Residency.MAX_BYTES))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Copies the record of a key out of a raw block. */

@@ -83,7 +83,7 @@ class LargeBlockTest {
         assertThat(read(table, new ValuePart().bytes(0, 0)).valueSize()).isLessThanOrEqualTo(LargeBlock.CHUNK_BYTES);
         assertThat(read(table, ValuePart.NONE).valueSize()).isZero();
         assertThat(read(table, new ValuePart().bytes(1 << 20, 1 << 20)).valueSize()).isLessThanOrEqualTo(LargeBlock.CHUNK_BYTES);
-        assertThat(read(table, ValuePart.WARM).isPart()).isFalse();
+        assertThat(read(table, ValuePart.WARM).wholeValueSize()).isEqualTo(value.length);
         table.release();
     }
 
