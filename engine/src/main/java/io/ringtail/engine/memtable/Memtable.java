@@ -670,8 +670,8 @@ public final class Memtable implements AutoCloseable {
         boolean isLarge = capacity >= LARGE_CAPACITY;
         boolean inPlace = isLarge ? largeBodySize(record) <= capacity - LARGE_BODY : size <= capacity;
         assert inPlace || !record.isPart();
-        // Headers of collections grow again and again, by a little.
-        int spare = inPlace || !record.isCausal() ? 0 : size >>> 2;
+        // Headers of collections grow again and again, by a little. So do sparse HyperLogLogs.
+        int spare = !inPlace && (record.isCausal() || size - capacity <= capacity >>> 5) ? size >>> 2 : 0;
         if (!inPlace && !hasRoom(0, size + spare)) {
             return false;
         }

@@ -79,6 +79,15 @@ class HyperLogLogAddTest {
         assertThat(loggedBytes() - before).isBetween(1L, 10 * 80L);
     }
 
+    @Test
+    void growingSparseValueDoesNotFillTheMemtable() {
+        long before = store.statistics().memtableBytes();
+        for (int i = 0; i < 1500; i++) {
+            tester.run(pfadd(i, 1));
+        }
+        assertThat(store.statistics().memtableBytes() - before).isLessThan(30_000);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {100, 3000})
     void knownElementLeavesNoGarbage(int known) {
