@@ -26,7 +26,7 @@ final class Backlog {
         serveInNextIteration = () -> EventLoopLoop.execute(loop, serve);
     }
 
-    /** Has a step run in a later iteration of the loop. The step must not throw. */
+    /** Has a step run in a later iteration of the loop. */
     void add(Runnable step) {
         waiting.add(step);
         makeDue();
@@ -41,12 +41,16 @@ final class Backlog {
     }
 
     private void serve() {
-        isDue = false;
-        turns.answerArrivals();
-        turns.beginTurn();
-        do {
-            waiting.remove().run();
-        } while (!waiting.isEmpty() && !turns.isOver());
-        makeDue();
+        try {
+            turns.answerArrivals();
+            turns.beginTurn();
+            do {
+                waiting.remove().run();
+            } while (!waiting.isEmpty() && !turns.isOver());
+        } finally {
+            // Only now: a step that was added meanwhile may have run already, and another task would find none.
+            isDue = false;
+            makeDue();
+        }
     }
 }
