@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Called by the loop for each request, and at the end of its turn: what a turn's requests wrote is handed to the
  * commit log in one piece, and only then, and when the log is as durable as its policy asks for, do the answers go.
- * Reads wait with them: nobody is shown what may yet be lost in a power cut.
+ * With {@code appendfsync always} reads wait with them: nobody is shown what may yet be lost in a power cut.
  *
  * <p>A request of another epoch than this node's is refused as a whole, and whichever node is behind gets to know. What
  * cannot be told without waiting for the disk is done on another thread; for a write the whole answer waits for it, for
@@ -134,6 +134,10 @@ public final class Replica implements AutoCloseable {
 
         Reply(ReplyPath path) {
             this.path = path;
+        }
+
+        boolean isOfRead() {
+            return type != MessageType.WRITE_REPLY && type != MessageType.CLEAR_REPLY;
         }
     }
 
@@ -883,7 +887,7 @@ public final class Replica implements AutoCloseable {
                 reply.hintPosition = turnHintPosition;
             }
             reply.position = position;
-            if (held.isEmpty() && isDurable(reply)) {
+            if ((held.isEmpty() && isDurable(reply)) || (reply.isOfRead() && !data.readsAwaitSync())) {
                 send(reply);
             } else {
                 held.add(reply);
@@ -938,7 +942,7 @@ public final class Replica implements AutoCloseable {
 
     /** The log did not take what was written: it is not acknowledged. */
     private void takeBack(Reply reply, String failure) {
-        if (reply.type == MessageType.WRITE_REPLY || reply.type == MessageType.CLEAR_REPLY) {
+        if (!reply.isOfRead()) {
             Calls.beginReply(reply.message, reply.type, reply.id);
             writeRefusal(reply.message, ReplyStatus.REFUSED, failure);
         }

@@ -6,6 +6,7 @@ import io.ringtail.cluster.settle.SettledTimes;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -58,6 +59,11 @@ public final class ReplicaData implements AutoCloseable {
     /** How long the answer to a write should wait, so that its sender slows down while flushes or syncs are behind. */
     public long throttleMillis() {
         return store.throttleNanos() / 1_000_000;
+    }
+
+    /** Whether answers to reads wait for the log's sync as answers to writes do. */
+    public boolean readsAwaitSync() {
+        return store.syncPolicy() == SyncPolicy.ALWAYS;
     }
 
     /** Why one write is refused now; null when it is taken. */
