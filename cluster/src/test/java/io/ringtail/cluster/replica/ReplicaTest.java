@@ -15,6 +15,7 @@ import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
+import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.record.Record;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -149,7 +150,17 @@ class ReplicaTest {
     }
 
     @Test
+    void readsDoNotWaitForALateSyncWithEverysec() {
+        ask(write(1, "a", hlc(0)));
+        ask(read("a", 0));
+        replica.endTurn(100, null);
+        assertThat(answers).hasSize(1);
+        assertThat(replica.heldCount()).isEqualTo(1);
+    }
+
+    @Test
     void answersWaitUntilTheLogIsDurableAndReadsWithThem() {
+        node.store.syncPolicy(SyncPolicy.ALWAYS);
         ask(write(1, "a", hlc(0)));
         replica.endTurn(100, null);
         ask(read("a", 0));
