@@ -3,6 +3,8 @@ package io.ringtail.engine;
 import io.ringtail.engine.commitlog.CommitLog;
 import io.ringtail.engine.commitlog.LogPosition;
 import io.ringtail.engine.commitlog.RecordBatch;
+import io.ringtail.engine.io.Courtesy;
+import io.ringtail.engine.io.ThreadNice;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePart;
 import java.io.IOException;
@@ -69,7 +71,9 @@ final class LogRewrite {
     private boolean copyRecords() throws IOException {
         try (RecordCursor cursor = active.memtable.cursor(0, -1, new ValuePart().bytes(0, BATCH_BYTES - 1));
                 RecordBatch batch = new RecordBatch()) {
+            Courtesy courtesy = ThreadNice.courtesy();
             while (cursor.next()) {
+                courtesy.worked(cursor.record().size());
                 if (cursor.record().isPart() || cursor.record().size() > BATCH_BYTES) {
                     return false;
                 }
