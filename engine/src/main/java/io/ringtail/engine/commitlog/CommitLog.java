@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  *       second sync that succeeds would say nothing about it.
  * </ol>
  *
- * The log has one thread, which syncs, makes the next segment when the current one is half full, seals full ones, and
- * retries failed writes. Without a thread factory there is none, and somebody calls {@link #runOnce}.
+ * The log has one thread, which syncs, makes the next segment ahead of need, seals full ones, and retries failed
+ * writes. Without a thread factory there is none, and somebody calls {@link #runOnce}.
  *
  * <p>Files and the memory of the buffers are freed by {@link #close}.
  *
@@ -439,7 +439,9 @@ public final class CommitLog implements Closeable {
                 current = next;
                 prepared = null;
             }
-            preparationWanted = false;
+            // A log that has filled a segment may fill the next during one sync. The writer would then have to make a
+            // segment itself, and wait for the disk.
+            preparationWanted = segment != null;
         } finally {
             createLock.unlock();
         }
