@@ -8,6 +8,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Neither deep pipelines nor a slow disk hold back the replies of other clients. */
@@ -15,10 +17,14 @@ class FairTurnsTest {
     private final HeapData data = new HeapData();
     private final List<String> written = new CopyOnWriteArrayList<>();
 
+    @BeforeEach
+    void noteWrites() {
+        data.written = written::add;
+    }
+
     /** Each command uses up a turn. */
     private TestServer serverWithShortTurns() throws IOException {
         data.turnNanosMax = 1;
-        data.written = written::add;
         return new TestServer(data);
     }
 
@@ -100,6 +106,8 @@ class FairTurnsTest {
         try (TestServer server = new TestServer(data);
                 RawClient writer = new RawClient(server.port);
                 RawClient reader = new RawClient(server.port)) {
+            // These two requests share the next turn.
+            sendAtFirstWrite(writer, "SET other 1\r\n");
             sendAtFirstWrite(reader, "GET k\r\n");
             writer.send("SET k 1\r\n");
             assertThat(reader.reply()).isEqualTo("$1");
@@ -112,8 +120,9 @@ class FairTurnsTest {
 
     private void sendAtFirstWrite(RawClient client, String request) throws IOException {
         assertThat(client.ask("PING")).isEqualTo("+PONG");
+        Consumer<String> earlier = data.written;
         data.written = key -> {
-            written.add(key);
+            earlier.accept(key);
             try {
                 if (written.size() == 1) {
                     client.send(request);
