@@ -82,6 +82,9 @@ public final class Memtable implements AutoCloseable {
     /** From this capacity on a cell has the form for large records. */
     private static final int LARGE_CAPACITY = 4096;
 
+    /** The largest record that gets a small cell. */
+    private static final int SMALL_SIZE_MAX = LARGE_CAPACITY - 4;
+
     private static final int LARGE_START = 12;
     /** Where the value of a large register begins, and a large causal record: behind room for any header. */
     private static final int LARGE_BODY = 64;
@@ -672,6 +675,10 @@ public final class Memtable implements AutoCloseable {
         assert inPlace || !record.isPart();
         // Headers of collections grow again and again, by a little. So do sparse HyperLogLogs.
         int spare = !inPlace && (record.isCausal() || size - capacity <= capacity >>> 5) ? size >>> 2 : 0;
+        if (size <= SMALL_SIZE_MAX) {
+            // Only a small cell can hold a base.
+            spare = Math.min(spare, SMALL_SIZE_MAX - size);
+        }
         if (!inPlace && !hasRoom(0, size + spare)) {
             return false;
         }

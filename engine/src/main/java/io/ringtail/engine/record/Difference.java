@@ -21,7 +21,8 @@ import java.util.Arrays;
  * allocated, and the time is linear in the sizes.
  *
  * <p>Most changes replace a few bytes, or insert or remove one stretch. So the encoder first tries the shift of the
- * last copy and the shift that aligns the ends. Only behind a longer literal does it index the base, as rsync does.
+ * last copy and the shift that aligns the ends. Only if these give no long copy does it index the base, as rsync
+ * does.
  */
 public final class Difference {
     /** The largest base and the largest target. */
@@ -32,15 +33,23 @@ public final class Difference {
     /** Three varints of two bytes. */
     private static final int RUN_OVERHEAD_MAX = 6;
 
-    private static final int LITERAL_BYTES_BEFORE_INDEX = 40;
+    /** Shorter copies may be chance. */
+    private static final int LONG_COPY_BYTES = 32;
+
+    /** Behind the last long copy. */
+    private static final int BYTES_BEFORE_INDEX = 40;
+
+    /** Shares no factor with the stride, so that any longer copy is met. A copy is then extended backwards. */
+    private static final int LONG_LITERAL_STEP = 5;
+
     private static final int INDEX_STRIDE = 16;
     private static final int INDEX_BITS = 9;
-    private static final int NO_SHIFT = Integer.MIN_VALUE;
 
     /** Offsets in the base, by the hash of the eight bytes there. */
     private final short[] index = new short[1 << INDEX_BITS];
 
     private final byte[] bytes = new byte[RECORD_BYTES_MAX];
+    private boolean isIndexed;
 
     /** Begins with what {@link #encode} has made last. */
     public byte[] bytes() {
@@ -60,35 +69,41 @@ public final class Difference {
         int written = 0;
         int literal = 0;
         int lastShift = 0;
-        boolean isIndexed = false;
+        int longCopyEnd = 0;
+        isIndexed = false;
         int at = 0;
         while (at <= size - Integer.BYTES && written + at - literal <= limit) {
-            int shift = NO_SHIFT;
-            if (matches(base, baseSize, target, at, lastShift)) {
-                shift = lastShift;
-            } else if (matches(base, baseSize, target, at, baseSize - size)) {
+            int shift = lastShift;
+            int equal = equalSize(base, baseSize, target, size, at, shift);
+            int equalToEnd =
+                    equal >= LONG_COPY_BYTES ? 0 : equalSize(base, baseSize, target, size, at, baseSize - size);
+            if (equalToEnd > equal) {
                 shift = baseSize - size;
-            } else if (at - literal >= LITERAL_BYTES_BEFORE_INDEX
-                    && at <= size - Long.BYTES
-                    && baseSize >= Long.BYTES) {
-                if (!isIndexed) {
-                    index(base, baseSize);
-                    isIndexed = true;
-                }
-                long word = (long) LONG.get(target, at);
-                int found = index[hash(word)];
-                shift = (long) LONG.get(base, found) == word ? found - at : NO_SHIFT;
+                equal = equalToEnd;
             }
-            if (shift == NO_SHIFT) {
-                at++;
+            if (equal < LONG_COPY_BYTES && at - longCopyEnd >= BYTES_BEFORE_INDEX) {
+                // Entries of one size resemble each other at any multiple of that size, so a short copy may mislead.
+                for (int probed = at; probed < at + Math.max(1, equal); probed++) {
+                    int found = findShift(base, baseSize, target, size, probed);
+                    int equalThere = equalSize(base, baseSize, target, size, probed, found);
+                    if (equalThere >= LONG_COPY_BYTES) {
+                        at = probed;
+                        shift = found;
+                        equal = equalThere;
+                        break;
+                    }
+                }
+            }
+            if (equal == 0) {
+                at += at - literal < BYTES_BEFORE_INDEX ? 1 : LONG_LITERAL_STEP;
                 continue;
             }
             int start = at;
             while (start > literal && start + shift > 0 && target[start - 1] == base[start - 1 + shift]) {
                 start--;
             }
-            int equal = Arrays.mismatch(target, at, size, base, at + shift, baseSize);
-            at = equal < 0 ? size : at + equal;
+            at += equal;
+            longCopyEnd = equal >= LONG_COPY_BYTES ? at : longCopyEnd;
             written = putVarint(putLiteral(written, target, literal, start), at - start);
             written = putVarint(written, (shift << 1) ^ (shift >> 31));
             literal = at;
@@ -100,9 +115,26 @@ public final class Difference {
         return written + size - literal > limit ? -1 : putVarint(putLiteral(written, target, literal, size), 0);
     }
 
-    private static boolean matches(byte[] base, int baseSize, byte[] target, int at, int shift) {
+    /** How many bytes of the target could be copied with a shift; 0 if they are too few to be worth a run. */
+    private static int equalSize(byte[] base, int baseSize, byte[] target, int size, int at, int shift) {
         int from = at + shift;
-        return from >= 0 && from <= baseSize - Integer.BYTES && (int) INT.get(base, from) == (int) INT.get(target, at);
+        if (from < 0 || from > baseSize - Integer.BYTES || at > size - Integer.BYTES) {
+            return 0;
+        }
+        if ((int) INT.get(base, from) != (int) INT.get(target, at)) {
+            return 0;
+        }
+        int equal = Arrays.mismatch(target, at, size, base, from, baseSize);
+        return equal < 0 ? size - at : equal;
+    }
+
+    /** A shift that may suit the bytes at an offset of the target. */
+    private int findShift(byte[] base, int baseSize, byte[] target, int size, int at) {
+        if (!isIndexed) {
+            index(base, baseSize);
+            isIndexed = true;
+        }
+        return at > size - Long.BYTES ? 0 : index[hash((long) LONG.get(target, at))] - at;
     }
 
     private void index(byte[] base, int baseSize) {

@@ -3,13 +3,32 @@ package io.ringtail.engine.tree;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the pages of a {@link Tree} within their {@link TreeShape}: passes waiting changes down, splits what is too
  * large and joins what is too small. It replaces pages and never changes one, so a page keeps its range for life.
- * Confined to the tree's thread.
+ *
+ * <p>Queues and streams grow at one end, and three rules keep them from writing an entry again and again. A large batch
+ * for one child does not wait in an inner page. A leaf that grows at its end leaves its last entry to a new neighbor,
+ * which the next batch rewrites instead. And values that reach a leaf before they were saved go into their entries.
+ *
+ * <p>Confined to the tree's thread.
  */
 final class Balancer {
+    /** The most that the ten bits of an entry's head can say. */
+    private static final int INLINE_BYTES_MAX = 1023;
+
+    /** Fewer unsaved values are no batch: each later change of their leaf would write them again. */
+    private static final int INLINED_COUNT_MIN = 4;
+
+    /** Where the changes of a leaf lie. */
+    private enum Growth {
+        BEFORE,
+        AMONG,
+        BEHIND
+    }
+
     private final TreeShape shape;
     private final Draft draft;
 
@@ -22,7 +41,7 @@ final class Balancer {
     Page balance(Page given) {
         Page root = given;
         while (true) {
-            root = root.isLeaf() ? root : new Inner(root).drain(shape.rootBytes());
+            root = root.isLeaf() ? root : new Inner(root).drain(shape.rootBytes(), Integer.MAX_VALUE);
             Page only = root.children.length == 1 ? root.children[0].unsaved() : null;
             if (!fitsRoot(root, 1)) {
                 root = new Page(root.height + 1, Run.EMPTY, split(Child.LEAST_KEY, root));
@@ -97,10 +116,59 @@ final class Balancer {
         return parts;
     }
 
+    private static Growth growth(Page page, Run batch) {
+        Run own = page.run;
+        if (!page.isLeaf() || own.count == 0 || batch.count == 0 || batch.added(0, batch.count) < batch.count) {
+            return Growth.AMONG;
+        }
+        int last = batch.count - 1;
+        if (own.compare(0, batch.bytes, batch.keyOffset(last), batch.keySize(last)) > 0) {
+            return Growth.BEFORE;
+        }
+        boolean isBehind = own.compare(own.count - 1, batch.bytes, batch.keyOffset(0), batch.keySize(0)) < 0;
+        return isBehind ? Growth.BEHIND : Growth.AMONG;
+    }
+
+    /** The same changes, with unsaved values of moderate size in their entries. These values are never written. */
+    private Run inlined(Run batch) {
+        int count = 0;
+        int bytes = 0;
+        for (int i = 0; i < batch.count; i++) {
+            byte[] value = inlinable(batch, i);
+            count += value == null ? 0 : 1;
+            bytes += value == null ? 0 : value.length;
+        }
+        if (count < INLINED_COUNT_MIN) {
+            return batch;
+        }
+        Run made = new Run(batch.size() + bytes, batch.count);
+        EntryBytes entry = new EntryBytes();
+        for (int i = 0; i < batch.count; i++) {
+            byte[] value = inlinable(batch, i);
+            if (value == null) {
+                made.append(batch, i, i + 1);
+            } else {
+                entry.clear().addInt(Run.head(0, batch.keySize(i), value.length));
+                entry.add(batch.bytes, batch.keyOffset(i), batch.keySize(i)).add(value);
+                entry.addLong(batch.hlc(i)).addInt(batch.writer(i));
+                made.replace(made.count, made.count, entry.array(), 0, entry.size());
+                draft.free(batch.valueId(i));
+            }
+        }
+        return made;
+    }
+
+    private byte @Nullable [] inlinable(Run batch, int index) {
+        byte[] value = draft.unsavedValue(batch, index);
+        return value != null && value.length <= Math.min(INLINE_BYTES_MAX, shape.pageBytes() / 3) ? value : null;
+    }
+
     /** An inner page while it is rebuilt. */
     private final class Inner {
         private final int height;
         private final List<Child> children;
+        /** Small leaves that are meant to grow, and are not joined. */
+        private final List<Child> growingEnds = new ArrayList<>(0);
         private Run changes;
 
         Inner(Page page) {
@@ -117,13 +185,14 @@ final class Balancer {
             return changes.ceiling(0, low, low.length);
         }
 
-        Page drain(int bytesMax) {
-            for (int child = nextToFill(bytesMax); child >= 0; child = nextToFill(bytesMax)) {
-                int ignored = replace(child, 1, take(child));
+        /** @param batchBytes of the changes for one child, from which on they do not wait here */
+        Page drain(int bytesMax, int batchBytes) {
+            for (int child = nextToFill(bytesMax, batchBytes); child >= 0; child = nextToFill(bytesMax, batchBytes)) {
+                fill(child);
             }
             int index = 0;
             while (index < children.size() && children.size() > 1) {
-                if (isSmall(children.get(index))) {
+                if (isSmall(children.get(index)) && !growingEnds.contains(children.get(index))) {
                     int left = Math.min(index, children.size() - 2);
                     int made = replace(left, 2, join(take(left), take(left + 1)));
                     index = made == 1 ? left : left + made;
@@ -138,7 +207,7 @@ final class Balancer {
          * The child that gets its changes next; -1 for none. A child whose keys are all removed always gets them:
          * behind the head of a queue no later change would bring them down.
          */
-        private int nextToFill(int bytesMax) {
+        private int nextToFill(int bytesMax, int batchBytes) {
             int fullest = -1;
             int mostBytes = 0;
             for (int i = 0, from = 0; from < changes.count; i++) {
@@ -152,16 +221,44 @@ final class Balancer {
                 }
                 from = to;
             }
-            return changes.size() > bytesMax ? fullest : -1;
+            return changes.size() > bytesMax || mostBytes >= batchBytes ? fullest : -1;
+        }
+
+        private void fill(int child) {
+            Page before = draft.take(children.get(child), height - 1);
+            Run batch = takeChanges(child);
+            Growth growth = growth(before, batch);
+            if (growth == Growth.AMONG) {
+                int ignored = replace(child, 1, under(before, batch, 0, batch.count));
+                return;
+            }
+            Run run = before.run.under(inlined(batch), 0, batch.count, true);
+            if (run.size() < shape.rootBytes()) {
+                int ignored = replace(child, 1, Page.leaf(run));
+                return;
+            }
+            byte[] low = children.remove(child).low();
+            int cut = growth == Growth.BEFORE ? 1 : run.count - 1;
+            List<Child> left = splitLeaf(low, Page.leaf(run.slice(0, cut)));
+            List<Child> right = splitLeaf(boundBefore(run, cut), Page.leaf(run.slice(cut, run.count)));
+            growingEnds.addAll(growth == Growth.BEFORE ? left : right);
+            children.addAll(child, right);
+            children.addAll(child, left);
+        }
+
+        private Run takeChanges(int child) {
+            int from = firstChange(child);
+            int to = firstChange(child + 1);
+            Run taken = changes.slice(from, to);
+            changes = changes.without(from, to);
+            return taken;
         }
 
         /** A child's page with the changes that waited for it here. */
         private Page take(int child) {
-            int from = firstChange(child);
-            int to = firstChange(child + 1);
-            Page page = under(draft.take(children.get(child), height - 1), changes, from, to);
-            changes = changes.without(from, to);
-            return page;
+            Page page = draft.take(children.get(child), height - 1);
+            Run batch = takeChanges(child);
+            return under(page, batch, 0, batch.count);
         }
 
         private Page join(Page left, Page right) {
@@ -174,7 +271,7 @@ final class Balancer {
 
         /** Returns how many children the page has become. */
         private int replace(int first, int count, Page page) {
-            Page drained = page.isLeaf() ? page : new Inner(page).drain(shape.pageBytes());
+            Page drained = page.isLeaf() ? page : new Inner(page).drain(shape.pageBytes(), shape.pageBytes() / 4 * 3);
             List<Child> made = split(children.get(first).low(), drained);
             children.subList(first, first + count).clear();
             children.addAll(first, made);

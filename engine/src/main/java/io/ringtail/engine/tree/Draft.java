@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One change of a {@link Tree} until it is saved: its version, the large values that it adds, and what it frees. All
@@ -131,6 +132,11 @@ final class Draft {
             throw store.missing();
         }
         return value;
+    }
+
+    /** The value of an external entry if this draft has added it and has not saved it; else null. */
+    byte @Nullable [] unsavedValue(Run run, int index) {
+        return values.isEmpty() || !run.has(index, Run.EXTERNAL) ? null : values.get(run.valueId(index));
     }
 
     /** Returns the value's number. */

@@ -3,6 +3,7 @@ package io.ringtail.engine.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,22 @@ class DifferenceTest {
         assertThat(roundTrip(base, removed, 2000)).as("seed %d", seed).isBetween(0, 30);
         byte[] pushedAndTrimmed = splice(splice(stamped, 1700, 250, new byte[0]), 60, 0, bytes(200, 256));
         assertThat(roundTrip(base, pushedAndTrimmed, 2000)).as("seed %d", seed).isBetween(0, 235);
+    }
+
+    @Test
+    void entriesThatResembleEachOtherAreCopiedInOneRun() {
+        ByteBuffer entries = ByteBuffer.allocate(50 * 36);
+        for (int i = 0; i < 50; i++) {
+            entries.putInt(0x3008)
+                    .putLong(i)
+                    .putInt(7)
+                    .putLong(i * 31L)
+                    .putLong(1L << 50 | i)
+                    .putInt(9);
+        }
+        byte[] base = entries.array();
+        byte[] target = splice(splice(base, base.length, 0, bytes(16, 256)), 72, 0, bytes(36, 256));
+        assertThat(roundTrip(base, target, 2000)).as("seed %d", seed).isBetween(0, 110);
     }
 
     @Test
