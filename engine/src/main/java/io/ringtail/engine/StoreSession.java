@@ -132,6 +132,26 @@ public final class StoreSession implements AutoCloseable {
         return into.isEmpty() ? Lookup.MISSING : Lookup.FOUND;
     }
 
+    /**
+     * {@link #get} without waiting, for a node that changes its records by {@link #accept}, which does not know what
+     * they were made of. If the active memtable's header has in it all that older ones have, it is marked so. Then the
+     * next reads need no table.
+     */
+    public Lookup getToChange(Key key, Record into, ValuePart part) throws IOException {
+        MemtableHandle active = view().active;
+        Lookup lookup = get(key, into, part, false);
+        if (lookup == Lookup.FOUND && !into.hasAll() && into.isCollection() && store.writeLock().tryLock()) {
+            try {
+                if (store.view().active == active && active.memtable.get(key, older) && older.covers(into)) {
+                    active.memtable.markHasAll(key);
+                }
+            } finally {
+                store.writeLock().unlock();
+            }
+        }
+        return lookup;
+    }
+
     /** {@link #get} of what may have been cleared since, and waits for the disk. */
     Lookup getUncleared(Key key, Record into, ValuePart part) throws IOException {
         return getUncleared(view(), key, into, part, true);

@@ -221,6 +221,15 @@ public final class ReplicaData implements AutoCloseable {
         }
     }
 
+    /** {@link #read} for a command, which is likely to change the key; see {@link StoreSession#getToChange}. */
+    public boolean readToChange(Key key, Record into, ValuePart part) {
+        try {
+            return read(session.getToChange(key, into, part), session, key, into);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** {@link #read} of the versions: of the value {@code into} may have no more than the beginning. */
     public boolean readVersions(Key key, Record into) {
         return read(key, into, ValuePart.NONE);

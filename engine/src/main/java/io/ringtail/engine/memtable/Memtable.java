@@ -265,6 +265,15 @@ public final class Memtable implements AutoCloseable {
         return size;
     }
 
+    /** Says that no older memtable and no table has more of a key than is held here. Does nothing to a large cell. */
+    public void markHasAll(Key key) {
+        long node = lookup(key);
+        long cell = node == 0 ? 0 : NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
+        if (node != 0 && region.getInt(cell + CELL_CAPACITY) < LARGE_CAPACITY) {
+            region.putInt(cell + CELL_SIZE, region.getInt(cell + CELL_SIZE) | HAS_ALL);
+        }
+    }
+
     /** Has no header that is held now be a {@link #base}. False, and nothing done, after 32,766 times. */
     public boolean forgetBases() {
         if (generation == GENERATION_MAX) {
