@@ -29,6 +29,9 @@ final class Flusher {
     /** How often the growth of the log is looked at. */
     private static final long LOOK_MILLIS = 500;
 
+    /** About what a step of write-back or packing handles. */
+    private static final long RESIDENTS_STEP_BYTES = 128 << 10;
+
     private final Store store;
     private final @Nullable Thread thread;
     private final LongSupplier nanos;
@@ -88,7 +91,7 @@ final class Flusher {
             if (flushed) {
                 noteFlushed();
             }
-            return flushed || finished;
+            return maintainResidents() || flushed || finished;
         } catch (IOException e) {
             noteFailure(e);
             return true;
@@ -102,6 +105,18 @@ final class Flusher {
             noteFlushed(); // else what is flushed next says whether there is room
         }
         return finished;
+    }
+
+    /** One step of write-back or eviction; whether more may be due. */
+    private boolean maintainResidents() throws IOException {
+        DiskPressure pressure = store.pressure();
+        try {
+            boolean hasWork = store.residents().maintain(pressure != null && pressure.isShort());
+            ThreadNice.courtesy().worked(RESIDENTS_STEP_BYTES);
+            return hasWork;
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     private void flushAllHere() throws IOException {
@@ -152,9 +167,14 @@ final class Flusher {
                 store.prepareSpare();
                 maybeShortenLog();
                 finishStart();
-                while (!isStopping() && flushOldest()) {
-                    noteFlushed();
-                    store.lookAtDisk();
+                for (boolean hasWork = true; hasWork && !isStopping(); ) {
+                    hasWork = flushOldest();
+                    if (hasWork) {
+                        noteFlushed();
+                        store.lookAtDisk();
+                        store.prepareSpare();
+                    }
+                    hasWork |= maintainResidents();
                 }
             } catch (IOException e) {
                 noteFailure(e);

@@ -11,5 +11,8 @@ public interface KeyListener {
     /** A record was merged into a key or an element. Both are valid until this returns; the value may be missing. */
     void changed(Key key, Record written);
 
+    /** The resident tree of a key has got a new version. Nothing else of the key has changed. */
+    void changedInPlace(Key key, long hlc, long actor);
+
     void cleared(int database);
 }

@@ -54,7 +54,7 @@ final class LogRewrite {
             if (!canRun() || !active.memtable.forgetBases()) {
                 return null;
             }
-            LogPosition start = log.restart();
+            LogPosition start = store.restartLog();
             // At once: a quote behind the restart may be a base, and so needs its note.
             store.notes().logAgain();
             return start;

@@ -15,6 +15,9 @@ final class MemtableHandle {
     /** Whether the log has a change of a part of one of its values. Guarded by the write lock. */
     boolean isPatched;
 
+    /** Bytes of the pages that write-backs have put into it. Guarded by the write lock. */
+    long writtenBackBytes;
+
     private final AtomicInteger references = new AtomicInteger();
 
     MemtableHandle(Memtable memtable, LogPosition logStart) {

@@ -1,6 +1,7 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
+import io.ringtail.engine.commitlog.CommitLogDump;
 import io.ringtail.engine.commitlog.CommitLogListener;
 import io.ringtail.engine.commitlog.CommitLogOptions;
 import io.ringtail.engine.commitlog.CommitLogReplay;
@@ -25,6 +26,9 @@ import io.ringtail.engine.record.TokenRanges;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.record.WriteKind;
+import io.ringtail.engine.resident.DeltaReplay;
+import io.ringtail.engine.resident.ResidentHost;
+import io.ringtail.engine.resident.Residents;
 import io.ringtail.engine.sstable.BlockCache;
 import io.ringtail.engine.sstable.Lookup;
 import io.ringtail.engine.sstable.Sstable;
@@ -33,6 +37,7 @@ import io.ringtail.engine.sstable.SstableOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,6 +89,11 @@ public final class Store implements Closeable {
 
     private static final long THROTTLE_NANOS_MAX = 50_000_000;
 
+    /** A memtable that write-backs have put so much into is written out: the residents have the same in memory. */
+    private static final long WRITTEN_BACK_BYTES_MIN = 24 << 20;
+
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
     private final StoreOptions options;
     /** A log may be from a run that had no reserve, and whose memtables were not made to fit the disk. */
     private final long replayedMemtableBytes;
@@ -105,6 +115,7 @@ public final class Store implements Closeable {
     private final SlotChanges changes = new SlotChanges();
     private final CommitLog log;
     private final Notes notes;
+    private final Residents residents;
     private final Writability writability;
     private final long recoveryNanos;
 
@@ -118,6 +129,7 @@ public final class Store implements Closeable {
 
     private int replayUnflushed;
     private @Nullable Memtable spare;
+    private LogPosition lastRestart;
     private volatile MergeListener mergeListener = MergeListener.NONE;
     private volatile KeyListener[] keyListeners = {};
     private final Record patchHeader = new Record();
@@ -168,16 +180,26 @@ public final class Store implements Closeable {
         // By the thread that would unmap them, so never after that.
         tables.forEach(table -> reclaimer.execute(table::mapWhatIsInMemory));
         tables.forEach(Sstable::release);
+        lastRestart = replayStart();
+        // A small disk has small memtables, and no room for a large write-back either.
+        boolean isDiskSmall = options.memtableBytes() < asked.memtableBytes();
+        residents = new Residents(
+                new StoreResidence(this, options.sources().nanos()),
+                Math.min(options.residentBytes(), isDiskSmall ? options.memtableBytes() : Long.MAX_VALUE),
+                directory.actor() * GOLDEN_RATIO);
         Map<Long, byte[]> noted = new HashMap<>();
+        DeltaReplay deltas = new DeltaReplay();
         try {
-            log = openLog(noted);
+            log = openLog(noted, deltas);
         } catch (IOException | RuntimeException e) {
+            deltas.close();
             releaseView(view);
             throw e;
         }
         notes = new Notes(noted, log);
         writability = new Writability(log, listener, pressure);
         replaying = false;
+        apply(deltas);
         if (flusher.flushes() > 0 || !view.full.isEmpty() || replayedMemtableBytes != options.memtableBytes()) {
             rotateReplayed();
         }
@@ -243,13 +265,13 @@ public final class Store implements Closeable {
 
     /**
      * Merges past the log, and writes full memtables out on the caller's thread: for the start, and for a tool that
-     * fills a store without threads. Durable after {@link #flush}.
+     * fills a store without threads. Durable after {@link CommitLogReplay#end} and {@link #flush}.
      */
     public CommitLogReplay unlogged() {
-        return replayInto(new HashMap<>());
+        return replayInto(new HashMap<>(), new DeltaReplay());
     }
 
-    private CommitLogReplay replayInto(Map<Long, byte[]> noted) {
+    private CommitLogReplay replayInto(Map<Long, byte[]> noted, DeltaReplay deltas) {
         return new CommitLogReplay() {
             @Override
             public void record(Key key, Record record) throws IOException {
@@ -259,7 +281,18 @@ public final class Store implements Closeable {
                 } finally {
                     writeLock.unlock();
                 }
+                deltas.met(key, record);
                 flushReplayed();
+            }
+
+            @Override
+            public void delta(Key key, ByteBuffer delta) {
+                deltas.add(key, delta);
+            }
+
+            @Override
+            public void end() {
+                apply(deltas);
             }
 
             @Override
@@ -280,7 +313,17 @@ public final class Store implements Closeable {
         };
     }
 
-    private CommitLog openLog(Map<Long, byte[]> noted) throws IOException {
+    private void apply(DeltaReplay deltas) {
+        try (deltas) {
+            for (Key key : deltas.apply(residents)) {
+                String what = "the last changes of the key " + CommitLogDump.printable(key) + " in database "
+                        + key.database() + " are left out, because an earlier change or a page of it is lost";
+                listener.backgroundFailure("replay of the commit log", new IOException(what));
+            }
+        }
+    }
+
+    private CommitLog openLog(Map<Long, byte[]> noted, DeltaReplay deltas) throws IOException {
         return CommitLog.open(
                 options.fileSystem(),
                 directory.log(),
@@ -290,7 +333,7 @@ public final class Store implements Closeable {
                         .withDurableUntil(directory.logDurableUntil())
                         .withSources(options.sources().nanos(), options.sources().randoms()),
                 replayStart(),
-                replayInto(noted),
+                replayInto(noted, deltas),
                 writeLock,
                 new LogEvents());
     }
@@ -553,7 +596,50 @@ public final class Store implements Closeable {
         }
     }
 
+    /** See {@link ResidentHost#writeBack}. */
+    void writeBack(Key key, Record record) {
+        putIntoMemtable(key, record, false);
+        logMerged(key, record, false);
+        changes.changed(key);
+        mergeListener.merged(key.token());
+        MemtableHandle active = view.active;
+        active.writtenBackBytes += record.size();
+        long bytesMax = Math.max(WRITTEN_BACK_BYTES_MIN, residents.bytes() / 4);
+        if (active.writtenBackBytes > Math.max(bytesMax, active.memtable.usedBytes() / 2) && view.full.isEmpty()) {
+            rotate(0);
+        }
+    }
+
+    /** See {@link ResidentHost#logDelta}. */
+    void logDelta(Key key, long hlc, long actor, byte[] array, int offset, int size) {
+        log.addDelta(key, array, offset, size);
+        changes.changed(key);
+        for (KeyListener told : keyListeners) {
+            told.changedInPlace(key, hlc, actor);
+        }
+    }
+
+    public Residents residents() {
+        return residents;
+    }
+
+    void wakeFlusher() {
+        flusher.wake();
+    }
+
+    /** The latest position that a replay may be told to begin at. The caller holds the write lock. */
+    LogPosition lastRestart() {
+        return lastRestart;
+    }
+
+    /** See {@link CommitLog#restart}. */
+    LogPosition restartLog() {
+        lastRestart = log.restart();
+        return lastRestart;
+    }
+
     private void noteChange(Key key, Record written) {
+        residents.changed(key, written);
         changes.changed(key);
         mergeListener.merged(key.token());
         for (KeyListener told : keyListeners) {
@@ -599,6 +685,7 @@ public final class Store implements Closeable {
         assert writeLock.isHeldByCurrentThread();
         raiseFloor(database, hlc);
         log.addClear(database, hlc);
+        residents.cleared();
         changes.allChanged();
         mergeListener.cleared(database);
         for (KeyListener told : keyListeners) {
@@ -669,7 +756,7 @@ public final class Store implements Closeable {
             fresh = new Memtable(Math.max(capacity, capacityNeeded), writeLock);
         }
         View current = view;
-        LogPosition start = replaying ? replayStart() : log.restart();
+        LogPosition start = replaying ? replayStart() : restartLog();
         if (!replaying) {
             notes.logAgain();
         }
@@ -891,7 +978,8 @@ public final class Store implements Closeable {
     }
 
     /** Has the next replay begin at a position, and lets the log before it go. */
-    void installLogStart(LogPosition start, List<Sstable> added, @Nullable MemtableHandle flushed) throws IOException {
+    void installLogStart(LogPosition wanted, List<Sstable> added, @Nullable MemtableHandle flushed) throws IOException {
+        LogPosition start = replaying ? wanted : startBeforeDeltas(wanted);
         // No backup may begin in between: it would need segments that were not archived.
         synchronized (backups) {
             backups.archiveBefore(start);
@@ -906,6 +994,20 @@ public final class Store implements Closeable {
             log.releaseBefore(replayStart());
         }
         compactor.wake();
+    }
+
+    /** The log keeps the deltas of trees until their write-back is durable. */
+    private LogPosition startBeforeDeltas(LogPosition wanted) throws IOException {
+        long start;
+        writeLock.lock();
+        try {
+            start = residents.logStartBefore(wanted.toLong());
+        } finally {
+            writeLock.unlock();
+        }
+        long ignored = log.append();
+        log.sync();
+        return LogPosition.of(start);
     }
 
     LogRewrite rewriteOf(MemtableHandle active) {
@@ -1167,6 +1269,7 @@ public final class Store implements Closeable {
 
     private long maxHlc(View of) {
         long max = greater(directory.lastHlc(), greater(of.olderMaxHlc, of.active.memtable.maxHlc()));
+        max = greater(max, residents.maxHlc());
         for (int database = 0; database < of.floors.size(); database++) {
             max = greater(max, of.floors.of(database));
         }
@@ -1179,6 +1282,7 @@ public final class Store implements Closeable {
 
     /** Writes all that is in memory to tables; returns when that is done. */
     public void flush() throws IOException {
+        residents.writeBackAll();
         writeLock.lock();
         try {
             if (!view.active.memtable.isEmpty()) {
@@ -1226,6 +1330,7 @@ public final class Store implements Closeable {
         writeLock.lock();
         try {
             changes.allChanged();
+            residents.cleared();
         } finally {
             writeLock.unlock();
         }
@@ -1346,6 +1451,7 @@ public final class Store implements Closeable {
         if (unused != null) {
             unused.close();
         }
+        residents.close();
         backups.unpinAll();
         releaseView(view);
         reclaimer.stop();

@@ -67,6 +67,11 @@ public record StoreOptions(
         return Math.clamp(16 * usedBytes, 4 * logSegmentBytes, Math.max(8 * memtableBytes, 4 * logSegmentBytes));
     }
 
+    /** The budget of the collections that stay in memory in their working form. */
+    public long residentBytes() {
+        return 2 * blockCacheBytes;
+    }
+
     /** Defaults for a store in {@code directory} of the machine's own file system. */
     public static StoreOptions of(Path directory) {
         return new StoreOptions(

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
  */
 class ArchitectureTest {
     private static final List<String> OF_TYPES = List.of(
-            "protocol", "engine.record", "engine.tree", "cluster.view", "cluster.collection", "server.collection",
-            "server.command");
+            "protocol", "engine.record", "engine.tree", "engine.resident", "cluster.view", "cluster.collection",
+            "server.collection", "server.command");
 
     /** The packages beneath {@code cluster.execution}. They know no client, leader or ring. */
     private static final List<String> ROOMS =
@@ -67,8 +67,9 @@ class ArchitectureTest {
             Map.entry("lua.vm", List.of("protocol")),
             Map.entry("engine.record", List.of()),
             Map.entry("engine.io", List.of()),
-            Map.entry("engine.tree", List.of()),
-            Map.entry("engine.commitlog", List.of("engine.io", "engine.record")),
+            Map.entry("engine.tree", List.of("engine.io")),
+            Map.entry("engine.resident", List.of("engine.io", "engine.record", "engine.tree")),
+            Map.entry("engine.commitlog", List.of("engine.io", "engine.record", "engine.tree")),
             Map.entry("engine.memtable", List.of("engine.io", "engine.record")),
             Map.entry("engine.sstable", List.of("engine.io", "engine.record")),
             Map.entry("engine.manifest", List.of("engine.io")),
@@ -92,15 +93,18 @@ class ArchitectureTest {
             Map.entry("cluster.scan", List.of("engine", "engine.record", "cluster.clock", "cluster.quorum")),
             Map.entry(
                     "cluster.view",
-                    List.of("engine", "engine.record", "engine.tree", "cluster.clock", "cluster.flaw",
+                    List.of("engine.resident",
+                            "engine", "engine.record", "engine.tree", "cluster.clock", "cluster.flaw",
                             "cluster.message", "cluster.quorum", "cluster.replica", "cluster.scan")),
             Map.entry(
                     "cluster.store",
-                    List.of("engine", "engine.record", "engine.sstable", "cluster.quorum", "cluster.scan",
+                    List.of("engine.resident",
+                            "engine", "engine.record", "engine.sstable", "cluster.quorum", "cluster.scan",
                             "cluster.view")),
             Map.entry(
                     "cluster.collection",
-                    List.of("engine", "engine.record", "engine.tree", "cluster.message", "cluster.quorum",
+                    List.of("engine.resident", "cluster.clock",
+                            "engine", "engine.record", "engine.tree", "cluster.message", "cluster.quorum",
                             "cluster.replica", "cluster.scan", "cluster.view")),
             Map.entry(
                     "cluster.fetch",
@@ -131,7 +135,8 @@ class ArchitectureTest {
                             "cluster.transport")),
             Map.entry(
                     "cluster.settle",
-                    List.of("engine", "engine.compaction", "engine.record", "engine.sstable", "cluster.clock", "cluster.flaw",
+                    List.of("engine", "engine.compaction", "engine.record", "engine.resident", "engine.sstable",
+                            "cluster.clock", "cluster.flaw",
                             "cluster.gossip", "cluster.hint", "cluster.ring", "cluster.topology", "cluster.transport")),
             Map.entry(
                     "cluster.antientropy",
@@ -143,7 +148,8 @@ class ArchitectureTest {
                             "cluster.ring", "cluster.topology", "cluster.transport")),
             Map.entry(
                     "cluster.watch",
-                    List.of("engine", "engine.record", "engine.sstable", "cluster.clock", "cluster.transport")),
+                    List.of("engine", "engine.record", "engine.resident", "engine.sstable", "cluster.clock",
+                            "cluster.transport")),
             Map.entry(
                     "server.messaging",
                     List.of("protocol", "engine.record", "cluster.execution", "cluster.gossip", "cluster.message",
@@ -184,7 +190,8 @@ class ArchitectureTest {
             Map.entry("server.command.stream", OF_TYPES),
             Map.entry(
                     "server.command.data",
-                    List.of("engine.tree", "server.collection", "server.command.list", "server.command.sorted",
+                    List.of("engine.resident",
+                            "engine.tree", "server.collection", "server.command.list", "server.command.sorted",
                             "server.command.stream", "protocol", "engine.record", "cluster.clock", "cluster.collection",
                             "cluster.execution", "cluster.scan", "cluster.view", "cluster.ring", "server.command",
                             "server.command.dump", "server.session", "cluster.fetch")),
@@ -411,7 +418,7 @@ class ArchitectureTest {
                 type -> resideInAPackage(ROOT + ".engine..").test(type)
                         && !resideInAPackage(ROOT + ".engine.record..").test(type)
                         && !resideInAPackage(ROOT + ".engine.tree..").test(type)
-                        && !type.getSimpleName().equals("KeyListener"));
+                        && !List.of("KeyListener", "SortedElements").contains(type.getSimpleName()));
         noClasses()
                 .that().resideInAPackage(ROOT + ".server..")
                 .and().resideOutsideOfPackages(ROOT + ".server.data..", ROOT + ".server.backup..")

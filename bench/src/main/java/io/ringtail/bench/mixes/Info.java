@@ -51,7 +51,11 @@ record Info(Map<String, String> fields) {
             // Redis keeps its log in a buffer while a sync is under way.
             return growth("aof_current_size", before) + growth("aof_buffer_length", before);
         }
-        // Ringtail adds the bytes of a table to the same count, at the end of a flush or a compaction.
+        double logged = growth("log_written_bytes", before);
+        if (!Double.isNaN(logged)) {
+            return logged;
+        }
+        // An earlier release adds the bytes of a table to the same count, at the end of a flush or a compaction.
         boolean wroteTables = growth("rdb_saves", before) + growth("compactions", before) > 0;
         return wroteTables ? Double.NaN : growth("disk_written_bytes", before);
     }

@@ -13,13 +13,13 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.engine.tree.MergeRule;
-import io.ringtail.engine.tree.Tree;
+import io.ringtail.engine.tree.PagedTree;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header and the {@link Tree} of one key, in memory. Commands use it through an {@link OpenTree}. The changes of
- * all commands up to the next save have one version, and make one new root.
+ * The header and the {@link PagedTree} of one key, in memory. Commands use it through an {@link OpenTree}. The changes
+ * of all commands up to the next save have one version, and make one new root.
  *
  * <p>The header holds the root as an element without a name. Roots that were written at the same time lie side by side
  * there: readers merge them in memory, and the next change stores the merge. So one record decides what the collection
@@ -50,7 +50,7 @@ final class CachedTree extends DeferredChange {
     private final Key key;
     private final Record header;
     private final PageRecords pages;
-    private final Tree tree;
+    private final PagedTree tree;
     private final ShownElements roots = new ShownElements();
     private final ElementChanges change = new ElementChanges();
     private final Context seen = new Context();
@@ -83,10 +83,10 @@ final class CachedTree extends DeferredChange {
         this.key = kept.key;
         this.header = kept.record;
         this.pages = new PageRecords(elements, type, key, header);
-        this.tree = new Tree(elements.node.treeShape(), rule, pages);
+        this.tree = new PagedTree(elements.node.treeShape(), rule, pages);
     }
 
-    Tree tree() {
+    PagedTree tree() {
         return tree;
     }
 
@@ -94,8 +94,13 @@ final class CachedTree extends DeferredChange {
         return type;
     }
 
-    int headerSize() {
-        return header.size();
+    Record header() {
+        return header;
+    }
+
+    /** Whether the tree that has just been opened is the root in the store, without a merge or a staged change. */
+    boolean isAsStored() {
+        return !tree.isChanged() && !overlay.changes().touch(key);
     }
 
     /** Whether the key held anything when the command opened it. */

@@ -13,6 +13,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.SortedElements;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeSet;
@@ -66,9 +67,20 @@ public final class CollectionView implements ElementTracker {
         if (!header.hasElementsOutside()) {
             return NameCursor.ofHeld(key, header, fromHash, section.nowMillis());
         }
+        SortedElements packed = packed(key, header);
+        if (packed != null) {
+            return new PackedMembers(packed, key, header.causal().type(), fromHash);
+        }
         return sourceShows(key)
                 ? overlay.source().members(key, header, fromHash)
                 : NameCursor.of(key, header, gatherChanged(key, header, 0, Integer.MAX_VALUE), fromHash);
+    }
+
+    /** All elements of a large collection in the order of their hashes, if they are at hand; else null. */
+    public @Nullable SortedElements packed(Key key, Record header) {
+        return header.hasElementsOutside() && !overlay.changes().touch(key)
+                ? overlay.source().packed(key, header)
+                : null;
     }
 
     long count(Key key, Record header) {

@@ -8,9 +8,11 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
+import io.ringtail.engine.resident.SortedElements;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One collection as a command sees it and changes it, wherever its elements are.
@@ -232,6 +234,11 @@ public final class OpenCollection {
                 }
             }
         }
+    }
+
+    /** See {@link CollectionView#packed}. */
+    public @Nullable SortedElements packed() {
+        return hasOutside ? elements.packed(key, header) : null;
     }
 
     /** Scans the elements in the order of their hashes, from one on. */

@@ -40,12 +40,16 @@ public abstract class OpenTree {
 
     private CachedTree current;
 
+    /** In use while {@link #tree} is not that of {@link #current}. */
+    private final InPlaceTree inPlace;
+
     protected OpenTree(DataView data, CollectionView elements, CollectionType type, MergeRule rule) {
         this.data = data;
         this.elements = elements;
         this.overlay = elements.overlay;
         this.type = type;
         this.rule = rule;
+        inPlace = new InPlaceTree(data, elements, type);
         current = new CachedTree(data, elements, type, rule);
         current.retain();
         pool.add(current);
@@ -66,7 +70,21 @@ public abstract class OpenTree {
             return OpenCollection.Found.COLLECTION;
         }
         overlay.saveDeferred(of);
-        return show(freeTree(of)).open(of, purpose != Purpose.READ, purpose == Purpose.REPLACE);
+        boolean changes = purpose != Purpose.READ;
+        Tree resident = purpose == Purpose.REPLACE ? null : inPlace.open(of, changes);
+        if (resident == null) {
+            OpenCollection.Found found = show(freeTree(of)).open(of, changes, purpose == Purpose.REPLACE);
+            resident = found == OpenCollection.Found.COLLECTION ? inPlace.admit(current, changes) : null;
+            if (resident == null) {
+                return found;
+            }
+        }
+        tree = resident;
+        return OpenCollection.Found.COLLECTION;
+    }
+
+    private boolean isResident() {
+        return tree != current.tree();
     }
 
     private CachedTree show(CachedTree next) {
@@ -101,7 +119,11 @@ public abstract class OpenTree {
      * From {@link #open} to here the command must not use the key in another way.
      */
     public final void commit() {
-        current.commit(mayBeEmpty());
+        if (isResident()) {
+            inPlace.commit(tree.count() == 0 && !mayBeEmpty());
+        } else {
+            current.commit(mayBeEmpty());
+        }
     }
 
     protected boolean mayBeEmpty() {
@@ -117,7 +139,7 @@ public abstract class OpenTree {
 
     /** Whether the key held anything when it was opened. */
     public final boolean replacesAnything() {
-        return current.replacesAnything();
+        return isResident() || current.replacesAnything();
     }
 
     /** Whether it is more than its header. */
@@ -132,11 +154,14 @@ public abstract class OpenTree {
         for (long i = 0; i < samples; i++) {
             bytes += tree.seek(i * tree.count() / samples).entrySize();
         }
-        return current.key().size() + Math.max(current.headerSize(), samples == 0 ? 0 : bytes / samples * tree.count());
+        long entryBytes = samples == 0 ? 0 : bytes / samples * tree.count();
+        return isResident()
+                ? inPlace.key().size() + entryBytes
+                : current.key().size() + Math.max(current.header().size(), entryBytes);
     }
 
-    /** Fills this empty collection with all of another one of its type. */
+    /** Fills this collection, which was opened to be replaced, with all of another one of its type. */
     public final void copy(OpenTree other) {
-        tree.copy(other.tree);
+        current.tree().copy(other.tree);
     }
 }

@@ -77,14 +77,14 @@ public final class Execution implements AutoCloseable {
         this.peers = peers;
         section = new CriticalSection(node.lock(), node.wallClock(), mayBlock);
         store = node.store().session();
-        StoreReader reader = new StoreReader(store, section);
+        StoreReader reader = new StoreReader(store, node.store().residents(), section);
         storeSource = new StoreSource(node.store(), reader, section, node.knownMembers(), node.census());
         storeCommit = new StoreCommit(node.store(), store, reader, section);
         aloneSource = storeSource;
         aloneCommit = storeCommit;
         clusterSource = storeSource;
         clusterCommit = storeCommit;
-        overlay = new Overlay(section, storeSource, storeCommit);
+        overlay = new Overlay(section, reader.residents(), storeSource, storeCommit);
         context = new RunContext(node.store(), node.clock(), node::keepsSiblings, reader, storeCommit, overlay);
         ahead = new WorkAhead(context, store, storeSource);
         elements = new CollectionView(node.collections(), overlay, new PageFetches(context, store, this::isReplicaOf));
@@ -337,6 +337,11 @@ public final class Execution implements AutoCloseable {
         if (!isDistributed) {
             node.lock().await();
         }
+    }
+
+    /** Follows such a command, however it has ended. */
+    public void endUnlockedRead() {
+        overlay.endRead();
     }
 
     /** Lets go of what is fetched and locked for a client that is gone. */

@@ -16,10 +16,13 @@ import io.ringtail.cluster.strict.SnapshotCheck;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Source;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.SortedElements;
 import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An event loop's source in a cluster. It never waits: it reads what has been {@link Fetched}, or this node's own
@@ -35,6 +38,8 @@ final class FetchedSource implements Source {
     private final Fetcher fetcher;
     private final BorrowedLocks borrowed;
     private final SnapshotCheck snapshot;
+    private final Key digestKey = new Key();
+    private final Record digest = new Record();
 
     FetchedSource(
             RunContext context, Quorums quorums, Fetcher fetcher, BorrowedLocks borrowed, SnapshotCheck snapshot) {
@@ -153,6 +158,29 @@ final class FetchedSource implements Source {
             client.fetched.gatherings.add(new MemberGathering(key, header, fromHash, wanted, toChange));
         }
         throw missing(ValuePart.ALL);
+    }
+
+    /** This node's own elements, while other replicas confirm that they have the same digest. */
+    @Override
+    public @Nullable SortedElements packed(Key key, Record header) {
+        ClientState client = context.client();
+        JobPlacement placement = client.placement;
+        if (placement.isPlaced()
+                || !placement.showsReads()
+                || client.fetched.find(key) != null
+                || client.pending.mayLackWrite(key)) {
+            return null;
+        }
+        SortedElements own = context.overlay.residents().packed(key, header, context.section.nowMillis());
+        if (own == null) {
+            return null;
+        }
+        read(MemberKeys.setDigest(digestKey, key), digest, ValuePart.ALL);
+        if (digest.actor() != own.digest()) {
+            // Another event loop has just changed an element.
+            throw missing(ValuePart.ALL);
+        }
+        return own;
     }
 
     @Override

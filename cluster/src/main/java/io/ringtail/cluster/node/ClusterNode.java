@@ -326,6 +326,7 @@ public final class ClusterNode implements RingView {
             standing = Standing.REMOVED;
         }
         settlement.ringChanged(ring);
+        place.store().residents().hasPeers(!ring.hasOnly(selfId));
     }
 
     /** What one loop knows of the members' versions. Gossip also tells of members to which there is no link. */

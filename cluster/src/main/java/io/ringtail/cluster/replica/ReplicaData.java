@@ -9,6 +9,7 @@ import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
@@ -16,6 +17,7 @@ import io.ringtail.engine.record.WriteKind;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,7 @@ public final class ReplicaData implements AutoCloseable {
     private final StoreSession session;
     private final Set<Flaw> flaws;
     private final Record held = new Record();
+    private final Key digested = new Key();
     private final HeldValues values = new HeldValues();
 
     public ReplicaData(Store store, SettledTimes times, UnappliedKeys unapplied, Set<Flaw> flaws) {
@@ -215,6 +218,9 @@ public final class ReplicaData implements AutoCloseable {
     /** The same of a part of the value, at least. */
     public boolean read(Key key, Record into, ValuePart part) {
         try {
+            if (MemberKeys.isDigest(key)) {
+                return readDigest(key, into);
+            }
             return read(session.get(key, into, part, false), session, key, into);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -297,6 +303,19 @@ public final class ReplicaData implements AutoCloseable {
         } catch (IOException e) {
             return new Settled(Acceptance.COLD, 0, 0);
         }
+    }
+
+    /**
+     * The digest of a collection's elements reads as the actor of a tombstone, so that it is confirmed as any version.
+     */
+    private boolean readDigest(Key key, Record into) throws IOException {
+        Key collection = digested.setEncoded(key.bytes(), 0, key.subkeyOffset());
+        if (session.get(collection, into, false) != Lookup.FOUND || !into.isLive(0) || !into.hasElementsOutside()) {
+            return false;
+        }
+        OptionalLong digest = store.residents().digestOf(collection, into, 0);
+        into.setTombstone(1, digest.orElse(0));
+        return digest.isPresent();
     }
 
     private boolean read(Lookup lookup, StoreSession session, Key key, Record into) {

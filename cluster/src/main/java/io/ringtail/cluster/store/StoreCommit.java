@@ -137,6 +137,11 @@ public final class StoreCommit implements Commit {
         data.clear(database, hlc);
     }
 
+    @Override
+    public void wroteInPlace() {
+        wrote = true;
+    }
+
     /** Notes that this turn writes to the store in another way: as a replica. */
     public void noteWrite() {
         wrote = true;

@@ -9,6 +9,8 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.ResidentSession;
+import io.ringtail.engine.resident.Residents;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,11 +19,18 @@ import java.io.UncheckedIOException;
 public final class StoreReader {
     private final StoreSession data;
     private final CriticalSection section;
+    private final ResidentSession residents;
     private final Record glimpse = new Record();
 
-    public StoreReader(StoreSession data, CriticalSection section) {
+    public StoreReader(StoreSession data, Residents all, CriticalSection section) {
+        this.residents =
+                new ResidentSession(all, (key, into, wait) -> tryRead(key, into, ValuePart.ALL, wait), section);
         this.data = data;
         this.section = section;
+    }
+
+    public ResidentSession residents() {
+        return residents;
     }
 
     void read(Key key, Record into, ValuePart part) {

@@ -11,9 +11,11 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.SortedElements;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads this node's own store, which is all there is while the node is alone. Confined to its thread. */
 public final class StoreSource implements Source {
@@ -36,6 +38,11 @@ public final class StoreSource implements Source {
     @Override
     public void read(Key key, Record into, ValuePart part) {
         reader.read(key, into, part);
+    }
+
+    @Override
+    public @Nullable SortedElements packed(Key key, Record header) {
+        return reader.residents().packed(key, header, section.nowMillis());
     }
 
     @Override

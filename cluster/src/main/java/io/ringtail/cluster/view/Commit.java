@@ -78,6 +78,9 @@ public interface Commit extends ChangeSink {
         return false;
     }
 
+    /** The command has committed changes of resident trees, which are in this node's store already. */
+    default void wroteInPlace() {}
+
     /** Whether so many changes of so many bytes may stay staged. If not, they are committed early. */
     boolean hasRoom(int count, long bytes);
 

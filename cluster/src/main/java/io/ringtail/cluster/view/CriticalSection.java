@@ -3,6 +3,7 @@ package io.ringtail.cluster.view;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.resident.Patience;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * command starts again. Another client may change the key in between, and the work was in vain. After
  * {@value #REPEATED_MAX} such repetitions the command does the work within the section, and so does a pinned one.
  */
-public final class CriticalSection {
+public final class CriticalSection implements Patience {
     /** How often one command lets go in vain. */
     public static final int REPEATED_MAX = 8;
 
@@ -95,11 +96,13 @@ public final class CriticalSection {
         isPinned = false;
     }
 
+    @Override
     public boolean mayWait() {
         return mayBlock || isPinned;
     }
 
     /** Sends the command to a worker, unless it may wait here. */
+    @Override
     public void checkMayWait() {
         if (!mayWait()) {
             throw Restart.Reason.WORKER.restart();

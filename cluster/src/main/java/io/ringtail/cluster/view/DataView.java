@@ -84,7 +84,13 @@ public final class DataView {
 
     /** The same of a part of the value: {@code into} has at least that. */
     public boolean read(Key key, Record into, ValuePart part) {
-        return readRecord(key, into, part) && !isEmptied(key, into);
+        if (!readRecord(key, into, part)) {
+            return false;
+        }
+        if (into.showsCollection() && overlay.isAlone()) {
+            overlay.residents().showLastChange(key, into, nowMillis());
+        }
+        return !isEmptied(key, into);
     }
 
     /** Reads another part of a string that this command has found. That counts as no further hit. */
@@ -107,7 +113,7 @@ public final class DataView {
             countHit();
             return true;
         }
-        return read(key, probe, ValuePart.NONE);
+        return readRecord(key, probe, ValuePart.NONE) && !isEmptied(key, probe);
     }
 
     /** Reads a header or an element. Unlike {@link #read} it may find a collection that has lost its last element. */

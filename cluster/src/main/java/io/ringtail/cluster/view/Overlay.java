@@ -5,6 +5,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.resident.ResidentSession;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Above the staged changes lie the {@link DeferredChanges}. A cluster saves them before it commits. On a node alone
  * a commit only puts them out of the reach of a rollback, and they are saved when the exclusive section ends.
+ *
+ * <p>Beneath the staged changes lie the {@link InPlaceChanges} of a node alone. They are committed first.
  */
 public final class Overlay implements RecordSink {
     private static final long GUARDED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
@@ -37,6 +40,8 @@ public final class Overlay implements RecordSink {
     };
 
     private final CriticalSection section;
+    private final ResidentSession residents;
+    private final InPlaceChanges inPlace;
 
     /** This thread's own, or those of a suspension. */
     private Changes changes = own;
@@ -51,8 +56,10 @@ public final class Overlay implements RecordSink {
     private boolean holdsChanges;
     private boolean hasCommitted;
 
-    public Overlay(CriticalSection section, Source source, Commit commit) {
+    public Overlay(CriticalSection section, ResidentSession residents, Source source, Commit commit) {
         this.section = section;
+        this.residents = residents;
+        this.inPlace = new InPlaceChanges(residents);
         this.source = source;
         this.commit = commit;
     }
@@ -69,6 +76,10 @@ public final class Overlay implements RecordSink {
 
     public CriticalSection section() {
         return section;
+    }
+
+    public ResidentSession residents() {
+        return residents;
     }
 
     public Changes changes() {
@@ -180,7 +191,7 @@ public final class Overlay implements RecordSink {
 
     /** Whether a commit would change anything. */
     public boolean hasChanges() {
-        return changes.count() > 0 || deferred.hasUncommitted();
+        return changes.count() > 0 || deferred.hasUncommitted() || !inPlace.isEmpty();
     }
 
     public void eachChangedKey(Consumer<Key> consumer) {
@@ -196,6 +207,10 @@ public final class Overlay implements RecordSink {
     public void read(Key key, Record into, ValuePart part) {
         guardRead(key);
         saveDeferred(key);
+        if (suspension != null && isAlone) {
+            // A write-back before the commit would make a root that a staged deletion has not seen.
+            residents.writeBack(key, false);
+        }
         if (changes.count() == 0) {
             source.read(key, into, part);
         } else {
@@ -258,6 +273,35 @@ public final class Overlay implements RecordSink {
         saveDeferred();
         changes.addClear(database, hlc);
         checkRoom();
+    }
+
+    // ---- changes in place
+
+    public boolean isSuspended() {
+        return suspension != null;
+    }
+
+    /** Whether the command may use resident collections. It must end soon, and without letting go of the lock. */
+    public boolean mayUseResidents() {
+        return !section.mayBlock() && suspension == null;
+    }
+
+    /** Makes the changes of resident trees count that the command has made so far. */
+    public void changedInPlace(Key key) {
+        guardWrite(key);
+        inPlace.mark();
+    }
+
+    private void commitInPlace(boolean hasEnded) {
+        if (inPlace.commit(hasEnded)) {
+            hasCommitted = true;
+            commit.wroteInPlace();
+        }
+    }
+
+    /** A command that reads without the exclusive section has ended. */
+    public void endRead() {
+        inPlace.end();
     }
 
     // ---- deferred changes
@@ -325,11 +369,13 @@ public final class Overlay implements RecordSink {
 
     public void keep(Savepoint savepoint) {
         changes.keep(savepoint);
+        inPlace.keep(savepoint);
         deferred.keep(savepoint);
     }
 
     public void rollBack(Savepoint savepoint) {
         changes.rollBack(savepoint);
+        inPlace.rollBack(savepoint);
         deferred.rollBack(savepoint);
     }
 
@@ -361,6 +407,7 @@ public final class Overlay implements RecordSink {
     /** Some changes of the command go to the store now, so none of its deferred changes can be taken back either. */
     void pin() {
         hasCommitted = true;
+        commitInPlace(false);
         deferred.keep(Savepoint.COMMIT);
         section.pin();
     }
@@ -374,6 +421,7 @@ public final class Overlay implements RecordSink {
     }
 
     public void commitChanges() {
+        commitInPlace(true);
         if (!deferred.isEmpty()) {
             hasCommitted |= deferred.hasUncommitted();
             deferred.keep(Savepoint.COMMIT);
@@ -397,6 +445,7 @@ public final class Overlay implements RecordSink {
         holdsChanges = false;
         mayWriteUnstaged = false;
         changes.clear();
+        inPlace.end();
         deferred.rollBack(Savepoint.COMMIT);
         return committed;
     }

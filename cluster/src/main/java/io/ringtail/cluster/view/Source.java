@@ -6,8 +6,10 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.SortedElements;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a {@link DataView} reads what its command has not changed: this node's store, records fetched from
@@ -30,6 +32,11 @@ public interface Source {
 
     /** Scans elements from a hash on, which is unsigned. Only where elements have records of their own. */
     PausingCursor members(Key key, Record header, long fromHash);
+
+    /** All elements at once, if they are at hand; else null. Only where elements have records of their own. */
+    default @Nullable SortedElements packed(Key key, Record header) {
+        return null;
+    }
 
     /** The names of as many elements as wanted, from a hash on and then from the first. Likewise. */
     List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange);

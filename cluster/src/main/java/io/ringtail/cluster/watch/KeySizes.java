@@ -37,6 +37,11 @@ public final class KeySizes {
         return store.changes().count();
     }
 
+    /** Comes before a round of walks. They read records, which lack the last changes of resident trees. */
+    public void catchUp() {
+        store.residents().writeBackAll();
+    }
+
     /** @throws CancellationException as soon as {@code isStopped} */
     public void walk(int stretch, long nowMillis, BooleanSupplier isStopped, Visitor visitor) {
         long from = HashSlot.firstToken(stretch * SLOTS_PER_STRETCH);

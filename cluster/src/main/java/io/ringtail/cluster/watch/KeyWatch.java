@@ -92,6 +92,11 @@ public final class KeyWatch {
             }
 
             @Override
+            public void changedInPlace(Key key, long hlc, long actor) {
+                listener.changed(key, hlc, actor);
+            }
+
+            @Override
             public void cleared(int database) {
                 synchronized (KeyWatch.this) {
                     deadlines.clear(database);

@@ -5,7 +5,9 @@ import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.tree.TreeDelta;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -94,6 +96,11 @@ public final class ArchivedLog {
         @Override
         public void patch(Key key, ValuePatch patch) {
             clear(0, patch.hlc());
+        }
+
+        @Override
+        public void delta(Key key, ByteBuffer delta) {
+            clear(0, TreeDelta.hlc(delta));
         }
 
         @Override

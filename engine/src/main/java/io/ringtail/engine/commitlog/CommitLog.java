@@ -234,6 +234,11 @@ public final class CommitLog implements Closeable {
         pending.addPatch(key, patch);
     }
 
+    /** Adds what a command has changed in a resident tree to the next frame. The caller holds the write lock. */
+    public void addDelta(Key key, byte[] delta, int offset, int size) {
+        pending.addDelta(key, delta, offset, size);
+    }
+
     /**
      * Adds a record that was encoded ahead to the next frame, at no more cost than that of the others in it. The caller
      * holds the write lock. The entries' order within a frame does not matter: merging them does not depend on it, and

@@ -5,7 +5,9 @@ import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.tree.TreeDelta;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Locale;
 
@@ -133,6 +135,15 @@ public final class CommitLogDump {
         }
 
         @Override
+        public void delta(Key key, ByteBuffer delta) throws IOException {
+            if (to != null) {
+                to.append("    delta db " + key.database() + " key " + printable(key));
+                to.append(" of " + delta.remaining() + " bytes, from hlc " + TreeDelta.baseHlc(delta));
+                to.append(" to " + TreeDelta.hlc(delta) + "\n");
+            }
+        }
+
+        @Override
         public void clear(int database, long hlc) throws IOException {
             if (to != null) {
                 to.append("    clear db " + database + " up to hlc " + Long.toUnsignedString(hlc) + "\n");
@@ -180,7 +191,8 @@ public final class CommitLogDump {
         }
     }
 
-    static String printable(Key key) {
+    /** A key in quotes, cut short, with escapes for all but printable ASCII. */
+    public static String printable(Key key) {
         StringBuilder text = new StringBuilder("\"");
         int end = Math.min(key.userKeySize(), SHOWN_KEY_BYTES);
         for (int i = 0; i < end; i++) {

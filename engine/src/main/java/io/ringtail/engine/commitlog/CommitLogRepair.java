@@ -7,6 +7,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -323,6 +324,11 @@ public final class CommitLogRepair {
         }
 
         @Override
+        public void delta(Key key, ByteBuffer delta) {
+            frame.addDelta(key, delta.array(), delta.position(), delta.remaining());
+        }
+
+        @Override
         public void clear(int database, long hlc) {
             frame.addClear(database, hlc);
         }
@@ -365,6 +371,9 @@ public final class CommitLogRepair {
 
         @Override
         public void patch(Key key, ValuePatch patch) {}
+
+        @Override
+        public void delta(Key key, ByteBuffer delta) {}
 
         @Override
         public void clear(int database, long hlc) {}

@@ -4,6 +4,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /**
  * Takes what a log holds, in the order it was written. Implemented by the store; called by the thread that opens the
@@ -20,6 +21,14 @@ public interface CommitLogReplay {
     default void patch(Key key, ValuePatch patch) throws IOException {
         throw new UnsupportedOperationException("nobody changes parts of values here: " + patch);
     }
+
+    /** What a command has changed in a resident tree. Both arguments are valid during the call only. */
+    default void delta(Key key, ByteBuffer delta) throws IOException {
+        throw new UnsupportedOperationException("nobody keeps trees resident here");
+    }
+
+    /** Who has replayed a log into a store that is open says that the log has ended. */
+    default void end() throws IOException {}
 
     /** A database was cleared: what in it is not newer than {@code hlc} is gone. */
     void clear(int database, long hlc) throws IOException;

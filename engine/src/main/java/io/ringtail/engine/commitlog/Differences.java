@@ -5,6 +5,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /**
  * Turns each {@link HeaderEntry} and each {@link Abridgement} of a replay into what was logged, and has {@link Quotes}
@@ -90,6 +91,11 @@ final class Differences implements CommitLogReplay, AutoCloseable {
     @Override
     public boolean quote(long noteId, int offset) throws IOException {
         return !hasBegun() || target.quote(noteId, offset);
+    }
+
+    @Override
+    public void delta(Key key, ByteBuffer delta) throws IOException {
+        target.delta(key, delta);
     }
 
     @Override

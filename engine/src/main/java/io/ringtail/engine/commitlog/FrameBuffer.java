@@ -240,6 +240,22 @@ final class FrameBuffer implements AutoCloseable {
         entryCount++;
     }
 
+    void addDelta(Key key, byte[] delta, int offset, int size) {
+        int keySize = key.size();
+        if (makeRoom(11L + keySize + size)) {
+            stage[staged] = LogFormat.ENTRY_DELTA;
+            int at = putVarint(stage, staged + 1, keySize);
+            System.arraycopy(key.bytes(), 0, stage, at, keySize);
+            at = putVarint(stage, at + keySize, size);
+            System.arraycopy(delta, offset, stage, at, size);
+            staged = at + size;
+        } else {
+            buffer.put(LogFormat.ENTRY_DELTA).put(scratch, 0, putVarint(scratch, 0, keySize));
+            buffer.put(key.bytes(), 0, keySize).put(scratch, 0, putVarint(scratch, 0, size)).put(delta, offset, size);
+        }
+        entryCount++;
+    }
+
     void addClear(int database, long hlc) {
         ensureRoom(CLEAR_SIZE);
         buffer.put(ENTRY_CLEAR).put((byte) database).putLong(hlc);

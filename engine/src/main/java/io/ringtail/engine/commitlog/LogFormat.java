@@ -53,6 +53,7 @@ final class LogFormat {
     static final byte ENTRY_NOTE = 5;
     static final byte ENTRY_QUOTE = 6;
     static final byte ENTRY_HEADER = 7;
+    static final byte ENTRY_DELTA = 8;
     static final byte ENTRY_RESTART = 9;
     static final byte ENTRY_ABRIDGED_NOTE = 10;
     static final int NOTE_HEADER_SIZE = 13;

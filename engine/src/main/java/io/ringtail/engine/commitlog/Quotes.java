@@ -5,6 +5,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -66,6 +67,11 @@ final class Quotes implements CommitLogReplay {
     @Override
     public void patch(Key key, ValuePatch patch) throws IOException {
         target.patch(key, patch);
+    }
+
+    @Override
+    public void delta(Key key, ByteBuffer delta) throws IOException {
+        target.delta(key, delta);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.SortedMap;
@@ -69,6 +70,9 @@ final class RestartAhead implements CommitLogReplay {
 
     @Override
     public void patch(Key key, ValuePatch patch) {}
+
+    @Override
+    public void delta(Key key, ByteBuffer delta) {}
 
     @Override
     public void clear(int database, long hlc) {}

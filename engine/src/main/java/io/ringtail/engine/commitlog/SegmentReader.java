@@ -14,6 +14,7 @@ import io.ringtail.engine.io.ReadableFile;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.tree.TreeDelta;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -317,6 +318,17 @@ final class SegmentReader implements Closeable {
                         throw malformed(entry - start, "change of a value cut");
                     }
                     target.patch(key, patch);
+                    count++;
+                }
+                case LogFormat.ENTRY_DELTA -> {
+                    at = readKey(at, end, key, entry - start);
+                    int size = LogFormat.varint(window, at, end);
+                    at += size < 0 ? 0 : LogFormat.varintSize(size);
+                    if (size < 0 || size > end - at || !TreeDelta.hasVersions(ByteBuffer.wrap(window, at, size))) {
+                        throw malformed(entry - start, "delta of " + size + " bytes");
+                    }
+                    target.delta(key, ByteBuffer.wrap(window, at, size));
+                    at += size;
                     count++;
                 }
                 case LogFormat.ENTRY_CLEAR -> {

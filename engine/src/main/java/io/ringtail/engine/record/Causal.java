@@ -680,7 +680,7 @@ public final class Causal {
         context.vector.raise(actor, hlc);
     }
 
-    private boolean hasOthersThanBeginnings() {
+    boolean hasOthersThanBeginnings() {
         for (int i = 0; i < count; i++) {
             if (!siblings[i].collection) {
                 return true;
@@ -737,6 +737,12 @@ public final class Causal {
     void changeElements(long hlc, long actor, ElementChanges changes, Context seen, boolean begins, long nowMillis) {
         changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
         elements().apply(hlc, actor, changes, seen, nowMillis, true);
+    }
+
+    /** Replaces elements that this holds itself, and nothing else. The event need not be the newest. */
+    void changeElementsLate(long hlc, long actor, ElementChanges changes) {
+        elements().apply(hlc, actor, changes, context, Long.MIN_VALUE, true);
+        context.members.raise(actor, hlc);
     }
 
     /**
@@ -819,6 +825,27 @@ public final class Causal {
             cleared.raise(actor, hlc - 1);
         }
         context.members.raise(actor, hlc);
+    }
+
+    /**
+     * Equal for two headers that show the same of any record of a member, while the collection has not expired. The
+     * floor of a cleared database does not count: the store applies that to the members too.
+     */
+    public long visibilityHash() {
+        boolean hasOwnFloor = context.hasFloor && context.floorActor != -1;
+        long hash = hasOwnFloor ? mix(mix(type(), context.floorHlc), context.floorActor) : type();
+        for (int i = 0; i < cleared.size(); i++) {
+            hash = mix(mix(hash, cleared.actor(i)), cleared.hlc(i));
+        }
+        for (int i = 0; i < context.members.size(); i++) {
+            hash = counts(context.members.actor(i)) ? mix(hash, context.members.actor(i)) : hash;
+        }
+        return hash;
+    }
+
+    private static long mix(long hash, long value) {
+        long mixed = (hash ^ value) * 0x9E3779B97F4A7C15L;
+        return mixed ^ mixed >>> 29;
     }
 
     /** Whether some change of members by an actor is known that nobody has voided. */

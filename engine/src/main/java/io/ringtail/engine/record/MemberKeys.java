@@ -23,6 +23,7 @@ public final class MemberKeys {
     private static final int HASH_OFFSET = 1;
     private static final int MEMBER_OFFSET = 9;
     private static final byte BEHIND_ALL = (byte) 0xFF;
+    private static final byte[] DIGEST_SUBKEY = {BEHIND_ALL};
     private static final LongHashFunction XXH64 = LongHashFunction.xx();
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -62,6 +63,15 @@ public final class MemberKeys {
         System.arraycopy(encoded, 0, key, 0, end);
         key[end] = BEHIND_ALL;
         return key;
+    }
+
+    /** Makes {@code into} the key by which replicas compare all members of a collection. Nothing is stored there. */
+    public static Key setDigest(Key into, Key header) {
+        return into.setEncoded(header.bytes(), 0, header.size()).setSubkey(DIGEST_SUBKEY, 0, DIGEST_SUBKEY.length);
+    }
+
+    public static boolean isDigest(Key key) {
+        return key.size() == key.subkeyOffset() + 1 && key.bytes()[key.subkeyOffset()] == BEHIND_ALL;
     }
 
     /** Whether a key is that of a member of the collection at {@code header}. */

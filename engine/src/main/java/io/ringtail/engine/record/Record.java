@@ -498,6 +498,12 @@ public final class Record {
         return settle();
     }
 
+    /** See {@link TreeHeader#replaceRoot}. */
+    void changeElementsLate(long hlc, long actor, ElementChanges changes) {
+        causalState().changeElementsLate(hlc, actor, changes);
+        Record ignored = settle();
+    }
+
     /**
      * Makes known that elements were changed that have records of their own.
      *

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of a {@link Tree} until it is saved: its version, the large values that it adds, and what it frees. All
- * reads of pages go through it. Reused; confined to the tree's thread.
+ * One change of a {@link PagedTree} until it is saved: its version, the large values that it adds, and what it frees.
+ * All reads of pages go through it. Reused; confined to the tree's thread.
  */
 final class Draft {
     /** Longer lists are not kept for the next change. */

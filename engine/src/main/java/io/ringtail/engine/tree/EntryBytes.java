@@ -9,6 +9,7 @@ import java.util.Arrays;
 public final class EntryBytes {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final int VARINT_SIZE_MAX = 10;
     private static final int FIRST_CAPACITY = 64;
     private static final int KEPT_CAPACITY = 64 << 10;
 
@@ -39,6 +40,11 @@ public final class EntryBytes {
         return this;
     }
 
+    /** Empties it and keeps its array, however large that is. */
+    public void truncate() {
+        size = 0;
+    }
+
     /** Takes bytes off the end. Returns their offset: they stay in the array until more is added. */
     int remove(int bytes) {
         size -= bytes;
@@ -67,6 +73,24 @@ public final class EntryBytes {
         LONG.set(array, size, value);
         size += Long.BYTES;
         return this;
+    }
+
+    /** Seven bits in each byte, the lowest first. The highest bit says that another byte follows. */
+    EntryBytes addVarint(long value) {
+        makeRoom(VARINT_SIZE_MAX);
+        long rest = value;
+        for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+            array[size++] = (byte) (rest | 0x80);
+        }
+        array[size++] = (byte) rest;
+        return this;
+    }
+
+    /** Adds bytes that the caller fills. Returns their offset. */
+    int extend(int count) {
+        makeRoom(count);
+        size += count;
+        return size - count;
     }
 
     public EntryBytes add(byte[] source) {

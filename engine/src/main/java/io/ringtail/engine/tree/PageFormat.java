@@ -40,10 +40,21 @@ final class PageFormat {
     static void writeChildren(Page page, EntryBytes out) {
         out.addByte(page.height).addByte(page.children.length);
         for (Child child : page.children) {
-            PageId id = child.savedId();
-            out.addLong(child.count()).addLong(id.hlc()).addInt(id.writer()).addInt(id.number());
-            out.addInt(child.low().length).add(child.low());
+            writeChild(child.count(), child.savedId(), child.low(), out);
         }
+    }
+
+    static void writeChild(long count, PageId id, byte[] low, EntryBytes out) {
+        out.addLong(count).addLong(id.hlc()).addInt(id.writer()).addInt(id.number());
+        out.addInt(low.length).add(low);
+    }
+
+    /** How many numbers the summary of a root has. 0 if the bytes are no root. */
+    static int summarySize(ByteBuffer root) {
+        int writersOffset = root.position() + 1;
+        long offset = writersOffset + Integer.BYTES;
+        offset += offset <= root.limit() ? (long) WRITER_SIZE * Math.max(0, root.getInt(writersOffset)) : 0;
+        return offset < root.limit() ? root.get((int) offset) & 0xFF : 0;
     }
 
     /** Reads a root into the given parts, and returns its page. */

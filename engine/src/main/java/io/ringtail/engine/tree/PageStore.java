@@ -3,7 +3,7 @@ package io.ringtail.engine.tree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where the pages and large values of one {@link Tree} are kept. Reads may throw, and end the tree's use. */
+/** Where the pages and large values of one {@link PagedTree} are kept. Reads may throw, and end the tree's use. */
 public interface PageStore {
     /** Null if the page is not there: it was freed, or has not arrived. */
     @Nullable Page page(PageId id);

@@ -77,7 +77,7 @@ final class TreeMerge {
         }
     }
 
-    private final Tree tree;
+    private final PagedTree tree;
     private final MergeRule rule;
     private final PageStore store;
     private final List<Side> sides = new ArrayList<>();
@@ -93,7 +93,7 @@ final class TreeMerge {
 
     private boolean hasVoid;
 
-    TreeMerge(Tree tree, MergeRule rule) {
+    TreeMerge(PagedTree tree, MergeRule rule) {
         this.tree = tree;
         this.rule = rule;
         this.store = tree.draft.store;

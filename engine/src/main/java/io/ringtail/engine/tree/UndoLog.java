@@ -3,7 +3,7 @@ package io.ringtail.engine.tree;
 import java.util.ArrayList;
 
 /**
- * The steps that take a {@link Tree} back to one of its savepoints. Reused; confined to the tree's thread.
+ * The steps that take a {@link PagedTree} back to one of its savepoints. Reused; confined to the tree's thread.
  *
  * <ol>
  *   <li>Nothing is logged before the first savepoint.

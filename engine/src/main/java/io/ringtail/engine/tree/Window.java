@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The entries of one leaf as a reader sees them, with the changes that wait above it. A {@link Tree} keeps the last
- * one, so that a walk, or the head of a queue, descends once for each leaf. Until the tree changes, it descends only
- * from the lowest page that is above both leaves. Confined to the tree's thread.
+ * The entries of one leaf as a reader sees them, with the changes that wait above it. A {@link PagedTree} keeps the
+ * last one, so that a walk, or the head of a queue, descends once for each leaf. Until the tree changes, it descends
+ * only from the lowest page that is above both leaves. Confined to the tree's thread.
  */
 final class Window {
     /** A page with the changes above it laid over its own. It covers the ranks {@code [firstRank, endRank)}. */

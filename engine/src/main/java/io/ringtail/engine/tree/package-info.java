@@ -1,6 +1,9 @@
 /**
- * The sorted map with ranks that lists, sorted sets and streams are stored in, and its merge. Pure: pages come from a
- * {@link io.ringtail.engine.tree.PageStore}. Uses no other package. Start at {@link io.ringtail.engine.tree.Tree}.
+ * The sorted map with ranks that lists, sorted sets and streams are stored in: as pages that never change, with their
+ * merge, and as a tree in memory that is changed in place. Pages come from the caller.
+ *
+ * <p>Imports {@code io}. Start at {@link io.ringtail.engine.tree.Tree}, then {@link io.ringtail.engine.tree.PagedTree}
+ * and {@link io.ringtail.engine.tree.ResidentTree}.
  */
 @NullMarked
 package io.ringtail.engine.tree;

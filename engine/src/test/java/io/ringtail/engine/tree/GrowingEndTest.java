@@ -20,7 +20,7 @@ class GrowingEndTest {
             super.write(id, bytes, size, page);
         }
     };
-    private final Tree tree = new Tree(TreeShape.USUAL, new MergeRule() {}, pages);
+    private final PagedTree tree = new PagedTree(TreeShape.USUAL, new MergeRule() {}, pages);
 
     private static byte[] value(int number, int size) {
         byte[] value = new byte[size];

@@ -30,7 +30,7 @@ class TreeMergePropertyTest {
         final Set<PageId> freed = new HashSet<>();
         final Map<String, Long> added = new HashMap<>();
         final Set<String> removed = new HashSet<>();
-        final Tree tree = new Tree(TreeShape.TINY, new MergeRule() {}, this);
+        final PagedTree tree = new PagedTree(TreeShape.TINY, new MergeRule() {}, this);
 
         @Override
         public boolean isVoid(long hlc, long actor) {
@@ -124,7 +124,7 @@ class TreeMergePropertyTest {
     }
 
     private static void change(Replica replica, long hlc, boolean isQueue, Random random) {
-        Tree tree = replica.tree;
+        PagedTree tree = replica.tree;
         for (int i = random.nextInt(hlc < 10 ? 60 : 6); i >= 0; i--) {
             if (tree.count() > 0 && hlc > 10 && random.nextBoolean()) {
                 replica.removed.add(new String(tree.seek(isQueue ? 0 : random.nextLong(tree.count())).key(), US_ASCII));
@@ -143,7 +143,7 @@ class TreeMergePropertyTest {
     @Test
     void theLaterOfTwoValuesStaysAndTheRuleHearsOfBoth() {
         List<String> heard = new ArrayList<>();
-        Tree tree = new Tree(TreeShape.TINY, new MergeRule() {
+        PagedTree tree = new PagedTree(TreeShape.TINY, new MergeRule() {
             @Override
             public void resolve(Tree merged, byte[] key, List<byte[]> values) {
                 values.forEach(value -> heard.add(new String(value, US_ASCII)));

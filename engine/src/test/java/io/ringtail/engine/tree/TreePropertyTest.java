@@ -24,7 +24,7 @@ class TreePropertyTest {
         return new EntryBytes().add(text.getBytes(US_ASCII));
     }
 
-    static NavigableMap<String, String> contents(Tree tree) {
+    static NavigableMap<String, String> contents(PagedTree tree) {
         NavigableMap<String, String> all = new TreeMap<>();
         for (long rank = 0; rank < tree.count(); rank++) {
             String key = new String(tree.seek(rank).key(), US_ASCII);
@@ -34,8 +34,8 @@ class TreePropertyTest {
         return all;
     }
 
-    private Tree open(TreeShape shape, byte[] root, long actor) {
-        Tree tree = new Tree(shape, new MergeRule() {}, pages);
+    private PagedTree open(TreeShape shape, byte[] root, long actor) {
+        PagedTree tree = new PagedTree(shape, new MergeRule() {}, pages);
         tree.begin(++hlc, actor);
         if (root != null) {
             tree.open(root, 0, root.length);
@@ -43,7 +43,7 @@ class TreePropertyTest {
         return tree;
     }
 
-    private byte[] save(Tree tree) {
+    private byte[] save(PagedTree tree) {
         byte[] root = tree.save().copy();
         tree.begin(++hlc, 1);
         return root;
@@ -52,7 +52,7 @@ class TreePropertyTest {
     @Test
     void behavesLikeASortedMap() {
         NavigableMap<String, String> model = new TreeMap<>();
-        Tree tree = open(TreeShape.TINY, null, 1);
+        PagedTree tree = open(TreeShape.TINY, null, 1);
         for (int step = 0; step < 30_000; step++) {
             String key = random.nextInt(400) + (random.nextInt(50) == 0 ? "x".repeat(300) : "");
             if (random.nextInt(10) < (step / 3000 % 2 == 0 ? 7 : 3)) {
@@ -83,7 +83,7 @@ class TreePropertyTest {
         }
     }
 
-    private void seekAnywhere(Tree tree, NavigableMap<String, String> model) {
+    private void seekAnywhere(PagedTree tree, NavigableMap<String, String> model) {
         if (!model.isEmpty()) {
             int rank = random.nextInt(model.size());
             String key = new String(tree.seek(rank).key(), US_ASCII);
@@ -94,7 +94,7 @@ class TreePropertyTest {
 
     @Test
     void aWalkReadsEachPageOnce() {
-        Tree tree = open(TreeShape.USUAL, null, 1);
+        PagedTree tree = open(TreeShape.USUAL, null, 1);
         for (long i = 0; i < 50_000; i++) {
             tree.add(new EntryBytes().addLong(i), new byte[10], 0, 10);
         }
@@ -108,7 +108,7 @@ class TreePropertyTest {
 
     @Test
     void aQueueLeavesNoPagesBehind() {
-        Tree tree = open(TreeShape.USUAL, null, 1);
+        PagedTree tree = open(TreeShape.USUAL, null, 1);
         for (long i = 0; i < 200_000; i++) {
             tree.add(new EntryBytes().addLong(i), new byte[500], 0, i % 1000 == 0 ? 500 : 10);
             if (i >= 5000) {
@@ -122,7 +122,7 @@ class TreePropertyTest {
 
     @Test
     void lookupsAndMergesReadFewPagesOfALargeTree() {
-        Tree tree = open(TreeShape.USUAL, null, 1);
+        PagedTree tree = open(TreeShape.USUAL, null, 1);
         for (long i = 0; i < 200_000; i++) {
             tree.add(new EntryBytes().addLong(i), new byte[10], 0, 10);
         }
@@ -131,8 +131,8 @@ class TreePropertyTest {
         assertEquals(123_456, EntryBytes.longAt(open(TreeShape.USUAL, root, 1).seek(123_456).key(), 0));
         assertTrue(pages.reads <= 5, pages.reads + " reads");
 
-        Tree head = open(TreeShape.USUAL, root, 2);
-        Tree tail = open(TreeShape.USUAL, root, 3);
+        PagedTree head = open(TreeShape.USUAL, root, 2);
+        PagedTree tail = open(TreeShape.USUAL, root, 3);
         Map<PageId, byte[]> before = new HashMap<>(pages.stored);
         head.removeRanks(0, 2000);
         ByteBuffer ofHead = ByteBuffer.wrap(save(head));
@@ -150,7 +150,7 @@ class TreePropertyTest {
 
     @Test
     void damagedBytesAreReadOrRefused() {
-        Tree tree = open(TreeShape.TINY, null, 1);
+        PagedTree tree = open(TreeShape.TINY, null, 1);
         for (int i = 0; i < 100; i++) {
             tree.put(bytes("k" + i), bytes("v"));
         }

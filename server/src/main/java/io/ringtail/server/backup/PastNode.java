@@ -13,7 +13,9 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.sstable.SstableFiles;
+import io.ringtail.engine.tree.TreeDelta;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,6 +54,7 @@ final class PastNode {
         }
         long start = copy.checkpoint().logStart();
         ArchivedLog.replay(BackupDirectory.FILES, segments, start, copy.logEnd(), isAlone ? throughHlc : -1, store);
+        store.end();
         into.flush();
     }
 
@@ -68,6 +71,18 @@ final class PastNode {
             if (Long.compareUnsigned(patch.hlc(), lastHlc) <= 0) {
                 store.patch(key, patch);
             }
+        }
+
+        @Override
+        public void delta(Key key, ByteBuffer delta) throws IOException {
+            if (Long.compareUnsigned(TreeDelta.hlc(delta), lastHlc) <= 0) {
+                store.delta(key, delta);
+            }
+        }
+
+        @Override
+        public void end() throws IOException {
+            store.end();
         }
 
         @Override

@@ -195,6 +195,7 @@ public final class Evictor implements AutoCloseable {
     private void walk(OwnShare share, KeySizes.Visitor visitor) {
         BooleanSupplier isStopped = () -> chore.isClosed() || node.ring().epoch() != share.ring().epoch();
         int first = ThreadLocalRandom.current().nextInt(KeySizes.STRETCHES);
+        sizes.catchUp();
         for (int i = 0; i < KeySizes.STRETCHES; i++) {
             sizes.walk((first + i) % KeySizes.STRETCHES, System.currentTimeMillis(), isStopped, visitor);
         }

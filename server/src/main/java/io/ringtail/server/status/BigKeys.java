@@ -68,7 +68,9 @@ final class BigKeys implements AutoCloseable {
             firstStep = new CompletableFuture<>();
             return Chore.DONE;
         }
-        for (int i = 0; i < KeySizes.STRETCHES && System.nanoTime() - startNanos < STEP_NANOS; i++) {
+        sizes.catchUp();
+        long searchNanos = System.nanoTime();
+        for (int i = 0; i < KeySizes.STRETCHES && System.nanoTime() - searchNanos < STEP_NANOS; i++) {
             next = (next + 1) % KeySizes.STRETCHES;
             found.put(next, search(next));
         }

@@ -156,6 +156,15 @@ public final class WaitQueues implements KeyListener {
 
     @Override
     public void changed(Key key, Record written) {
+        wakeLines(key);
+    }
+
+    @Override
+    public void changedInPlace(Key key, long hlc, long actor) {
+        wakeLines(key);
+    }
+
+    private void wakeLines(Key key) {
         if (hasLines(key.slot()) && !key.hasSubkey()) {
             synchronized (this) {
                 lines.getOrDefault(ByteBuffer.wrap(key.bytes(), 0, key.size()), Map.of()).values().forEach(this::wake);

@@ -58,8 +58,7 @@ public final class LocalCluster implements AutoCloseable {
             for (int i = 0; i < count; i++) {
                 cluster.add(settings);
             }
-            cluster.await("every node to own something and to know of it", () -> cluster.isShared(count));
-            cluster.awaitLeaders();
+            cluster.awaitShared();
             return cluster;
         } catch (IOException | RuntimeException e) {
             cluster.close();
@@ -116,6 +115,12 @@ public final class LocalCluster implements AutoCloseable {
             }
             LockSupport.parkNanos(20_000_000);
         }
+    }
+
+    /** Waits until all nodes that were started have their partitions, and their leaders. */
+    public void awaitShared() {
+        await("every node to own something and to know of it", () -> isShared(servers.size()));
+        awaitLeaders();
     }
 
     /** Waits until all nodes see each partition led by the replica that is preferred for it. */

@@ -6,13 +6,17 @@ import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.cluster.replica.NodeClock;
+import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
+import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.engine.record.Key;
 import io.ringtail.server.clients.LocalCluster;
 import io.ringtail.server.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +93,69 @@ class TypesDifferentialTest {
                 }
             }
         }
+    }
+
+    @Test
+    void inResidentTreesWithATinyBudgetAndThroughPowerCuts() throws IOException {
+        SimulatedFileSystem files = new SimulatedFileSystem();
+        StoreOptions options = StoreOptions.of(Path.of("/data"))
+                .withFileSystem(files)
+                .withoutThreads()
+                .withSizes(128 << 10, 8 << 10, 1 << 20, 64 << 10);
+        int residentCount = 0;
+        for (int done = 0; done < COMMANDS; done += 10 * BATCH) {
+            Store store = Store.open(options, StoreListener.NONE);
+            WallClock time = System::currentTimeMillis;
+            NodeClock clock = new NodeClock(
+                    time, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
+            LocalCoordinator node = new LocalCoordinator(store, time, clock, _ -> false, Set.of(), 3);
+            try (Execution loop = Execution.alone(node, false); Execution worker = Execution.alone(node, true)) {
+                CommandTester onLoop = new CommandTester(loop);
+                CommandTester onWorker = new CommandTester(worker);
+                compare(requests -> requests.stream().map(words -> run(words, store, onLoop, onWorker)).toList(),
+                        10 * BATCH);
+            }
+            residentCount += store.residents().count();
+            store.awaitDurable();
+            store.abandon();
+            files.powerCut(random);
+        }
+        assertThat(residentCount).isPositive();
+    }
+
+    private String run(List<String> words, Store store, CommandTester onLoop, CommandTester onWorker) {
+        boolean ignored = random.nextInt(20) == 0 && store.runMaintenance();
+        try {
+            return (random.nextInt(30) == 0 ? onWorker : onLoop).run(words);
+        } catch (Restart e) {
+            return onWorker.run(words);
+        }
+    }
+
+    @Test
+    void afterFailedTransactionsAndWhenASingleNodeGetsPeers() throws IOException {
+        try (LocalCluster cluster = LocalCluster.start(directory.resolve("cluster"), 1, "partitions", "16")) {
+            try (RespSocket first = new RespSocket(cluster.port(0))) {
+                compare(requests -> afterFailure(first, requests), COMMANDS / 2);
+                assertThat(cluster.store(0).residents().count()).isPositive();
+            }
+            cluster.add("warm-up-max", "0");
+            cluster.add("warm-up-max", "0");
+            cluster.awaitShared();
+            cluster.stop(0);
+            try (RespSocket second = new RespSocket(cluster.port(1))) {
+                compare(second::askAll, BATCH);
+            }
+        }
+    }
+
+    /** Runs the first requests in a transaction that fails as a whole, which has to leave no trace. Then runs all. */
+    private List<String> afterFailure(RespSocket socket, List<List<String>> requests) throws IOException {
+        List<List<String>> failing = new ArrayList<>(List.of(List.of("MULTI")));
+        failing.addAll(requests.subList(0, Math.min(requests.size(), 20)));
+        failing.addAll(List.of(List.of("GET", "k".repeat(Key.MAX_USER_KEY_SIZE + 1)), List.of("EXEC")));
+        assertThat(socket.askAll(failing).getLast()).startsWith("-");
+        return socket.askAll(requests);
     }
 
     @Test

@@ -196,7 +196,7 @@ final class InfoCommand {
     private void memory(Lines lines, Call call) {
         DataStatistics data = services.data().statistics();
         ServerMemory now = ServerMemory.now(data);
-        long datasetBytes = data.memtableBytes() + data.cacheBytes();
+        long datasetBytes = data.memtableBytes() + data.residentBytes() + data.cacheBytes();
         lines.add("used_memory", now.usedBytes())
                 .add("used_memory_human", human(now.usedBytes()))
                 .add("used_memory_rss", now.residentBytes())
@@ -214,6 +214,8 @@ final class InfoCommand {
                 .add("direct_buffers", now.directBytes())
                 .add("mapped_files", now.mappedBytes())
                 .add("memtable_bytes", data.memtableBytes())
+                .add("resident_collections", data.residentCount())
+                .add("resident_collections_bytes", data.residentBytes())
                 .add("block_cache_bytes", data.cacheBytes())
                 .add("index_bytes", data.indexBytes())
                 .add("used_memory_scripts", services.scripts().cache().bytes())
@@ -289,6 +291,7 @@ final class InfoCommand {
                 .add("disk_used_bytes", data.logBytes() + data.tableBytes())
                 .add("disk_free_bytes", disk.freeBytes())
                 .add("disk_total_bytes", disk.totalBytes())
+                .add("log_written_bytes", data.logBytesWritten())
                 .add("disk_written_bytes", data.bytesWritten())
                 .add("compactions", data.compactions())
                 .add("compaction_running", data.compactionRunning() ? 1 : 0);

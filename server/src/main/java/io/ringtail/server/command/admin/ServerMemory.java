@@ -36,7 +36,8 @@ record ServerMemory(
                 mapped += pool.getMemoryUsed();
             }
         }
-        long used = heap.getUsed() + direct + data.memtableBytes() + data.cacheBytes() + data.indexBytes();
+        long stored = data.memtableBytes() + data.residentBytes() + data.cacheBytes() + data.indexBytes();
+        long used = heap.getUsed() + direct + stored;
         PEAK.accumulateAndGet(used, Math::max);
         START.compareAndSet(0, used);
         return new ServerMemory(

@@ -10,6 +10,7 @@ import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenCollection;
+import io.ringtail.engine.resident.SortedElements;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
@@ -249,6 +250,18 @@ final class HashCommands {
         boolean found = call.open(HASH);
         OpenCollection hash = call.collection();
         ReplyWriter reply = call.reply();
+        if (hash.packed() instanceof SortedElements fields) {
+            header(reply, what, fields.count());
+            while (fields.next()) {
+                if ((what & NAMES) != 0) {
+                    reply.bulk(fields.array(), fields.nameOffset(), fields.nameSize());
+                }
+                if ((what & VALUES) != 0) {
+                    reply.bulk(fields.array(), fields.valueOffset(), fields.valueSize());
+                }
+            }
+            return;
+        }
         if (found && hash.isLarge()) {
             KeyBatch batch = new KeyBatch("HSCAN");
             hash.forEach((name, nameOffset, nameSize, value, offset, size) -> {

@@ -5,6 +5,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.resident.SortedElements;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,12 @@ abstract sealed class MemberStream implements AutoCloseable {
     int offset;
     int size;
     long hash;
+
+    /** @param header of a set; neither it nor the key may change before the stream is closed */
+    static MemberStream of(CollectionView elements, Key key, Record header) {
+        SortedElements packed = elements.packed(key, header);
+        return packed != null ? new Packed(packed) : new Walked(elements, key, header);
+    }
 
     /** Moves to the next member; false behind the last. */
     abstract boolean next();
@@ -49,6 +56,32 @@ abstract sealed class MemberStream implements AutoCloseable {
 
     @Override
     public void close() {}
+
+    private static final class Packed extends MemberStream {
+        private final SortedElements members;
+
+        Packed(SortedElements members) {
+            this.members = members;
+            array = members.array();
+        }
+
+        @Override
+        boolean next() {
+            return members.next() && show();
+        }
+
+        @Override
+        boolean seek(MemberStream other) {
+            return members.next(other.hash) && show() && (compareTo(other) >= 0 || super.seek(other));
+        }
+
+        private boolean show() {
+            hash = members.hash();
+            offset = members.nameOffset();
+            size = members.nameSize();
+            return true;
+        }
+    }
 
     /** What was gathered, from the first member on. */
     static final class Gathered extends MemberStream {

@@ -16,6 +16,7 @@ import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.resident.SortedElements;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
@@ -144,7 +145,7 @@ final class SetWalkCommands {
             Key key = call.key(first + i, new Key());
             Record header = new Record();
             streams[i] = readSet(call, key, header)
-                    ? new MemberStream.Walked(call.elements(), key, header.detach())
+                    ? MemberStream.of(call.elements(), key, header.detach())
                     : MemberStream.NONE;
         }
         return streams;
@@ -226,6 +227,13 @@ final class SetWalkCommands {
     private static void smembers(Call call) {
         boolean found = call.open(SET);
         OpenCollection set = call.collection();
+        if (set.packed() instanceof SortedElements members) {
+            call.reply().setHeader(members.count());
+            while (members.next()) {
+                call.reply().bulk(members.array(), members.nameOffset(), members.nameSize());
+            }
+            return;
+        }
         if (found && set.isLarge()) {
             reply(call, SetJoin.union(streams(call, 1, 1)));
             return;

@@ -7,6 +7,8 @@ package io.ringtail.server.command.service;
  * @param readMisses reads that found nothing, likewise
  * @param memtableBytes memory of memtables now
  * @param memtableEntries entries in memtables now
+ * @param residentBytes memory of the collections that are kept in their working form now
+ * @param residentCount how many they are
  * @param cacheBytes memory of the block cache now
  * @param cacheHits blocks found in the cache
  * @param cacheMisses blocks that had to be read
@@ -17,6 +19,7 @@ package io.ringtail.server.command.service;
  * @param logSyncs syncs of the commit log
  * @param lastSyncMicros how long the last of them took
  * @param syncLagMillis how long the oldest write that is not known to be durable has waited, now
+ * @param logBytesWritten bytes handed to the commit log
  * @param bytesWritten bytes handed to the disk, log and tables together
  * @param flushes memtables written out
  * @param compactions compactions ended
@@ -28,6 +31,8 @@ public record DataStatistics(
         long readMisses,
         long memtableBytes,
         long memtableEntries,
+        long residentBytes,
+        long residentCount,
         long cacheBytes,
         long cacheHits,
         long cacheMisses,
@@ -38,6 +43,7 @@ public record DataStatistics(
         long logSyncs,
         long lastSyncMicros,
         long syncLagMillis,
+        long logBytesWritten,
         long bytesWritten,
         long flushes,
         long compactions,
@@ -45,5 +51,5 @@ public record DataStatistics(
         boolean compactionRunning) {
     /** Of a store that holds nothing. */
     public static final DataStatistics NONE =
-            new DataStatistics(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false, false);
+            new DataStatistics(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false, false);
 }

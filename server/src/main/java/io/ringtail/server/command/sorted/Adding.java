@@ -102,7 +102,7 @@ final class Adding {
         }
         if (score != old) {
             changed++;
-            if (increments) {
+            if (increments && !call.data().isAlone()) {
                 set.addToFound(given);
             } else {
                 set.setFound(score);

@@ -160,7 +160,11 @@ final class Runner implements StepRunner {
         } else {
             section.leave();
         }
-        call.run(command);
+        try {
+            call.run(command);
+        } finally {
+            execution.endUnlockedRead();
+        }
         execution.endReading();
         if (call.messages().count() > 0) {
             publish(outgoing(job, false));

@@ -1,0 +1,111 @@
+package io.ringtail.engine;
+
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.resident.ResidentHost;
+import io.ringtail.engine.sstable.Lookup;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+
+/** A store as its resident collections see it. Guarded by the write lock, as {@link ResidentHost} says. */
+final class StoreResidence implements ResidentHost {
+    private final Store store;
+    private final LongSupplier nanos;
+    private final StoreSession session;
+
+    StoreResidence(Store store, LongSupplier nanos) {
+        this.store = store;
+        this.nanos = nanos;
+        this.session = store.session();
+    }
+
+    @Override
+    public ReentrantLock lock() {
+        return store.writeLock();
+    }
+
+    @Override
+    public boolean tryRead(Key key, Record into, boolean mayWait) {
+        try {
+            Lookup lookup = session.get(key, into, mayWait);
+            if (lookup == Lookup.MISSING) {
+                into.clear();
+            }
+            return lookup != Lookup.COLD;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            session.release();
+        }
+    }
+
+    @Override
+    public RecordCursor scanMembers(Key key, int type, Record header) {
+        try (StoreSession own = store.session()) {
+            if (own.get(key, header, true) == Lookup.MISSING) {
+                header.clear();
+            }
+            return own.scanVersionsBehind(MemberKeys.before(key, type, 0), key.token(), key.token());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void warm(Key key) {
+        try (StoreSession own = store.session()) {
+            Lookup ignored = own.get(key, new Record(), true);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void writeBack(Key key, Record record) {
+        store.writeBack(key, record);
+    }
+
+    @Override
+    public void logDelta(Key key, long hlc, long actor, byte[] array, int offset, int size) {
+        store.logDelta(key, hlc, actor, array, offset, size);
+    }
+
+    @Override
+    public long floor(int database) {
+        return store.view().floors.of(database);
+    }
+
+    @Override
+    public long logStart() {
+        return store.lastRestart().toLong();
+    }
+
+    @Override
+    public long loggedBytes() {
+        return store.loggedBytes();
+    }
+
+    @Override
+    public long nanos() {
+        return nanos.getAsLong();
+    }
+
+    @Override
+    public void wake() {
+        store.wakeFlusher();
+    }
+
+    @Override
+    public void append() {
+        try {
+            long ignored = store.append();
+        } catch (IOException keptByTheLog) {
+            // The log keeps the frame and has writes refused, until a later append succeeds.
+            return;
+        }
+    }
+}

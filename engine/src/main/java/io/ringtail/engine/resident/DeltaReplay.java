@@ -1,0 +1,210 @@
+package io.ringtail.engine.resident;
+
+import io.ringtail.engine.io.BlockPool;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TreeHeader;
+import io.ringtail.engine.tree.EntryBytes;
+import io.ringtail.engine.tree.PageId;
+import io.ringtail.engine.tree.ResidentCursor;
+import io.ringtail.engine.tree.TreeDelta;
+import io.ringtail.engine.tree.TreeJournal;
+import io.ringtail.engine.tree.WriteBack;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The deltas of trees in one replay of a log. They are only collected, outside the heap, and dropped when a header
+ * comes that has them. {@link #apply} makes those again that are left. So it does not matter what tables hold, and most
+ * deltas cost a copy. Confined to the thread that replays.
+ */
+public final class DeltaReplay implements AutoCloseable {
+    private static final int CHUNK_BYTES_MAX = 64 << 10;
+
+    /** A replay waits for whatever it needs. */
+    private static final class Unhurried implements Patience, ResidentCursor.Meter {
+        @Override
+        public boolean mayWait() {
+            return true;
+        }
+
+        @Override
+        public void checkMayWait() {}
+
+        @Override
+        public void spends(int bytes) {}
+
+        @Override
+        public void addsValue(int size) {}
+    }
+
+    /** Deltas in a block, each behind its size. */
+    private static final class Chunk {
+        final long block;
+        final int capacity;
+        int size;
+        long lastHlc;
+
+        Chunk(long block, int capacity) {
+            this.block = block;
+            this.capacity = capacity;
+        }
+    }
+
+    /** The deltas of one key, and the pages that have come since. Pages without their header are orphans. */
+    private record Pending(ArrayDeque<Chunk> chunks, List<PageId> pages) {}
+
+    private final BlockPool blocks = new BlockPool();
+    private final Map<ByteBuffer, Pending> pending = new LinkedHashMap<>();
+
+    private static ByteBuffer nameOf(Key key) {
+        return ByteBuffer.wrap(key.bytes(), 0, key.subkeyOffset());
+    }
+
+    /** @param delta has {@linkplain TreeDelta#hasVersions versions} */
+    public void add(Key key, ByteBuffer delta) {
+        Pending of = pending.get(nameOf(key));
+        if (of == null) {
+            of = new Pending(new ArrayDeque<>(1), new ArrayList<>());
+            pending.put(ByteBuffer.wrap(Arrays.copyOf(key.bytes(), key.subkeyOffset())), of);
+        }
+        int size = Integer.BYTES + delta.remaining();
+        Chunk last = of.chunks.peekLast();
+        if (last == null || last.size + size > last.capacity) {
+            int wanted = Math.max(size, last == null ? 0 : Math.min(2 * last.capacity, CHUNK_BYTES_MAX));
+            last = new Chunk(blocks.allocate(wanted), BlockPool.capacityFor(wanted));
+            of.chunks.add(last);
+        }
+        long at = (long) BlockPool.offset(last.block) + last.size;
+        blocks.region(last.block).putInt(at, delta.remaining());
+        blocks.region(last.block)
+                .write(at + Integer.BYTES, delta.array(), delta.arrayOffset() + delta.position(), delta.remaining());
+        last.size += size;
+        last.lastHlc = TreeDelta.hlc(delta);
+    }
+
+    /** The log has brought a record. */
+    public void met(Key key, Record record) {
+        Pending of = pending.isEmpty() ? null : pending.get(nameOf(key));
+        if (of == null) {
+            return;
+        }
+        if (key.hasSubkey()) {
+            if (isPage(key) && record.isLive(0)) {
+                ByteBuffer id = ByteBuffer.wrap(key.bytes(), MemberKeys.memberOffset(key), PageId.SIZE);
+                of.pages.add(new PageId(id.getLong(), id.getInt(), id.getInt()));
+            }
+            return;
+        }
+        long knownHlc = TreeHeader.hasSoleRoot(record) ? TreeHeader.rootHlc(record) : record.maxHlc();
+        while (!of.chunks.isEmpty() && of.chunks.getFirst().lastHlc <= knownHlc) {
+            blocks.free(of.chunks.removeFirst().block);
+        }
+        if (of.chunks.isEmpty()) {
+            pending.remove(nameOf(key));
+        } else if (!of.pages.isEmpty() && of.pages.getLast().hlc() <= knownHlc) {
+            of.pages.removeIf(id -> id.hlc() <= knownHlc);
+        }
+    }
+
+    private static boolean isPage(Key key) {
+        CollectionType type = CollectionType.of(key.bytes()[key.subkeyOffset()]);
+        return type != null && type.isTree() && MemberKeys.memberSize(key) == PageId.SIZE;
+    }
+
+    /**
+     * Makes the changes that no header has, and writes them back.
+     *
+     * @return the keys whose last changes are left out, because the log has lost a delta before them
+     */
+    public List<Key> apply(Residents residents) {
+        List<Key> damaged = new ArrayList<>();
+        Record header = new Record();
+        for (Map.Entry<ByteBuffer, Pending> entry : pending.entrySet()) {
+            Key key = new Key()
+                    .setEncoded(entry.getKey().array(), 0, entry.getKey().limit());
+            KeptTree kept = null;
+            residents.host.lock().lock();
+            try {
+                if (residents.host.tryRead(key, header, true) && TreeHeader.hasSoleRoot(header)) {
+                    kept = new KeptTree(key, header, residents.memory);
+                    residents.add(kept);
+                    if (!apply(residents, kept, entry.getValue())) {
+                        damaged.add(key);
+                    }
+                }
+            } finally {
+                residents.host.lock().unlock();
+            }
+            if (kept != null) {
+                evict(residents, kept);
+            }
+        }
+        pending.clear();
+        return damaged;
+    }
+
+    private static void evict(Residents residents, KeptTree kept) {
+        residents.dirty.writeBack(kept);
+        residents.host.lock().lock();
+        try {
+            residents.remove(kept);
+            residents.freeRetired();
+        } finally {
+            residents.host.lock().unlock();
+        }
+    }
+
+    /** Returns false if a delta does not continue the tree. */
+    private boolean apply(Residents residents, KeptTree kept, Pending of) {
+        Unhurried unhurried = new Unhurried();
+        StoredPages pages = new StoredPages(residents.host, unhurried, unhurried);
+        pages.of = kept;
+        TreeJournal<KeptTree> journal = new TreeJournal<>();
+        ResidentCursor<KeptTree> cursor = new ResidentCursor<>(journal, pages, unhurried);
+        boolean isWhole = true;
+        for (Chunk chunk : of.chunks) {
+            byte[] bytes = new byte[chunk.size];
+            blocks.region(chunk.block).read(BlockPool.offset(chunk.block), bytes, 0, chunk.size);
+            blocks.free(chunk.block);
+            for (int at = 0; isWhole && at < bytes.length; at += Integer.BYTES + EntryBytes.intAt(bytes, at)) {
+                ByteBuffer delta = ByteBuffer.wrap(bytes, at + Integer.BYTES, EntryBytes.intAt(bytes, at));
+                if (TreeDelta.hlc(delta) > kept.storedHlc) {
+                    isWhole = TreeDelta.baseHlc(delta) == kept.tree.hlc() && apply(delta, kept, cursor, journal);
+                    journal.commit((changed, _, _, _) -> residents.dirty.changed(changed));
+                }
+            }
+        }
+        if (kept.isDirty()) {
+            WriteBack.adoptOrphans(
+                    kept.tree,
+                    of.pages.stream().filter(id -> id.hlc() > kept.storedHlc).toList());
+        }
+        return isWhole;
+    }
+
+    private static boolean apply(
+            ByteBuffer delta, KeptTree kept, ResidentCursor<KeptTree> cursor, TreeJournal<KeptTree> journal) {
+        cursor.open(kept, kept.tree, TreeDelta.hlc(delta));
+        try {
+            TreeDelta.apply(delta, cursor);
+            return true;
+        } catch (RuntimeException e) {
+            // A page is lost or damaged. That must not keep all other keys from being served.
+            journal.rollBack(0);
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        blocks.close();
+    }
+}

@@ -1,0 +1,266 @@
+package io.ringtail.engine.resident;
+
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TreeHeader;
+import io.ringtail.engine.resident.KeptTree.Since;
+import io.ringtail.engine.resident.KeptTree.Writing;
+import io.ringtail.engine.tree.PageId;
+import io.ringtail.engine.tree.WriteBack;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The resident trees whose last changes are only in the log, and their write-back. Guarded by the store's write lock,
+ * which the methods take that say so.
+ *
+ * <p>A write-back logs its pages and its header as any other records. Pages that went straight to a table would save
+ * those bytes. But a later record would then name pages that a backup, which is older tables and the log, does not
+ * have.
+ *
+ * <p>The pages are written in steps. The header and the tombstones of the old pages follow in one frame.
+ */
+final class DirtyTrees {
+    /** The oldest tree is written back when the log has grown by so many times the residents' bytes, within bounds. */
+    private static final int LOG_TIMES = 4;
+
+    private static final long LOG_BYTES_MIN = 128 << 20;
+
+    /** A start replays about this much more. */
+    private static final long LOG_BYTES_MAX = 512 << 20;
+
+    private static final long AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    /** What is written back in one holding of the lock. */
+    private static final int STEP_BYTES = 128 << 10;
+
+    /** What a header or a tombstone counts for in a step. */
+    private static final int RECORD_BYTES = 1024;
+
+    private final Residents residents;
+    private final ResidentHost host;
+    private final long budgetBytes;
+
+    /** The trees with a {@link KeptTree#since}, in that order. */
+    private final SequencedSet<KeptTree> waiting = new LinkedHashSet<>();
+
+    private final List<KeptTree> writing = new ArrayList<>();
+    private final Key key = new Key();
+    private final Key pageKey = new Key();
+    private final Record header = new Record();
+    private final Record page = new Record();
+    private long stepBytes;
+    private volatile long maxHlc;
+    private volatile boolean mayHaveAny;
+
+    DirtyTrees(Residents residents, long budgetBytes) {
+        this.residents = residents;
+        this.host = residents.host;
+        this.budgetBytes = budgetBytes;
+    }
+
+    /** False only if no tree is dirty. Any thread may ask. */
+    boolean mayHaveAny() {
+        return mayHaveAny;
+    }
+
+    long maxHlc() {
+        return maxHlc;
+    }
+
+    boolean isWriting() {
+        return !writing.isEmpty();
+    }
+
+    /** A delta of the tree is about to be logged. */
+    void changed(KeptTree kept) {
+        if (kept.since == null) {
+            kept.since = new Since(host.logStart(), host.loggedBytes(), host.nanos());
+            waiting.add(kept);
+            mayHaveAny = true;
+        }
+        kept.deltaCount++;
+        if (Long.compareUnsigned(kept.tree.hlc(), maxHlc) > 0) {
+            maxHlc = kept.tree.hlc();
+        }
+    }
+
+    void forget(KeptTree kept) {
+        if (kept.since != null) {
+            waiting.remove(kept);
+        }
+        if (kept.writing != null) {
+            writing.remove(kept);
+        }
+        kept.since = null;
+        kept.writing = null;
+        mayHaveAny = !waiting.isEmpty() || !writing.isEmpty();
+    }
+
+    long logStartBefore(long position) {
+        long start = position;
+        if (!waiting.isEmpty() && waiting.getFirst().since instanceof Since since) {
+            start = Math.min(start, since.logStart());
+        }
+        for (KeptTree kept : writing) {
+            start = kept.writing == null
+                    ? start
+                    : Math.min(start, kept.writing.since().logStart());
+        }
+        return start;
+    }
+
+    // ---- choosing
+
+    /** Takes the lock once. Returns whether anything was due. */
+    boolean writeBackSome(boolean isAllDue) {
+        return step(() -> !writing.isEmpty() ? writing.getFirst() : isAllDue || isOldestDue() ? oldest() : null);
+    }
+
+    private @Nullable KeptTree oldest() {
+        return waiting.isEmpty() ? null : waiting.getFirst();
+    }
+
+    private boolean isOldestDue() {
+        long logBytesMax =
+                Math.min(2 * budgetBytes, Math.clamp(LOG_TIMES * residents.usedBytes(), LOG_BYTES_MIN, LOG_BYTES_MAX));
+        return oldest() instanceof KeptTree kept
+                && kept.since instanceof Since since
+                && (host.loggedBytes() - since.loggedBytes() > logBytesMax
+                        || host.nanos() - since.nanos() > AGE_NANOS_MAX);
+    }
+
+    /** Takes the lock, again and again. Changes that are made meanwhile may be left. */
+    void writeBackAll() {
+        List<KeptTree> all = new ArrayList<>();
+        host.lock().lock();
+        try {
+            all.addAll(writing);
+            all.addAll(waiting);
+        } finally {
+            host.lock().unlock();
+        }
+        all.forEach(this::writeBack);
+    }
+
+    /** Makes records of the changes of a tree so far. Takes the lock, again and again. No command is changing it. */
+    void writeBack(KeptTree kept) {
+        long wantedHlc;
+        host.lock().lock();
+        try {
+            wantedHlc = kept.tree.hlc();
+        } finally {
+            host.lock().unlock();
+        }
+        while (step(() -> kept.isDirty() && kept.storedHlc < wantedHlc ? kept : null)) {
+            // Others get the lock between two steps.
+            Thread.yield();
+        }
+    }
+
+    // ---- writing
+
+    /** Writes some pages of the trees that a choice names in turn. Returns false if it names none. */
+    private boolean step(Supplier<@Nullable KeptTree> choice) {
+        boolean isInSection = host.lock().isHeldByCurrentThread();
+        KeptTree cold = null;
+        host.lock().lock();
+        try {
+            KeptTree kept = choice.get();
+            if (kept == null) {
+                return false;
+            }
+            for (stepBytes = 0; kept != null && cold == null && stepBytes < STEP_BYTES; kept = choice.get()) {
+                cold = advance(kept, isInSection) ? null : kept;
+            }
+        } finally {
+            host.lock().unlock();
+        }
+        if (!isInSection) {
+            host.append();
+        }
+        if (cold != null) {
+            endCold(cold);
+        }
+        return true;
+    }
+
+    /** Reads the header from the disk while nobody waits. */
+    private void endCold(KeptTree kept) {
+        host.warm(kept.key(new Key()));
+        host.lock().lock();
+        try {
+            boolean ignored = kept.writing == null || advance(kept, true);
+        } finally {
+            host.lock().unlock();
+        }
+    }
+
+    void begin(KeptTree kept) {
+        Since since = kept.since;
+        if (kept.writing == null && since != null) {
+            WriteBack pages = new WriteBack(kept.tree, (id, array, size) -> writePage(kept, id, array, size));
+            kept.writing = new Writing(pages, since);
+            kept.since = null;
+            kept.deltaCount = 0;
+            waiting.remove(kept);
+            writing.add(kept);
+        }
+    }
+
+    /** Writes one page, or ends the write-back. Returns false if that needs the disk, and may not wait for it. */
+    private boolean advance(KeptTree kept, boolean mayWait) {
+        begin(kept);
+        Writing under = kept.writing;
+        if (under == null || under.pages().step()) {
+            return true;
+        }
+        if (!host.tryRead(kept.key(key), header, mayWait)) {
+            return false;
+        }
+        stepBytes += RECORD_BYTES;
+        if (kept.continues(header)) {
+            end(kept, under.pages());
+        } else {
+            // Its database has been cleared, or it has expired and compaction has dropped it.
+            residents.remove(kept);
+        }
+        return true;
+    }
+
+    private void writePage(KeptTree kept, PageId id, byte[] array, int size) {
+        stepBytes += size;
+        page.clear().addSibling(id.hlc(), kept.tree.actor(), null, array, 0, size, 0);
+        host.writeBack(keyOf(kept, id), page);
+    }
+
+    private Key keyOf(KeptTree kept, PageId id) {
+        return MemberKeys.set(pageKey, kept.key(key), kept.type, id.bytes(), 0, PageId.SIZE);
+    }
+
+    private void end(KeptTree kept, WriteBack pages) {
+        TreeHeader.replaceRoot(header, pages.hlc(), ByteBuffer.wrap(pages.root()));
+        host.writeBack(kept.key(key), header);
+        kept.storedHlc = pages.hlc();
+        kept.headerHlc = header.maxHlc();
+        // A restore to a moment takes the tombstones only together with the header.
+        page.setTombstone(kept.headerHlc, kept.tree.actor());
+        for (PageId id : pages.freed()) {
+            host.writeBack(keyOf(kept, id), page);
+            stepBytes += RECORD_BYTES / 4;
+        }
+        pages.end();
+        kept.writing = null;
+        kept.isAwaited = false;
+        writing.remove(kept);
+        mayHaveAny = !waiting.isEmpty() || !writing.isEmpty();
+        residents.written(kept);
+    }
+}

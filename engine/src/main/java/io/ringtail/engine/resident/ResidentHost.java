@@ -1,0 +1,40 @@
+package io.ringtail.engine.resident;
+
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.RecordCursor;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** What {@link Residents} need of their store. Unless a method says otherwise, its caller holds the lock. */
+public interface ResidentHost extends RecordReader {
+    ReentrantLock lock();
+
+    /** Merges and logs a record that says nothing new, so no listener hears of it. */
+    void writeBack(Key key, Record record);
+
+    /** Logs the delta of a tree, and tells listeners that the key has that version now. */
+    void logDelta(Key key, long hlc, long actor, byte[] array, int offset, int size);
+
+    /** The time through which a database has been cleared. */
+    long floor(int database);
+
+    /** A position from which a replay may begin, and finds all that is logged from now on. */
+    long logStart();
+
+    /** Bytes that the log has been given. */
+    long loggedBytes();
+
+    long nanos();
+
+    /** Has {@link Residents#maintain} called soon. */
+    void wake();
+
+    /** Without the lock: hands what was written back to the log. */
+    void append();
+
+    /** Without the lock: reads the header of a collection, and scans the records from its first member on. */
+    RecordCursor scanMembers(Key key, int type, Record header);
+
+    /** Without the lock: brings the record of a key into memory. */
+    void warm(Key key);
+}

@@ -1,0 +1,138 @@
+package io.ringtail.engine.resident;
+
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.tree.EntryBytes;
+import java.util.Arrays;
+import net.openhft.hashing.LongHashFunction;
+
+/**
+ * A scan over all elements of a set or a hash that stand side by side in one array, in the order of their hashes. It
+ * begins before the first. Confined to one thread.
+ *
+ * <pre>
+ *   element   hash of the name (8) · hash of its versions (8) · size of the name (2) · size of the value (2) · name ·
+ * value </pre>
+ */
+public final class SortedElements {
+    private static final LongHashFunction XXH64 = LongHashFunction.xx();
+    private static final int VERSIONS = 8;
+    private static final int SIZES = 16;
+    private static final int NAME = 20;
+    private static final int SIZE_MAX = 0xFFFF;
+
+    private final byte[] array;
+    private final int end;
+    private final int count;
+    private final long digest;
+
+    private int offset;
+    private int nextOffset;
+    private int sizes;
+
+    SortedElements(byte[] array, int offset, int size, int count, long digest) {
+        this.array = array;
+        this.nextOffset = offset;
+        this.end = offset + size;
+        this.count = count;
+        this.digest = digest;
+    }
+
+    /** Whether an element is simple enough to be packed. */
+    static boolean takes(Key member, Record live) {
+        return !live.hasEnds() && MemberKeys.memberSize(member) <= SIZE_MAX && live.valueSize() <= SIZE_MAX;
+    }
+
+    /** Returns what the element adds to the digest. */
+    static long hashOfVersions(Key member, Record element) {
+        if (!element.isCausal()) {
+            return XXH64.hashLongs(new long[] {MemberKeys.hash(member), element.hlc(), element.actor()});
+        }
+        byte[] versions = new byte[element.size()];
+        return XXH64.hashLong(
+                MemberKeys.hash(member) ^ XXH64.hashBytes(versions, 0, element.encodeVersions(versions, 0)));
+    }
+
+    static void add(EntryBytes out, Key member, long versionsHash, Record live) {
+        int nameSize = MemberKeys.memberSize(member);
+        out.addLong(MemberKeys.hash(member)).addLong(versionsHash).addInt(nameSize << Short.SIZE | live.valueSize());
+        out.add(member.bytes(), MemberKeys.memberOffset(member), nameSize);
+        out.add(live.valueArray(), live.valueOffset(), live.valueSize());
+    }
+
+    public int count() {
+        return count;
+    }
+
+    /** Equal where the same elements have the same versions. */
+    public long digest() {
+        return digest;
+    }
+
+    /** Moves on to the next; false behind the last. */
+    public boolean next() {
+        offset = nextOffset;
+        if (offset == end) {
+            return false;
+        }
+        sizes = EntryBytes.intAt(array, offset + SIZES);
+        nextOffset = offset + NAME + nameSize() + valueSize();
+        return true;
+    }
+
+    /** Moves on to the next whose hash is not less than an unsigned one. */
+    public boolean next(long fromHash) {
+        boolean hasNext = next();
+        while (hasNext && Long.compareUnsigned(hash(), fromHash) < 0) {
+            hasNext = next();
+        }
+        return hasNext;
+    }
+
+    public byte[] array() {
+        return array;
+    }
+
+    public long hash() {
+        return EntryBytes.longAt(array, offset);
+    }
+
+    public int nameOffset() {
+        return offset + NAME;
+    }
+
+    public int nameSize() {
+        return sizes >>> Short.SIZE;
+    }
+
+    public int valueOffset() {
+        return nameOffset() + nameSize();
+    }
+
+    public int valueSize() {
+        return sizes & SIZE_MAX;
+    }
+
+    /** Where the element begins; behind the last, where they end. */
+    int offset() {
+        return offset;
+    }
+
+    long versionsHash() {
+        return EntryBytes.longAt(array, offset + VERSIONS);
+    }
+
+    int compareTo(Key member) {
+        int order = Long.compareUnsigned(hash(), MemberKeys.hash(member));
+        return order != 0
+                ? order
+                : Arrays.compareUnsigned(
+                        array,
+                        nameOffset(),
+                        valueOffset(),
+                        member.bytes(),
+                        MemberKeys.memberOffset(member),
+                        member.size());
+    }
+}

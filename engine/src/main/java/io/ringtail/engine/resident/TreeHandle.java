@@ -1,0 +1,112 @@
+package io.ringtail.engine.resident;
+
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TreeHeader;
+import io.ringtail.engine.tree.ResidentCursor;
+import io.ringtail.engine.tree.Tree;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command's hold on one resident tree. It is valid until its session {@linkplain ResidentSession#end ends}. Reused.
+ */
+public final class TreeHandle {
+    private final ResidentSession session;
+    private final Residents residents;
+    private final StoredPages pages;
+    private final ResidentCursor<KeptTree> cursor;
+    private long endMillis;
+
+    public TreeHandle(ResidentSession session) {
+        this.session = session;
+        this.residents = session.residents;
+        this.pages = new StoredPages(session.records, session.patience, session);
+        this.cursor = new ResidentCursor<>(session.journal, pages, session);
+    }
+
+    private KeptTree kept() {
+        return Objects.requireNonNull(pages.of);
+    }
+
+    /**
+     * Takes hold of the resident tree of a key. Returns false if it has none of that type.
+     *
+     * @param staged the record that the command has in place of the stored header, if any
+     */
+    public boolean find(Key key, CollectionType type, @Nullable Record staged) {
+        session.lock();
+        if (!(residents.find(key) instanceof KeptTree kept)
+                || kept.type != type.id()
+                || (staged != null && !kept.continues(staged))) {
+            return false;
+        }
+        hold(kept);
+        endMillis = staged == null ? kept.endMillis : TreeHeader.endMillis(staged);
+        return true;
+    }
+
+    /**
+     * Makes the tree of a stored header resident, and takes hold of it. Returns false if it cannot be now.
+     *
+     * @param header read after {@link #find} has failed
+     */
+    public boolean admit(Key key, Record header) {
+        if (!residents.takesChanges()
+                || !residents.hasRoom()
+                || !TreeHeader.hasSoleRoot(header)
+                || residents.find(key) != null) {
+            return false;
+        }
+        KeptTree kept = new KeptTree(key, header, residents.memory);
+        residents.add(kept);
+        hold(kept);
+        endMillis = kept.endMillis;
+        return true;
+    }
+
+    private void hold(KeptTree kept) {
+        kept.isUsed = true;
+        pages.of = kept;
+    }
+
+    /** When the collection expires; 0 is never. */
+    public long endMillis() {
+        return endMillis;
+    }
+
+    /** A change has to be later than this. */
+    public long latestHlc() {
+        return Long.compareUnsigned(kept().headerHlc, kept().tree.hlc()) > 0
+                ? kept().headerHlc
+                : kept().tree.hlc();
+    }
+
+    /** Whether an actor may change the tree in place. An actor's first change has to make it known to the header. */
+    public boolean takesChangesBy(long actor) {
+        return residents.takesChanges() && kept().tree.actor() == actor;
+    }
+
+    public Tree read() {
+        checkBudget();
+        cursor.open(kept(), kept().tree, kept().tree.hlc());
+        return cursor;
+    }
+
+    /** @param hlc the version of the changes */
+    public Tree change(long hlc) {
+        checkBudget();
+        if (kept().isAwaited) {
+            session.patience.checkMayWait();
+        }
+        cursor.open(kept(), kept().tree, hlc);
+        return cursor;
+    }
+
+    private void checkBudget() {
+        if (residents.isOverdrawn()) {
+            session.patience.checkMayWait();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.ringtail.engine.tree;
+
+/**
+ * The entries of a {@link Leaf}. They are those of a {@link Run} without removals, except that an entry with an
+ * external value ends with 8 more bytes: the block that holds the value, or 0 once the value is a record. Pure.
+ */
+final class Entries {
+    static final int HEAD_SIZE = 4;
+    static final int VERSION_SIZE = 12;
+    static final int BLOCK_SIZE = 8;
+
+    private static final int VALUE_BITS = 10;
+    private static final int EXTERNAL = Run.head(Run.EXTERNAL, 0, 0);
+
+    private Entries() {}
+
+    static int keySize(int head) {
+        return head >>> VALUE_BITS & Run.KEY_SIZE_MAX;
+    }
+
+    /** Of the bytes in the entry, which for an external value are its number and its size. */
+    static int inlineSize(int head) {
+        return head & ((1 << VALUE_BITS) - 1);
+    }
+
+    static boolean isExternal(int head) {
+        return (head & EXTERNAL) != 0;
+    }
+
+    /** In a page. */
+    static int storedSize(int head) {
+        return HEAD_SIZE + keySize(head) + inlineSize(head) + VERSION_SIZE;
+    }
+
+    /** In a leaf. */
+    static int size(int head) {
+        return storedSize(head) + (isExternal(head) ? BLOCK_SIZE : 0);
+    }
+
+    static int head(byte[] entry, int offset) {
+        return EntryBytes.intAt(entry, offset);
+    }
+
+    static int valueOffset(byte[] entry, int offset) {
+        return offset + HEAD_SIZE + keySize(head(entry, offset));
+    }
+
+    static int valueSize(byte[] entry, int offset) {
+        int head = head(entry, offset);
+        return isExternal(head)
+                ? EntryBytes.intAt(entry, valueOffset(entry, offset) + Integer.BYTES)
+                : inlineSize(head);
+    }
+
+    static long hlc(byte[] entry, int offset) {
+        return EntryBytes.longAt(entry, offset + storedSize(head(entry, offset)) - VERSION_SIZE);
+    }
+
+    /** Of an external value. */
+    static PageId valueId(byte[] entry, int offset) {
+        int writer = EntryBytes.intAt(entry, offset + storedSize(head(entry, offset)) - Integer.BYTES);
+        return new PageId(hlc(entry, offset), writer, EntryBytes.intAt(entry, valueOffset(entry, offset)));
+    }
+
+    /** 0 if the value is in the entry or in a record. */
+    static long block(byte[] entry, int offset) {
+        int head = head(entry, offset);
+        return isExternal(head) ? EntryBytes.longAt(entry, offset + storedSize(head)) : 0;
+    }
+}

@@ -1,0 +1,240 @@
+package io.ringtail.engine.tree;
+
+import io.ringtail.engine.io.BlockPool;
+import io.ringtail.engine.io.Region;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leaf of a {@link ResidentTree}: a slotted page in one block outside the heap. Adding and removing move slots, and
+ * no {@linkplain Entries entry}. A removed entry is garbage until the leaf is filled anew.
+ *
+ * <pre>
+ *   offset of each entry, in the order of their keys (4 each) · free · entries, in any order
+ * </pre>
+ */
+final class Leaf extends Node {
+    static final int SLOT_SIZE = 4;
+
+    int count;
+
+    /** Of the entries and their slots, without garbage. */
+    int usedBytes;
+
+    /** The index of the entry that was added last. Keys that ascend split a leaf at their place. */
+    int lastAdded;
+
+    /** Whether a {@link WriteBack} has named it as a page, and has yet to write it. */
+    boolean isOwed;
+
+    /** Whether some entry may have a value in a block. */
+    boolean mayHaveBlocks;
+
+    private long block;
+    private Region region;
+    private int capacity;
+    private int entriesOffset;
+
+    /** A leaf of the entries {@code bytes[from, to)}, with at least a capacity. */
+    Leaf(byte[] bytes, int from, int to, int capacityMin, TreeMemory memory) {
+        region = fill(bytes, from, to, capacityMin, memory);
+    }
+
+    @Override
+    int height() {
+        return 0;
+    }
+
+    int capacity() {
+        return capacity;
+    }
+
+    private int base() {
+        return BlockPool.offset(block);
+    }
+
+    private int offsetOf(int index) {
+        return base() + region.getInt(base() + (long) SLOT_SIZE * index);
+    }
+
+    /** The index of a key; {@code ~index} of its place if it is not there. */
+    int search(byte[] key, int offset, int size) {
+        int low = 0;
+        int high = count - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int at = offsetOf(middle);
+            int order = region.compare(
+                    (long) at + Entries.HEAD_SIZE, Entries.keySize(region.getInt(at)), key, offset, size);
+            if (order == 0) {
+                return middle;
+            }
+            if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return ~low;
+    }
+
+    int sizeOf(int index) {
+        return Entries.size(region.getInt(offsetOf(index)));
+    }
+
+    /** Appends a copy of an entry. Returns its size. */
+    int copy(int index, EntryBytes into) {
+        int at = offsetOf(index);
+        int size = Entries.size(region.getInt(at));
+        int offset = into.extend(size);
+        region.read(at, into.array(), offset, size);
+        return size;
+    }
+
+    /** Appends copies of the entries {@code [from, to)}. */
+    EntryBytes copy(int from, int to, EntryBytes into, TreeMemory memory) {
+        memory.image.clear().makeRoom(capacity);
+        byte[] image = memory.image.array();
+        region.read(base(), image, 0, capacity);
+        for (int index = from; index < to; index++) {
+            int at = EntryBytes.intAt(image, SLOT_SIZE * index);
+            into.add(image, at, Entries.size(Entries.head(image, at)));
+        }
+        return into;
+    }
+
+    /** The shortest key that parts the entry before an index from a greater key. */
+    byte[] boundBehind(int index, byte[] greater, int offset, int size, TreeMemory memory) {
+        int ignored = copy(index - 1, memory.image.clear());
+        byte[] less = memory.image.array();
+        int lessEnd = Entries.valueOffset(less, 0);
+        int common = Arrays.mismatch(less, Entries.HEAD_SIZE, lessEnd, greater, offset, offset + size);
+        return Arrays.copyOfRange(greater, offset, offset + common + 1);
+    }
+
+    // ---- changing
+
+    boolean hasRoom(int entrySize) {
+        return SLOT_SIZE * (count + 1) + entrySize <= entriesOffset;
+    }
+
+    /** The caller has seen to {@link #hasRoom}. */
+    void insert(int index, byte[] entry, int offset, int size, TreeMemory memory) {
+        entriesOffset -= size;
+        region.write((long) base() + entriesOffset, entry, offset, size);
+        moveSlots(index, 1, memory);
+        region.putInt(base() + (long) SLOT_SIZE * index, entriesOffset);
+        usedBytes += SLOT_SIZE + size;
+        lastAdded = index;
+        mayHaveBlocks |= Entries.isExternal(Entries.head(entry, offset));
+    }
+
+    /** Writes over an entry of the same size. */
+    void overwrite(int index, byte[] entry, int offset, int size) {
+        region.write(offsetOf(index), entry, offset, size);
+        mayHaveBlocks |= Entries.isExternal(Entries.head(entry, offset));
+    }
+
+    void remove(int from, int to, TreeMemory memory) {
+        for (int index = from; index < to; index++) {
+            usedBytes -= SLOT_SIZE + sizeOf(index);
+        }
+        moveSlots(to, from - to, memory);
+        if (count == 0) {
+            entriesOffset = capacity;
+        }
+    }
+
+    private void moveSlots(int first, int places, TreeMemory memory) {
+        int size = SLOT_SIZE * (count - first);
+        if (size > 0) {
+            memory.slots.clear().makeRoom(size);
+            region.read(base() + (long) SLOT_SIZE * first, memory.slots.array(), 0, size);
+            region.write(base() + (long) SLOT_SIZE * (first + places), memory.slots.array(), 0, size);
+        }
+        count += places;
+    }
+
+    /** Drops the garbage and all entries from {@code end} on, and has at least a capacity. */
+    void rebuild(int end, int capacityMin, TreeMemory memory) {
+        EntryBytes kept = copy(0, end, memory.entries.clear(), memory);
+        region = fill(kept.array(), 0, kept.size(), capacityMin, memory);
+    }
+
+    /** Adds all entries of the next leaf, which is left without its values. */
+    void append(Leaf next, TreeMemory memory) {
+        EntryBytes both = next.copy(0, next.count, copy(0, count, memory.entries.clear(), memory), memory);
+        region = fill(both.array(), 0, both.size(), capacity, memory);
+        next.mayHaveBlocks = false;
+    }
+
+    private Region fill(byte[] bytes, int from, int to, int capacityMin, TreeMemory memory) {
+        int found = 0;
+        for (int at = from; at < to; at += Entries.size(Entries.head(bytes, at))) {
+            found++;
+        }
+        int wanted = BlockPool.capacityFor(Math.max(capacityMin, SLOT_SIZE * found + to - from));
+        if (wanted != capacity) {
+            long old = block;
+            block = memory.blocks.allocate(wanted);
+            capacity = wanted;
+            if (old != 0) {
+                memory.blocks.free(old);
+            }
+        }
+        count = found;
+        usedBytes = SLOT_SIZE * found + to - from;
+        entriesOffset = capacity - (to - from);
+        EntryBytes slots = memory.slots.clear();
+        for (int at = from; at < to; at += Entries.size(Entries.head(bytes, at))) {
+            slots.addInt(entriesOffset + at - from);
+            mayHaveBlocks |= Entries.block(bytes, at) != 0;
+        }
+        Region filled = memory.blocks.region(block);
+        filled.write(base(), slots.array(), 0, slots.size());
+        filled.write((long) base() + entriesOffset, bytes, from, to - from);
+        return filled;
+    }
+
+    // ---- values in blocks
+
+    /**
+     * Frees the blocks of all values.
+     *
+     * @param sink takes each value as a record first; null if they are lost
+     */
+    void releaseValues(@Nullable PageSink sink, TreeMemory memory) {
+        for (int index = 0; mayHaveBlocks && index < count; index++) {
+            int at = offsetOf(index);
+            int head = region.getInt(at);
+            long value = Entries.isExternal(head) ? region.getLong((long) at + Entries.storedSize(head)) : 0;
+            if (value != 0) {
+                if (sink != null) {
+                    writeValue(index, value, sink, memory);
+                }
+                region.putLong((long) at + Entries.storedSize(head), 0);
+                memory.blocks.free(value);
+            }
+        }
+        mayHaveBlocks = false;
+    }
+
+    private void writeValue(int index, long value, PageSink sink, TreeMemory memory) {
+        int ignored = copy(index, memory.entries.clear());
+        int size = Entries.valueSize(memory.entries.array(), 0);
+        memory.image.clear().makeRoom(size);
+        memory.blocks.region(value).read(BlockPool.offset(value), memory.image.array(), 0, size);
+        sink.write(Entries.valueId(memory.entries.array(), 0), memory.image.array(), size);
+    }
+
+    void free(TreeMemory memory) {
+        releaseValues(null, memory);
+        memory.blocks.free(block);
+        block = 0;
+        count = 0;
+    }
+
+    boolean isFreed() {
+        return block == 0;
+    }
+}

@@ -1,0 +1,346 @@
+package io.ringtail.engine.tree;
+
+import io.ringtail.engine.io.BlockPool;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One command's way into a {@link ResidentTree}. It copies out the entry that it stands at, and notes each change in a
+ * {@link TreeJournal}. Reused; confined to its thread, which holds the tree's lock from {@link #open} on.
+ *
+ * @param <T> what the journal's owner knows a tree by
+ */
+public final class ResidentCursor<T> extends Tree {
+    /** Is told of work before it is done, and may throw to end the command. */
+    public interface Meter {
+        void spends(int bytes);
+
+        /** The command adds a value of so many bytes. */
+        void addsValue(int size);
+    }
+
+    private final TreeJournal<T> journal;
+    private final PageReader pages;
+    private final Meter meter;
+
+    /** The entry that it stands at, once somebody has asked; else empty. */
+    private final EntryBytes current = new EntryBytes();
+
+    private final EntryBytes made = new EntryBytes();
+    private final EntryBytes largeValue = new EntryBytes();
+
+    private @Nullable T owner;
+    private @Nullable ResidentTree tree;
+    private long hlc;
+    private boolean isEmptied;
+
+    private @Nullable Leaf leaf;
+    private int index;
+
+    /** The rank of the leaf's first entry, as long as the tree has had so many moves; negative if unknown. */
+    private long leafRank;
+
+    private int moveCount;
+
+    public ResidentCursor(TreeJournal<T> journal, PageReader pages, Meter meter) {
+        this.journal = journal;
+        this.pages = pages;
+        this.meter = meter;
+    }
+
+    /** @param changeHlc the version of the changes that follow, not earlier than the tree's */
+    public void open(T ofOwner, ResidentTree of, long changeHlc) {
+        owner = ofOwner;
+        tree = of;
+        hlc = changeHlc;
+        isEmptied = false;
+        leafRank = -1;
+    }
+
+    private ResidentTree tree() {
+        return Objects.requireNonNull(tree);
+    }
+
+    private Leaf leaf() {
+        return Objects.requireNonNull(leaf);
+    }
+
+    @Override
+    public long count() {
+        return isEmptied ? 0 : tree().count;
+    }
+
+    @Override
+    public boolean hasPages() {
+        return tree().root instanceof Inner || !tree().fitsHeader();
+    }
+
+    @Override
+    public long summary(int which) {
+        return tree().summary[which];
+    }
+
+    @Override
+    public int writer() {
+        return tree().writer;
+    }
+
+    @Override
+    public long hlc() {
+        return hlc;
+    }
+
+    // ---- finding
+
+    @Override
+    public boolean find(EntryBytes key) {
+        Leaf found = tree().leafOf(key.array(), 0, key.size(), pages);
+        leaf = found;
+        leafRank = -1;
+        index = found.search(key.array(), 0, key.size());
+        current.clear();
+        return index >= 0;
+    }
+
+    @Override
+    public long rank(EntryBytes key) {
+        Leaf found = tree().leafOf(key.array(), 0, key.size(), pages);
+        int place = found.search(key.array(), 0, key.size());
+        return ResidentTree.rankOf(found) + (place < 0 ? ~place : place);
+    }
+
+    @Override
+    public Tree seek(long rank) {
+        Objects.checkIndex(rank, count());
+        if (leafRank < 0 || moveCount != tree().moveCount || rank < leafRank || rank - leafRank >= leaf().count) {
+            descend(rank);
+        }
+        index = (int) (rank - leafRank);
+        current.clear();
+        return this;
+    }
+
+    private void descend(long rank) {
+        ResidentTree of = tree();
+        Node node = of.root;
+        long first = 0;
+        long count = of.count;
+        while (node instanceof Inner inner) {
+            int child = 0;
+            if (rank - first < count / 2) {
+                for (; rank - first >= inner.counts[child]; child++) {
+                    first += inner.counts[child];
+                }
+            } else {
+                child = inner.childCount;
+                first += count;
+                while (first > rank) {
+                    first -= inner.counts[--child];
+                }
+            }
+            count = inner.counts[child];
+            node = of.child(inner, child, pages);
+        }
+        leaf = (Leaf) node;
+        leafRank = first;
+        moveCount = of.moveCount;
+    }
+
+    private long currentRank() {
+        return (leafRank >= 0 && moveCount == tree().moveCount ? leafRank : ResidentTree.rankOf(leaf())) + index;
+    }
+
+    // ---- the entry that it stands at
+
+    private byte[] entry() {
+        if (current.size() == 0) {
+            meter.spends(leaf().copy(index, current));
+        }
+        return current.array();
+    }
+
+    private boolean isExternal() {
+        return Entries.isExternal(Entries.head(entry(), 0));
+    }
+
+    @Override
+    public byte[] keyArray() {
+        return entry();
+    }
+
+    @Override
+    public int keyOffset() {
+        return Entries.HEAD_SIZE;
+    }
+
+    @Override
+    public int keySize() {
+        return Entries.keySize(Entries.head(entry(), 0));
+    }
+
+    @Override
+    public byte[] key() {
+        return Arrays.copyOfRange(entry(), keyOffset(), keyOffset() + keySize());
+    }
+
+    @Override
+    public byte[] valueArray() {
+        return isExternal() ? readLargeValue() : entry();
+    }
+
+    private byte[] readLargeValue() {
+        int size = valueSize();
+        meter.spends(size);
+        largeValue.clear().makeRoom(size);
+        // A write-back may have stored the value since the entry was copied.
+        int ignored = leaf().copy(index, current.clear());
+        long block = Entries.block(entry(), 0);
+        if (block == 0) {
+            ByteBuffer stored = pages.read(Entries.valueId(entry(), 0));
+            PageFormat.check(stored.remaining() == size, "a value has another size than its entry says");
+            stored.get(largeValue.array(), 0, size);
+        } else {
+            tree().memory.blocks.region(block).read(BlockPool.offset(block), largeValue.array(), 0, size);
+        }
+        return largeValue.array();
+    }
+
+    @Override
+    public int valueOffset() {
+        return isExternal() ? 0 : Entries.valueOffset(entry(), 0);
+    }
+
+    @Override
+    public int valueSize() {
+        return Entries.valueSize(entry(), 0);
+    }
+
+    @Override
+    public byte[] value() {
+        return Arrays.copyOfRange(valueArray(), valueOffset(), valueOffset() + valueSize());
+    }
+
+    @Override
+    public long entrySize() {
+        return (long) Entries.storedSize(Entries.head(entry(), 0)) + (isExternal() ? valueSize() : 0);
+    }
+
+    @Override
+    public long entryHlc() {
+        return Entries.hlc(entry(), 0);
+    }
+
+    // ---- changing
+
+    private EntryBytes delta() {
+        return journal.deltaOf(Objects.requireNonNull(owner), tree(), hlc);
+    }
+
+    @Override
+    public void summary(int which, long value) {
+        long before = tree().summary[which];
+        if (value != before) {
+            TreeDelta.summary(delta(), which, value - before);
+            journal.changesSummary(which, before);
+            tree().summary[which] = value;
+        }
+    }
+
+    @Override
+    public void add(EntryBytes key, byte[] value, int offset, int size) {
+        if (key.size() > KEY_SIZE_MAX) {
+            throw new IllegalArgumentException("key of " + key.size() + " bytes, limit " + KEY_SIZE_MAX);
+        }
+        meter.addsValue(size);
+        meter.spends(key.size() + size);
+        if (find(key)) {
+            replace(value, offset, size);
+            return;
+        }
+        TreeDelta.add(delta(), key, value, offset, size);
+        makeEntry(key.array(), 0, key.size(), value, offset, size);
+        tree().insert(leaf(), ~index, made.array(), 0, made.size());
+        journal.added(key.array(), 0, key.size());
+    }
+
+    private void makeEntry(byte[] key, int keyOffset, int keySize, byte[] value, int offset, int size) {
+        ResidentTree of = tree();
+        boolean isExternal = size > of.memory.shape.valueBytes();
+        made.clear().addInt(isExternal ? Run.head(Run.EXTERNAL, keySize, Long.BYTES) : Run.head(0, keySize, size));
+        made.add(key, keyOffset, keySize);
+        if (isExternal) {
+            long block = of.memory.blocks.allocate(size);
+            of.memory.blocks.region(block).write(BlockPool.offset(block), value, offset, size);
+            made.addInt(of.nextValueNumber++)
+                    .addInt(size)
+                    .addLong(hlc)
+                    .addInt(of.writer)
+                    .addLong(block);
+        } else {
+            made.add(value, offset, size).addLong(hlc).addInt(of.writer);
+        }
+    }
+
+    @Override
+    public void replace(byte[] value, int offset, int size) {
+        meter.addsValue(size);
+        meter.spends(size);
+        int keySize = keySize();
+        Leaf at = leaf();
+        TreeDelta.replace(delta(), currentRank(), value, offset, size);
+        makeEntry(entry(), Entries.HEAD_SIZE, keySize, value, offset, size);
+        tree().touch(at);
+        journal.removes(at, index);
+        if (made.size() == current.size()) {
+            at.overwrite(index, made.array(), 0, made.size());
+        } else {
+            tree().remove(at, index, index + 1);
+            tree().insert(at, index, made.array(), 0, made.size());
+        }
+        journal.added(made.array(), Entries.HEAD_SIZE, keySize);
+    }
+
+    @Override
+    public void remove() {
+        meter.spends(leaf().sizeOf(index));
+        TreeDelta.remove(delta(), currentRank(), 1);
+        removeFromLeaf(index + 1);
+    }
+
+    private void removeFromLeaf(int end) {
+        Leaf at = leaf();
+        tree().touch(at);
+        for (int i = index; i < end; i++) {
+            journal.removes(at, i);
+        }
+        tree().remove(at, index, end);
+        journal.shrunk(tree(), at);
+    }
+
+    @Override
+    public void removeUnread(EntryBytes key) {
+        boolean ignored = remove(key);
+    }
+
+    @Override
+    public void removeAll() {
+        isEmptied = true;
+    }
+
+    @Override
+    public void removeRanks(long from, long to) {
+        if (from >= to) {
+            return;
+        }
+        TreeDelta.remove(delta(), from, to - from);
+        for (long left = to - from; left > 0; ) {
+            seek(from);
+            int count = (int) Math.min(left, leaf().count - index);
+            meter.spends(leaf().usedBytes / leaf().count * count);
+            removeFromLeaf(index + count);
+            left -= count;
+        }
+    }
+}

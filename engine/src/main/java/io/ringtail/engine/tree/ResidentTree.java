@@ -1,0 +1,293 @@
+package io.ringtail.engine.tree;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A tree that stays in memory and is changed in place: a counted B+ tree over the pages of a {@link PagedTree}. A page
+ * is read when a search first comes to it, and takes in the changes that wait for it above. A {@link WriteBack} makes
+ * pages of what has changed. Commands use it through a {@link ResidentCursor}.
+ *
+ * <p>Guarded by its owner's lock. The owner calls {@link #free}.
+ *
+ * <ol>
+ *   <li>A node with an {@linkplain Node#origin origin} has the entries of that stub, and so have all nodes beneath it.
+ *   <li>A node that loses its origin adds the page to those that the next write-back frees.
+ *   <li>A leaf that is {@linkplain Leaf#isOwed owed} is written before it is changed.
+ *   <li>Only {@link TreeTidier} gives a node a wider range, between two commands. So taking a change back reads
+ *       nothing.
+ * </ol>
+ */
+public final class ResidentTree {
+    /** Pages are numbered from here on, and the large values of a change from 0 on. */
+    static final int FIRST_PAGE_NUMBER = 1 << 30;
+
+    final TreeMemory memory;
+    final long[] summary;
+    final Writers writers = new Writers();
+    final long actor;
+    final int writer;
+
+    Node root;
+    long count;
+
+    /** The time of the last change. */
+    long hlc;
+
+    /** The time of the last change that a write-back has taken in. */
+    long takenHlc;
+
+    int nextValueNumber;
+    int nextPageNumber = FIRST_PAGE_NUMBER;
+
+    /** Counts changes of the entries' places, so that a cursor knows when it has to search again. */
+    int moveCount;
+
+    /** Pages and values that the stored root refers to, and this tree does not. */
+    List<PageId> freed = List.of();
+
+    @Nullable
+    WriteBack writeBack;
+
+    /**
+     * Opens a stored root. Throws {@link IllegalArgumentException} if the bytes are none.
+     *
+     * @param hlc and {@code actor} are the version of the root. Only that actor may change the tree
+     */
+    public ResidentTree(TreeMemory memory, ByteBuffer storedRoot, long hlc, long actor) {
+        this.memory = memory;
+        this.summary = new long[PageFormat.summarySize(storedRoot)];
+        this.actor = actor;
+        this.writer = Writers.writerOf(actor);
+        this.hlc = hlc;
+        this.takenHlc = hlc;
+        Page page = PageFormat.readRoot(storedRoot, writers, summary, new Run(0, 0));
+        count = page.count();
+        root = nodeOf(page, page.run, Child.LEAST_KEY);
+    }
+
+    public long hlc() {
+        return hlc;
+    }
+
+    public long actor() {
+        return actor;
+    }
+
+    // ---- reading pages
+
+    /** The node of a child, which is read if it is not in memory. */
+    Node child(Inner parent, int index, PageReader pages) {
+        Node child = parent.children[index];
+        child.indexHint = index;
+        return child instanceof Stub stub ? load(parent, index, stub, pages) : child;
+    }
+
+    private Node load(Inner parent, int index, Stub stub, PageReader pages) {
+        ByteBuffer bytes = pages.read(stub.id);
+        Page page = PageFormat.readPage(bytes, new Run(0, bytes.remaining() / Entries.VERSION_SIZE / 2));
+        PageFormat.check(page.height == stub.height(), "its height does not fit its parent");
+        Run seen = page.run.under(stub.waiting, 0, stub.waiting.count, page.isLeaf());
+        PageFormat.check(
+                new Page(page.height, seen, page.children).count() == parent.counts[index],
+                "its count does not fit its parent");
+        Node node = nodeOf(page, seen, parent.lows[index]);
+        node.origin = stub;
+        parent.set(index, node);
+        return node;
+    }
+
+    /** @param seen the page's run with the changes above it */
+    private Node nodeOf(Page page, Run seen, byte[] low) {
+        if (page.isLeaf()) {
+            EntryBytes entries = memory.entries.clear();
+            for (int i = 0; i < seen.count; i++) {
+                entries.add(seen.bytes, seen.size(0, i), seen.size(i, i + 1));
+                if (seen.has(i, Run.EXTERNAL)) {
+                    entries.addLong(0);
+                }
+            }
+            return new Leaf(entries.array(), 0, entries.size(), 0, memory);
+        }
+        Child[] children = page.children;
+        Inner inner = new Inner(page.height, children.length + 1);
+        for (int i = 0, from = 0; i < children.length; i++) {
+            byte[] high = i + 1 < children.length ? children[i + 1].low() : null;
+            int to = high == null ? seen.count : seen.ceiling(from, high, high.length);
+            Stub stub = new Stub(children[i].savedId(), page.height - 1, children[i].count(), seen.slice(from, to));
+            inner.insert(i, i == 0 ? low : children[i].low(), stub.storedCount + seen.added(from, to), stub, memory);
+            from = to;
+        }
+        return inner;
+    }
+
+    /** The leaf whose range has a key. */
+    Leaf leafOf(byte[] key, int offset, int size, PageReader pages) {
+        long prefix = Inner.prefixOf(key, offset, size);
+        Node node = root;
+        while (node instanceof Inner inner) {
+            node = child(inner, inner.childOf(prefix, key, offset, size), pages);
+        }
+        return (Leaf) node;
+    }
+
+    /** How many keys come before those of a node. */
+    static long rankOf(Node node) {
+        long rank = 0;
+        for (Node at = node; at.parent != null; at = at.parent) {
+            rank += at.parent.countBefore(at.parent.indexOf(at));
+        }
+        return rank;
+    }
+
+    // ---- changing
+
+    /** Comes before any change of a node. */
+    void touch(Node node) {
+        if (node instanceof Leaf leaf && leaf.isOwed) {
+            Objects.requireNonNull(writeBack).write(leaf);
+        }
+        for (Node at = node; at != null && at.origin != null; at = at.parent) {
+            addFreed(at.origin.id);
+            at.origin = null;
+        }
+    }
+
+    void addFreed(PageId id) {
+        if (freed.isEmpty()) {
+            freed = new ArrayList<>();
+        }
+        freed.add(id);
+    }
+
+    private void addToCounts(Leaf leaf, int added) {
+        for (Node at = leaf; at.parent != null; at = at.parent) {
+            at.parent.counts[at.parent.indexOf(at)] += added;
+        }
+        count += added;
+        moveCount++;
+    }
+
+    void remove(Leaf leaf, int from, int to) {
+        touch(leaf);
+        leaf.remove(from, to, memory);
+        addToCounts(leaf, from - to);
+    }
+
+    /** Adds an entry at the place of its key. */
+    void insert(Leaf leaf, int index, byte[] entry, int offset, int size) {
+        touch(leaf);
+        Leaf target = leaf;
+        int place = index;
+        if (!leaf.hasRoom(size)) {
+            if (leaf.count > 0 && leaf.usedBytes + Leaf.SLOT_SIZE + size > memory.shape.leafBytes()) {
+                // Keys that come in order leave full leaves behind them. Only other keys halve a leaf.
+                boolean isInOrder = index == 0 || index == leaf.count || index == leaf.lastAdded + 1;
+                int at = isInOrder ? index : (leaf.count + 1) / 2;
+                Leaf upper = split(leaf, at, index == at && at > 0 ? entry : null, offset);
+                target = index >= at && at > 0 ? upper : leaf;
+                place = target == upper ? index - at : index;
+            }
+            makeRoom(target, size);
+        }
+        target.insert(place, entry, offset, size, memory);
+        addToCounts(target, 1);
+    }
+
+    private void makeRoom(Leaf leaf, int entrySize) {
+        if (!leaf.hasRoom(entrySize)) {
+            int needed = leaf.usedBytes + Leaf.SLOT_SIZE + entrySize;
+            leaf.rebuild(leaf.count, Math.max(needed, Math.min(needed + needed / 2, memory.shape.leafBytes())), memory);
+        }
+    }
+
+    /**
+     * Moves the entries from an index on into a new leaf.
+     *
+     * @param first the entry that is about to become the first of the new leaf, if any
+     */
+    private Leaf split(Leaf leaf, int at, byte @Nullable [] first, int firstOffset) {
+        int leafBytes = memory.shape.leafBytes();
+        EntryBytes moved = leaf.copy(at, leaf.count, memory.entries.clear(), memory);
+        byte[] least = first == null ? moved.array() : first;
+        int keyOffset = (first == null ? 0 : firstOffset) + Entries.HEAD_SIZE;
+        int keySize = Entries.keySize(Entries.head(least, keyOffset - Entries.HEAD_SIZE));
+        byte[] low = at == 0
+                ? new EntryBytes(keySize).add(least, keyOffset, keySize).array()
+                : leaf.boundBehind(at, least, keyOffset, keySize, memory);
+        Leaf upper = new Leaf(moved.array(), 0, moved.size(), leafBytes, memory);
+        leaf.remove(at, leaf.count, memory);
+        addBehind(leaf, low, upper.count, upper);
+        return upper;
+    }
+
+    /** Gives a node a neighbor that has taken so many of its keys. */
+    private void addBehind(Node node, byte[] low, long taken, Node neighbor) {
+        Inner parent = node.parent != null ? node.parent : deepen();
+        int index = parent.indexOf(node);
+        parent.insert(index + 1, low, taken, neighbor, memory);
+        parent.counts[index] -= taken;
+        if (parent.childCount > memory.shape.fanout()) {
+            Inner upper = parent.split(memory);
+            addBehind(parent, upper.lows[0], upper.countBefore(upper.childCount), upper);
+        }
+    }
+
+    /** Makes the root the only child of a new one. */
+    Inner deepen() {
+        Inner top = new Inner(root.height() + 1, 2);
+        top.insert(0, Child.LEAST_KEY, count, root, memory);
+        root = top;
+        return top;
+    }
+
+    /** Whether the root may stand in a header as it is. */
+    boolean fitsHeader() {
+        TreeShape stored = memory.shape.stored();
+        return root instanceof Inner inner
+                ? 2 * inner.childCount <= stored.fanout() && inner.lowBytes() <= stored.rootBytes()
+                : ((Leaf) root).usedBytes - Leaf.SLOT_SIZE * count <= stored.rootBytes();
+    }
+
+    // ---- memory
+
+    /** Lets go of all nodes that are stored as they are. Not during a write-back, whose pages are not stored yet. */
+    public void shed() {
+        assert writeBack == null;
+        moveCount++;
+        shed(root);
+    }
+
+    private void shed(Node node) {
+        for (int i = 0; node instanceof Inner inner && i < inner.childCount; i++) {
+            Node child = inner.children[i];
+            if (child.origin == null) {
+                shed(child);
+            } else {
+                inner.set(i, child.origin);
+                free(child);
+            }
+        }
+    }
+
+    /** Gives all memory back. Changes that were not written back are lost. */
+    public void free() {
+        writeBack = null;
+        free(root);
+    }
+
+    void free(Node node) {
+        node.parent = null;
+        if (node instanceof Leaf leaf) {
+            leaf.free(memory);
+        } else if (node instanceof Inner inner) {
+            memory.heapBytes -= inner.heapBytes();
+            for (int i = 0; i < inner.childCount; i++) {
+                free(inner.children[i]);
+            }
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.ringtail.engine.tree;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Makes pages and a root of a {@link ResidentTree} as it is at one moment, in steps between which the tree may change:
+ * a fuzzy checkpoint. At that moment it only names the changed leaves and encodes the inner pages. A leaf is written by
+ * a later step, or by the first change that would alter it.
+ *
+ * <p>Guarded by the lock of its tree. No command may be in the midst of a change when it begins.
+ */
+public final class WriteBack {
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record InnerPage(PageId id, byte[] bytes) {}
+
+    private final ResidentTree tree;
+    private final PageSink sink;
+    private final long hlc;
+    private final ArrayDeque<Leaf> owed = new ArrayDeque<>();
+    private final ArrayDeque<InnerPage> innerPages = new ArrayDeque<>();
+    private final EntryBytes page = new EntryBytes();
+    private final List<PageId> freed;
+    private final byte[] root;
+
+    public WriteBack(ResidentTree tree, PageSink sink) {
+        assert tree.writeBack == null;
+        this.tree = tree;
+        this.sink = sink;
+        this.hlc = tree.hlc;
+        if (!tree.fitsHeader()) {
+            Inner ignored = tree.deepen();
+        }
+        tree.writers.add(tree.actor, tree.takenHlc + 1, hlc);
+        tree.takenHlc = hlc;
+        tree.writeBack = this;
+        freed = tree.freed;
+        tree.freed = List.of();
+        if (tree.root instanceof Inner inner) {
+            nameChildren(inner);
+        }
+        PageFormat.writeRootHead(tree.writers, tree.summary, page.clear());
+        if (tree.root instanceof Inner inner) {
+            encode(inner);
+        } else {
+            encode((Leaf) tree.root);
+        }
+        root = page.copy();
+    }
+
+    /**
+     * Takes care of what a write-back has left behind that a crash has cut short. The next one frees it, or writes it
+     * again if it is a value of the tree. Its pages get other numbers, because they may have other content.
+     */
+    public static void adoptOrphans(ResidentTree tree, Collection<PageId> orphans) {
+        Set<PageId> unused = new HashSet<>(orphans);
+        removeValues(tree, tree.root, unused);
+        for (PageId id : orphans) {
+            if (unused.remove(id)) {
+                tree.addFreed(id);
+                tree.nextPageNumber = Math.max(tree.nextPageNumber, id.number() + 1);
+            }
+        }
+    }
+
+    private static void removeValues(ResidentTree tree, Node node, Set<PageId> ids) {
+        for (int i = 0; node instanceof Inner inner && i < inner.childCount; i++) {
+            removeValues(tree, inner.children[i], ids);
+        }
+        for (int i = 0; node instanceof Leaf leaf && leaf.mayHaveBlocks && i < leaf.count; i++) {
+            int ignored = leaf.copy(i, tree.memory.entries.clear());
+            if (Entries.block(tree.memory.entries.array(), 0) != 0) {
+                ids.remove(Entries.valueId(tree.memory.entries.array(), 0));
+            }
+        }
+    }
+
+    private void nameChildren(Inner parent) {
+        for (int i = 0; i < parent.childCount; i++) {
+            Node child = parent.children[i];
+            if (child instanceof Stub || child.origin != null) {
+                continue;
+            }
+            PageId id = new PageId(hlc, tree.writer, nextNumber());
+            child.origin = new Stub(id, child.height(), parent.counts[i], Run.EMPTY);
+            if (child instanceof Inner inner) {
+                nameChildren(inner);
+                page.clear();
+                encode(inner);
+                innerPages.add(new InnerPage(id, page.copy()));
+            } else if (child instanceof Leaf leaf) {
+                leaf.isOwed = true;
+                owed.add(leaf);
+            }
+        }
+    }
+
+    private int nextNumber() {
+        return tree.nextPageNumber++;
+    }
+
+    /** The changes that waited above an unchanged child go on waiting, in this page. */
+    private void encode(Inner inner) {
+        List<Run> waiting = new ArrayList<>();
+        page.addByte(inner.height()).addByte(inner.childCount);
+        for (int i = 0; i < inner.childCount; i++) {
+            Node child = inner.children[i];
+            Stub stub = child instanceof Stub unread ? unread : Objects.requireNonNull(child.origin);
+            PageFormat.writeChild(stub.storedCount, stub.id, inner.lows[i], page);
+            if (stub.waiting.count > 0) {
+                waiting.add(stub.waiting);
+            }
+        }
+        waiting.forEach(run -> page.add(run.bytes, 0, run.size()));
+    }
+
+    private void encode(Leaf leaf) {
+        leaf.releaseValues(sink, tree.memory);
+        EntryBytes entries = leaf.copy(0, leaf.count, tree.memory.entries.clear(), tree.memory);
+        page.addByte(0).addByte(0);
+        for (int at = 0; at < entries.size(); ) {
+            int head = Entries.head(entries.array(), at);
+            page.add(entries.array(), at, Entries.storedSize(head));
+            at += Entries.size(head);
+        }
+    }
+
+    void write(Leaf leaf) {
+        page.clear();
+        encode(leaf);
+        sink.write(Objects.requireNonNull(leaf.origin).id, page.array(), page.size());
+        leaf.isOwed = false;
+    }
+
+    /** Writes one page. Returns false if none is left. */
+    public boolean step() {
+        while (!owed.isEmpty()) {
+            Leaf leaf = owed.getFirst();
+            if (leaf.isOwed) {
+                write(leaf);
+                return true;
+            }
+            owed.removeFirst();
+        }
+        InnerPage inner = innerPages.peek();
+        if (inner != null) {
+            sink.write(inner.id, inner.bytes, inner.bytes.length);
+            innerPages.removeFirst();
+        }
+        return inner != null;
+    }
+
+    /** The time of the last change that it has. */
+    public long hlc() {
+        return hlc;
+    }
+
+    /** To be stored when all pages are. */
+    public byte[] root() {
+        return root;
+    }
+
+    /** What the stored root refers to, and the new one does not. */
+    public List<PageId> freed() {
+        return freed;
+    }
+
+    /** The root has been stored. */
+    public void end() {
+        tree.writeBack = null;
+        // Ids of a later time cannot clash with these.
+        tree.nextPageNumber = ResidentTree.FIRST_PAGE_NUMBER;
+    }
+}
