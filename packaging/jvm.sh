@@ -17,6 +17,8 @@
 shared_flags=(-XX:+UseSerialGC)
 # Many survivors move to the old generation soon. Else each collection copies megabytes of a script's tables again.
 shared_flags+=(-XX:TargetSurvivorRatio=10)
+# Else the classes that the first minutes load cause a full collection, which stops all clients for 60 ms.
+shared_flags+=(-XX:MetaspaceSize=128m)
 # The optimizing compiler inlines less. It needs far less time then, so that a node is fast much sooner.
 shared_flags+=(-XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5)
 # Memory that has not been touched before costs a page fault for every 4 KiB, and a collection meets a lot of it at once. The JVM would warn where there are no huge pages to have.

@@ -12,6 +12,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.util.concurrent.EventExecutor;
@@ -49,6 +50,7 @@ import java.util.function.BooleanSupplier;
  * perhaps {@link #warmUp}, {@link #serve} and {@link #close}, once each and in this order.
  */
 public final class Listener {
+    private static final int ACCEPTED_AT_ONCE_MAX = 64;
     private static final byte[] TOO_MANY = ascii("-ERR max number of clients reached\r\n");
     private static final byte[] PROTECTED = ascii("-DENIED Redis protocol is served to this machine only, because protected-mode is on and there is"
             + " no password. Set requirepass, or protected-mode no where the network is trusted, to serve other"
@@ -161,6 +163,10 @@ public final class Listener {
                 .channel(sockets.listening())
                 .option(ChannelOption.SO_BACKLOG, services.configuration().integer(Settings.TCP_BACKLOG))
                 .option(ChannelOption.SO_REUSEADDR, true)
+                // Else a loop accepts one connection in each iteration, and under load many clients wait for long.
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator()
+                        .respectMaybeMoreData(false)
+                        .maxMessagesPerRead(ACCEPTED_AT_ONCE_MAX))
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
