@@ -89,6 +89,9 @@ public final class Store implements Closeable {
 
     private static final long THROTTLE_NANOS_MAX = 50_000_000;
 
+    /** Each further memtable that waits doubles that pause, because the next step is to refuse writes. */
+    private static final int THROTTLE_DOUBLINGS_MAX = 3;
+
     /** A memtable that write-backs have put so much into is written out: the residents have the same in memory. */
     private static final long WRITTEN_BACK_BYTES_MIN = 24 << 20;
 
@@ -850,7 +853,7 @@ public final class Store implements Closeable {
 
     /**
      * How long a writer should pause after an append, so that flushing and syncing keep up: 0 as long as they do, and
-     * more the further they fall behind, up to 50 ms. Always 0 without threads: a pause would not help.
+     * more the further they fall behind, up to 400 ms. Always 0 without threads: a pause would not help.
      */
     public long throttleNanos() {
         if (options.threads() == null) {
@@ -861,7 +864,9 @@ public final class Store implements Closeable {
         long nanos = 0;
         if (behind > 0) {
             double fill = (double) current.active.memtable.usedBytes() / current.active.memtable.capacityBytes();
-            nanos = behind > 1 ? THROTTLE_NANOS_MAX : (long) (fill * fill * THROTTLE_NANOS_MAX / 10);
+            nanos = behind > 1
+                    ? THROTTLE_NANOS_MAX << Math.min(behind - 2, THROTTLE_DOUBLINGS_MAX)
+                    : (long) (fill * fill * THROTTLE_NANOS_MAX / 10);
         }
         if (syncPolicy == SyncPolicy.EVERYSEC) {
             long lagMillis = log.syncLagMillis();

@@ -26,25 +26,27 @@ class BytesPerOperationTest {
      * @param divisor see {@link SmallMix}
      * @param count of operations that warm up, and of those that are measured
      * @param redisBytes what Redis 8.8 appends to its log for one of the same operations
-     * @param timesRedis the bound of the logged bytes; the goal is 3
      * @param allocatedBytes the bound of what the event loop and the workers allocate on the heap
      */
-    record Bounds(String mix, int divisor, int count, double redisBytes, double timesRedis, int allocatedBytes) {}
+    record Bounds(String mix, int divisor, int count, double redisBytes, int allocatedBytes) {}
+
+    /** The bound of the logged bytes. */
+    private static final int TIMES_REDIS_MAX = 3;
 
     static final List<Bounds> BOUNDS = List.of(
-            new Bounds("cache", 1000, 2000, 35, 3, 150),
-            new Bounds("sessions", 200, 2000, 33, 3, 300),
-            new Bounds("leaderboard", 25, 2000, 28, 46, 4000),
-            new Bounds("sliding-window", 100, 2000, 175, 3, 5500),
-            new Bounds("timelines", 100, 2000, 139, 4, 10_000),
-            new Bounds("job-queue", 25, 2000, 657, 3, 3600),
-            new Bounds("counters", 50, 2000, 46, 3, 200),
-            new Bounds("wide-hashes", 100, 200, 0, 3, 33_000),
-            new Bounds("followers", 100, 2000, 13.5, 3, 1500),
-            new Bounds("events", 10, 2000, 299, 3, 5500),
-            new Bounds("uniques", 200, 2000, 25, 3, 200),
-            new Bounds("hot-counter", 1, 2000, 26, 3, 200),
-            new Bounds("blobs", 200, 100, 21008, 3, 270_000));
+            new Bounds("cache", 1000, 2000, 35, 150),
+            new Bounds("sessions", 200, 2000, 33, 300),
+            new Bounds("leaderboard", 25, 2000, 28, 400),
+            new Bounds("sliding-window", 100, 2000, 175, 3500),
+            new Bounds("timelines", 100, 2000, 139, 500),
+            new Bounds("job-queue", 25, 2000, 657, 400),
+            new Bounds("counters", 50, 2000, 46, 200),
+            new Bounds("wide-hashes", 100, 200, 0, 2000),
+            new Bounds("followers", 100, 2000, 13.5, 1000),
+            new Bounds("events", 10, 2000, 299, 600),
+            new Bounds("uniques", 200, 2000, 25, 200),
+            new Bounds("hot-counter", 1, 2000, 26, 200),
+            new Bounds("blobs", 200, 100, 21008, 12000));
 
     private final SoftAssertions softly = new SoftAssertions();
 
@@ -82,7 +84,7 @@ class BytesPerOperationTest {
         System.out.printf("%-15s logs %6d B and allocates %6d B for an operation%n", bounds.mix, logged, allocated);
         assertThat(after.flushes()).as("flushes, whose bytes would count too").isZero();
         softly.assertThat(logged).as("logged bytes of " + bounds.mix).isLessThanOrEqualTo((long)
-                (bounds.timesRedis * bounds.redisBytes));
+                (TIMES_REDIS_MAX * bounds.redisBytes));
         softly.assertThat(allocated).as("allocated bytes of " + bounds.mix).isLessThanOrEqualTo(bounds.allocatedBytes);
     }
 
