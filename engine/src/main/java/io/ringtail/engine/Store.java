@@ -202,7 +202,14 @@ public final class Store implements Closeable {
         notes = new Notes(noted, log);
         writability = new Writability(log, listener, pressure);
         replaying = false;
-        apply(deltas);
+        try {
+            apply(deltas);
+        } catch (IOException | RuntimeException e) {
+            log.abandon();
+            residents.close();
+            releaseView(view);
+            throw e;
+        }
         if (flusher.flushes() > 0 || !view.full.isEmpty() || replayedMemtableBytes != options.memtableBytes()) {
             rotateReplayed();
         }
@@ -294,7 +301,7 @@ public final class Store implements Closeable {
             }
 
             @Override
-            public void end() {
+            public void end() throws IOException {
                 apply(deltas);
             }
 
@@ -316,13 +323,15 @@ public final class Store implements Closeable {
         };
     }
 
-    private void apply(DeltaReplay deltas) {
+    private void apply(DeltaReplay deltas) throws IOException {
         try (deltas) {
             for (Key key : deltas.apply(residents)) {
                 String what = "the last changes of the key " + CommitLogDump.printable(key) + " in database "
                         + key.database() + " are left out, because an earlier change or a page of it is lost";
                 listener.backgroundFailure("replay of the commit log", new IOException(what));
             }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 

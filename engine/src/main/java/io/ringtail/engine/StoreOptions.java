@@ -92,11 +92,12 @@ public record StoreOptions(
     }
 
     /**
-     * Divides a memory limit: a half for memtables (the active one and two full ones; of a prepared one only the bucket
-     * table is touched), an eighth for the block cache, the rest for all else.
+     * Divides a memory limit: three eighths for memtables (the active one and two full ones; of a prepared one only the
+     * bucket table is touched), an eighth for the block cache, a quarter for resident collections, the rest for all
+     * else.
      */
     public StoreOptions withMemoryLimit(long bytes) {
-        long memtable = Math.clamp(bytes / 6, 1 << 20, 256 << 20);
+        long memtable = Math.clamp(bytes / 8, 1 << 20, 256 << 20);
         return new StoreOptions(
                 fileSystem,
                 directory,

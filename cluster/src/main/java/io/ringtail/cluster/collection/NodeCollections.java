@@ -16,8 +16,11 @@ public final class NodeCollections {
     /** Elements that a header holds itself, unless it is to be otherwise. */
     public static final int HELD_MAX = 128;
 
-    /** The cache of pages takes this part of the heap. */
-    private static final int CACHE_SHARE = 16;
+    /**
+     * The cache of decoded pages is for the upper levels of the trees in use. A young collection copies what is new in
+     * it, so it is small. Other pages are decoded from the memtable or the block cache.
+     */
+    private static final long CACHE_BYTES = 12 << 20;
 
     final Store store;
     final NodeClock clock;
@@ -25,7 +28,7 @@ public final class NodeCollections {
     final FieldCounts fieldCounts = new FieldCounts();
     final Cache<PageId, Page> pages = Caffeine.newBuilder()
             .executor(Runnable::run)
-            .maximumWeight(Runtime.getRuntime().maxMemory() / CACHE_SHARE)
+            .maximumWeight(CACHE_BYTES)
             .weigher((PageId _, Page page) -> page.heapBytes())
             .build();
 

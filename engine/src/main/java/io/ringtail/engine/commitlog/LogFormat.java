@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *           | 5 · id (8) · size (4) · bytes                  a note
  *           | 6 · id (8) · offset (4)                        key and record as in entry 1, which stand in that note
  *           | 7 · varint key size · internal key · {@link HeaderEntry}      a header, whole or as a difference
+ *           | 8 · varint key size · internal key · varint size · delta        change a resident tree
  *           | 9 · position (8)                               restart: no later difference has its base before this
  *           | 10 · id (8) · size (4) · {@link Abridgement}   a note whose headers are differences
  * </pre>

@@ -1,6 +1,7 @@
 package io.ringtail.engine.resident;
 
 import io.ringtail.engine.io.BlockPool;
+import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -12,6 +13,7 @@ import io.ringtail.engine.tree.ResidentCursor;
 import io.ringtail.engine.tree.TreeDelta;
 import io.ringtail.engine.tree.TreeJournal;
 import io.ringtail.engine.tree.WriteBack;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -140,6 +142,10 @@ public final class DeltaReplay implements AutoCloseable {
                         damaged.add(key);
                     }
                 }
+            } catch (UncheckedIOException e) {
+                // A damaged table fails the commands on its keys, and does not stop a start.
+                requireDamage(e);
+                damaged.add(key);
             } finally {
                 residents.host.lock().unlock();
             }
@@ -149,6 +155,14 @@ public final class DeltaReplay implements AutoCloseable {
         }
         pending.clear();
         return damaged;
+    }
+
+    /** Any other failure of the disk may pass. It stops the start, so that the deltas stay in the log. */
+    private static void requireDamage(RuntimeException failure) {
+        if (failure instanceof UncheckedIOException io
+                && !(io.getCause() instanceof CorruptionException || io.getCause() instanceof StoredPages.Missing)) {
+            throw failure;
+        }
     }
 
     private static void evict(Residents residents, KeptTree kept) {
@@ -198,6 +212,7 @@ public final class DeltaReplay implements AutoCloseable {
             return true;
         } catch (RuntimeException e) {
             // A page is lost or damaged. That must not keep all other keys from being served.
+            requireDamage(e);
             journal.rollBack(0);
             return false;
         }

@@ -14,6 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the pages of one resident tree at a time from the store. Confined to its thread. */
 final class StoredPages implements PageReader {
+    /** A root leads to a page that the store does not have. */
+    static final class Missing extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Missing() {
+            super("a part of this key's value is missing from the store");
+        }
+    }
+
     private static final int KEPT_BYTES_MAX = 64 << 10;
 
     private final RecordReader records;
@@ -41,7 +50,7 @@ final class StoredPages implements PageReader {
             patience.checkMayWait();
         }
         if (!record.isLive(0)) {
-            throw new UncheckedIOException(new IOException("a part of this key's value is missing from the store"));
+            throw new UncheckedIOException(new Missing());
         }
         meter.spends(record.valueSize());
         return ByteBuffer.wrap(record.valueArray(), record.valueOffset(), record.valueSize());

@@ -118,13 +118,19 @@ class BackupTest {
         try (LocalCluster old = LocalCluster.start(directory, 1, "cluster-secret", "never-told")) {
             RespSocket client = clients.open(old.port(0), "SETRANGE long 9000 a", "SAVE", "ACL SETUSER ann on");
             client.ask(List.of("FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() end)"));
+            // The last changes of this list are in no record, at the backup and at the moment.
+            client.ask("RPUSH resident" + " element".repeat(500));
+            client.ask("LSET resident 250 before");
             assertThat(client.ask("RT.BACKUP STATE")).contains("ann").doesNotContain("never-told");
             assertThat(backUp(old)).isZero();
             assertThat(Files.getAttribute(files(".sst").getFirst(), "unix:nlink")).isEqualTo(2);
             client.ask("APPEND long b");
+            client.ask("LPOP resident 100");
             fillSegments(client);
+            client.ask("RPUSH resident last");
             content = Tools.content(old.port(0));
             moment = moment(old);
+            client.ask("RPUSH resident late");
             client.ask("APPEND long c");
             assertThat(backUp(old)).isZero();
             client.ask("CONFIG SET log-archive-bytes-max 0");
