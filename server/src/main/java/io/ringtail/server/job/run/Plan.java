@@ -168,7 +168,12 @@ public final class Plan extends AbstractList<Key> implements RandomAccess {
 
     /** How much of large values a command needs that is placed before its handler has asked for anything. */
     public static ValuePart wanted(Command command) {
-        if (!readsThenWrites(command) || command.has(CommandFlag.CHANGES_COLLECTION)) {
+        // DEL and UNLINK ask of each key only whether it is there.
+        boolean removesKeys = command.has(CommandFlag.WRITE)
+                && command.has(CommandFlag.KEYWISE)
+                && !command.has(CommandFlag.DENYOOM)
+                && !command.has(CommandFlag.OVERWRITES);
+        if (!(readsThenWrites(command) || removesKeys) || command.has(CommandFlag.CHANGES_COLLECTION)) {
             return ValuePart.ALL;
         }
         return command.has(CommandFlag.CHANGES_PART) ? ValuePart.WARM : ValuePart.NONE;
