@@ -37,6 +37,9 @@ public final class ReplicaData implements AutoCloseable {
     /** The actor of a clearing's implicit tombstones. */
     public static final long FLOOR_ACTOR = StoreSession.FLOOR_ACTOR;
 
+    /** Far less than {@code peer-timeout}: a node that is slow must not be taken for one that is lost. */
+    private static final long THROTTLE_MILLIS_MAX = 50;
+
     private final Store store;
     private final SettledTimes times;
     private final UnappliedKeys unapplied;
@@ -61,7 +64,7 @@ public final class ReplicaData implements AutoCloseable {
 
     /** How long the answer to a write should wait, so that its sender slows down while flushes or syncs are behind. */
     public long throttleMillis() {
-        return store.throttleNanos() / 1_000_000;
+        return Math.min(THROTTLE_MILLIS_MAX, store.throttleNanos() / 1_000_000);
     }
 
     /** Whether answers to reads wait for the log's sync as answers to writes do. */

@@ -39,7 +39,9 @@ class LargeValuesLookedAtTest {
 
     @BeforeAll
     void write(@TempDir Path directory) throws IOException {
-        cluster = new ClusterProcesses(directory, 3, "--partitions", "64").start();
+        // With the delay below, a busy machine would have leaders seem lost.
+        cluster = new ClusterProcesses(directory, 3, "--partitions", "64", "--peer-timeout", "5000",
+                "--write-timeout", "20000").start();
         client = cluster.connect(READER);
         String value = "v".repeat(SIZE);
         for (String key : keys("large")) {

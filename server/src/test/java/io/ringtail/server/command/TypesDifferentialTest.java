@@ -124,7 +124,9 @@ class TypesDifferentialTest {
     }
 
     private String run(List<String> words, Store store, CommandTester onLoop, CommandTester onWorker) {
-        boolean ignored = random.nextInt(20) == 0 && store.runMaintenance();
+        for (boolean isDue = random.nextInt(20) == 0; isDue || store.refusal() != null; isDue = false) {
+            boolean ignored = store.runMaintenance();
+        }
         try {
             return (random.nextInt(30) == 0 ? onWorker : onLoop).run(words);
         } catch (Restart e) {
