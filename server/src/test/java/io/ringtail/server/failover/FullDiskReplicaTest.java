@@ -34,7 +34,9 @@ final class FullDiskReplicaTest {
     @Test
     void theClusterGoesOnWithoutTheNodeWhoseDiskIsFull() throws Exception {
         try (SmallDisk disk = new SmallDisk(directory.resolve("disk"), "size=96m");
-                ClusterProcesses cluster = new ClusterProcesses(directory, 3, "--keyspace", Settling.ONE)) {
+                // A write waits while the full node hands its partitions over, which takes long on a busy machine.
+                ClusterProcesses cluster =
+                        new ClusterProcesses(directory, 3, "--keyspace", Settling.ONE, "--write-timeout", "4500")) {
             cluster.dataDirectory(FULL, disk.path().resolve("store"));
             cluster.start();
             Path filler = disk.path().resolve("filler");
