@@ -1,5 +1,6 @@
 package io.ringtail.server.clients;
 
+import io.ringtail.cluster.leader.Claim;
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Member;
@@ -22,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -129,12 +131,13 @@ public final class LocalCluster implements AutoCloseable {
                 IntStream.range(0, servers.size()).allMatch(i -> node(i).leadership().isAtRest()));
     }
 
-    /** The node that leads a key, as the first node sees it. */
+    /** The node that leads a key, as the first node sees it. Waits while a leader hands over, as a slow one does. */
     public int leaderOf(String key) {
         Leadership seen = node(0).leadership();
-        var claim = Objects.requireNonNull(
-                seen.routes().of(seen.shards().of(new Key().set(0, key.getBytes(StandardCharsets.UTF_8)))));
-        return IntStream.range(0, servers.size()).filter(i -> node(i).selfId() == claim.memberId())
+        Key stored = new Key().set(0, key.getBytes(StandardCharsets.UTF_8));
+        AtomicReference<Claim> claim = new AtomicReference<>();
+        await("a leader of " + key, () -> claim.updateAndGet(_ -> seen.routes().of(seen.shards().of(stored))) != null);
+        return IntStream.range(0, servers.size()).filter(i -> node(i).selfId() == claim.get().memberId())
                 .findFirst().orElseThrow();
     }
 
