@@ -29,6 +29,10 @@ final class Trial {
     private static final int FILL_CLIENTS = 4;
     private static final int FILL_PIPELINE_MAX = 64;
     private static final int FILL_BATCH_BYTES = 1 << 20;
+
+    /** So many operations of a fill go one by one. Three new JVMs on one core would let deep pipelines time out. */
+    private static final int FILL_GENTLE_COUNT = 4096;
+
     private static final double WARM_UP_STEP_SECONDS = 0.5;
     private static final double SETTLE_SECONDS = 2;
     private static final double COUNT_SECONDS = 0.3;
@@ -170,12 +174,20 @@ final class Trial {
         int pipeline = Math.clamp(FILL_BATCH_BYTES / fill.template().sizeMax(), 1, FILL_PIPELINE_MAX);
         long count = (long) Math.ceil(fill.count() * plan.fillShare);
         Draws fromZero = new Draws(0, System::currentTimeMillis);
+        long gentleCount = Math.min(count, FILL_GENTLE_COUNT);
+        fill(fill, 1, gentleCount, fromZero);
+        if (count > gentleCount) {
+            fill(fill, pipeline, count - gentleCount, fromZero);
+        }
+    }
+
+    private void fill(Operation fill, int pipeline, long count, Draws draws) throws IOException {
         Waiting waiting = system.replicasAwaited() > 0 ? Waiting.AFTER_EACH_BATCH : Waiting.NEVER;
         new LoadGenerator()
                 .run(
                         system.ports(),
                         new Extent(FILL_CLIENTS, pipeline, count, Double.MAX_VALUE),
-                        _ -> new MixClient(List.of(fill), pipeline, waiting, fromZero, errors));
+                        _ -> new MixClient(List.of(fill), pipeline, waiting, draws, errors));
         if (errors.count() > 0) {
             throw new IOException("it refused a part of its data");
         }
