@@ -36,8 +36,8 @@ public final class WorkAhead {
     }
 
     /** Finds elements of a large collection now, if that takes long. */
-    public void gather(Key key, Record header, int wanted) {
-        storeSource.members.gatherAhead(key, header, wanted);
+    public void gather(Key key, Record header, int wanted, boolean toTake) {
+        storeSource.members.gatherAhead(key, header, wanted, toTake);
     }
 
     /** Copies a large value to where it can grow to {@code size} bytes in place. */

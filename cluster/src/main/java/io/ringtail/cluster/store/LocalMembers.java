@@ -9,6 +9,7 @@ import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ShownElements;
 import io.ringtail.engine.record.ValuePart;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -39,6 +40,9 @@ public final class LocalMembers {
 
     private static final int AHEAD_MAX = 128;
 
+    /** A new member is not taken out while others are kept. So one in so many members is kept for that at most. */
+    private static final int AHEAD_SHARE = 8;
+
     private final StoreReader source;
     private final KnownMembers known;
     private final ReentrantLock exclusive;
@@ -68,7 +72,7 @@ public final class LocalMembers {
     List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
         boolean within = exclusive.isHeldByCurrentThread();
         // Random members are not to be the same few again and again. One that is taken out is not known any more.
-        boolean someWillDo = toChange || wanted == 1 || within;
+        boolean someWillDo = toChange || wanted == 1 || (within && foundAhead(key) != null);
         byte[][] held = known(key, header, someWillDo ? wanted : Integer.MAX_VALUE);
         if (held != null) {
             return MemberOrder.from(held, fromHash, wanted);
@@ -86,6 +90,10 @@ public final class LocalMembers {
         }
         if (!within) {
             return learn(key, null, fromHash, wanted, wanted);
+        }
+        held = known(key, header, wanted);
+        if (held != null) {
+            return MemberOrder.from(held, fromHash, wanted);
         }
         section.doOutside(key, kept -> findAhead(kept, fromHash, withThoseAhead(wanted)));
         return learn(key, header, fromHash, wanted, withThoseAhead(wanted));
@@ -108,8 +116,12 @@ public final class LocalMembers {
         return all != null ? all.length : scan(key, header, 0).countRest();
     }
 
-    /** Finds elements now, outside of the exclusive section, if that takes long. */
-    public void gatherAhead(Key key, Record header, int wanted) {
+    /**
+     * Finds elements now, outside of the exclusive section, if that takes long.
+     *
+     * @param toTake whether the command removes them. Then more are kept, and the next such commands need no scan
+     */
+    public void gatherAhead(Key key, Record header, int wanted, boolean toTake) {
         KnownMembers.Learning before = foundAhead(key);
         if (before != null && known.isOfUse(before, wanted, section.nowMillis())) {
             known.settle(before);
@@ -122,6 +134,13 @@ public final class LocalMembers {
         // way to them is as long from everywhere.
         long fromHash =
                 wanted == Integer.MAX_VALUE ? 0 : ThreadLocalRandom.current().nextLong();
+        long share =
+                toTake ? new ShownElements().of(header, section.nowMillis()).outside() / AHEAD_SHARE : 0;
+        if (share > wanted) {
+            int most = (int) Math.min(wanted + share, withThoseAhead(wanted));
+            section.doOutside(key, kept -> findAhead(kept, fromHash, most));
+            return;
+        }
         MemberCursor.Members found = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
         if (gather(key, header, fromHash, found, LOOKED_AT_WITHIN_MAX, Integer.MAX_VALUE) < 0) {
             section.doOutside(key, kept -> findAhead(kept, fromHash, withThoseAhead(wanted)));

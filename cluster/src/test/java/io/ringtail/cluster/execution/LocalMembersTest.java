@@ -211,12 +211,32 @@ class LocalMembersTest {
     }
 
     @Test
+    void membersAreKeptForTheNextPopsAndNotForDraws() {
+        change(worker, true, names("member", 2000));
+        Record header = new Record();
+        assertThat(worker.view().readRecord(queue, header)).isTrue();
+        worker.ahead().gather(queue, header, CANDIDATES, true);
+        for (int i = 0; i < 100; i++) {
+            change(loop, false, gatherWithin(loop, CANDIDATES).subList(0, 1));
+        }
+        loop.enter();
+        try {
+            assertThat(loop.view().readRecord(queue, header)).isTrue();
+            assertThatThrownBy(() -> loop.elements().gather(queue, header, SOMEWHERE, CANDIDATES, false))
+                    .as("a draw that removes nothing would meet the same few for ever")
+                    .isSameAs(Restart.Reason.WORKER.restart());
+        } finally {
+            loop.exit();
+        }
+    }
+
+    @Test
     void aTransactionCountsMembersThatWereWalkedBeforeIt() {
         int stays = 3 * KnownMembers.MEMBERS_MAX;
         pass(stays);
         Record header = new Record();
         assertThat(worker.view().readRecord(queue, header)).isTrue();
-        worker.ahead().gather(queue, header, Integer.MAX_VALUE);
+        worker.ahead().gather(queue, header, Integer.MAX_VALUE, false);
         assertThat(stepsWithin).isZero();
         worker.enter();
         try {

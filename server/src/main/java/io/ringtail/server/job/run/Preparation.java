@@ -67,7 +67,8 @@ public final class Preparation {
         if (record.showsCollection() && record.hasElementsOutside()) {
             int wanted = elementsWanted(command, request);
             if (wanted > 1 || (wanted == 1 && !record.isSurelyFilled())) {
-                call.execution().ahead().gather(key, record, wanted);
+                boolean takes = command.has(CommandFlag.PICKS) && command.has(CommandFlag.WRITE);
+                call.execution().ahead().gather(key, record, wanted, takes);
             }
             NamedElements named = command.elements();
             if (named != null) {
