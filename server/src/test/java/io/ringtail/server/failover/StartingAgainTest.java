@@ -71,6 +71,7 @@ final class StartingAgainTest {
             assertThat(one.text("INFO", "stats")).contains("keyspace_misses:0\r\n");
             assertThat(one.text("INFO", "keyspace")).doesNotContain("db255");
         }
+        assertThat(cluster.said()).doesNotContain("closing the connection");
     }
 
     @Test

@@ -76,7 +76,7 @@ public final class ForwardedJobs {
         List<Job> jobs = new ArrayList<>(count);
         String refusal = null;
         for (int i = 0; i < count; i++) {
-            Received received = read(JobMessages.readProtocolVersion(in), JobMessages.readDatabase(in), in);
+            Received received = read(JobMessages.readProtocolVersion(in), in.readByte(), in);
             refusal = i == 0 ? received.refusal : refusal;
             // A job that is refused goes back until it is the first of its batch.
             if (jobs.size() == i && (i == 0 || (refusal == null && received.refusal == null))) {
@@ -90,7 +90,7 @@ public final class ForwardedJobs {
     private void forward(ReplyPath from, long id, MessageReader in) {
         Acceptances acceptances = links.acceptances(from.memberId(), in.readLong());
         int protocolVersion = JobMessages.readProtocolVersion(in);
-        int database = JobMessages.readDatabase(in);
+        int database = in.readByte();
         ConsistencyLevel readLevel = JobMessages.readLevel(in);
         JobBatch.Client client = new JobBatch.Client(readLevel, JobMessages.readLevel(in), acceptances, null);
         Received received = read(protocolVersion, database, in);

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** A job as JOBS and FORWARD carry it. Layouts: {@code docs/formats/node-protocol.md}. Pure. */
 final class JobMessages {
 
-    /** The highest value of the setting {@code databases}. The sender's setting may differ from this node's. */
-    private static final int DATABASES_MAX = 255;
-
     private static final int LEVEL_SIZE_MAX = 32;
     private static final int WATCHED_MAX = 1 << 20;
     private static final int ARGUMENTS_MAX = 1 << 20;
@@ -73,14 +70,6 @@ final class JobMessages {
             throw new MalformedMessageException("forwarded for protocol " + version);
         }
         return version;
-    }
-
-    static int readDatabase(MessageReader in) {
-        int database = in.readByte();
-        if (database >= DATABASES_MAX) {
-            throw new MalformedMessageException("forwarded for database " + database);
-        }
-        return database;
     }
 
     /** Writes the job from its flags on. */
@@ -147,7 +136,7 @@ final class JobMessages {
         List<WatchedKey> watched = watchedCount == 0 ? List.of() : new ArrayList<>();
         for (int i = 0; i < watchedCount; i++) {
             watched.add(new WatchedKey(
-                    readDatabase(in),
+                    in.readByte(),
                     in.readBytes(Key.MAX_USER_KEY_SIZE),
                     in.readBoolean(),
                     in.readLong(),

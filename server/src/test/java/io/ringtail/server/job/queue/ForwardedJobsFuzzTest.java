@@ -141,11 +141,16 @@ class ForwardedJobsFuzzTest {
     }
 
     @Test
-    void databaseThatNoNodeHasAndUnknownFlagsAreMalformed() {
-        for (Sent sent : List.of(new Sent(0, 255, "INCR @k"), new Sent(8, 0, "INCR @k"))) {
-            assertThatThrownBy(() -> askOne(sent)).hasCauseInstanceOf(MalformedMessageException.class);
-            assertThatThrownBy(() -> askOld(sent)).hasCauseInstanceOf(MalformedMessageException.class);
-        }
+    void jobsOfAWarmUpAreServed() {
+        assertThat(askOne(new Sent(0, 255, "INCR @warm"))).isEqualTo(":1\r\n");
+        assertThat(askOld(new Sent(0, 255, "INCR @warm"))).isEqualTo(":2\r\n");
+    }
+
+    @Test
+    void unknownFlagsAreMalformed() {
+        Sent sent = new Sent(8, 0, "INCR @k");
+        assertThatThrownBy(() -> askOne(sent)).hasCauseInstanceOf(MalformedMessageException.class);
+        assertThatThrownBy(() -> askOld(sent)).hasCauseInstanceOf(MalformedMessageException.class);
     }
 
     @Test
