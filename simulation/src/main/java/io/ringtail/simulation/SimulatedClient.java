@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -251,17 +250,12 @@ final class SimulatedClient {
             this.machine = machine;
             this.whenOver = whenOver;
             this.life = machine.life();
-            this.jumps = jumpsOfDeciders();
-            this.wallMillis = deciders().mapToLong(each -> each.clock().millis()).min().orElseThrow();
+            this.jumps = jumpsOfClocks();
+            this.wallMillis = cluster.lowestWallMillis();
         }
 
-        /** Whose clock may say that a value has ended: the leader's, which any node may be. Siblings have none. */
-        private Stream<SimulatedMachine> deciders() {
-            return kind() == Kind.READ || kind() == Kind.READ_SET ? world.machines().stream() : Stream.of(machine);
-        }
-
-        private int jumpsOfDeciders() {
-            return deciders().mapToInt(each -> each.clock().jumps()).sum();
+        private int jumpsOfClocks() {
+            return world.machines().stream().mapToInt(each -> each.clock().jumps()).sum();
         }
 
         private void answer(Outcome outcome, @Nullable String result, @Nullable Version version, String remark) {
@@ -281,7 +275,7 @@ final class SimulatedClient {
             pending = null;
             for (Operation operation : operations) {
                 history.complete(operation, outcome, result, version, remark, world.nowNanos());
-                operation.wall(jumpsOfDeciders() == jumps ? wallMillis : 0, cluster.highestWallMillis());
+                operation.wall(jumpsOfClocks() == jumps ? wallMillis : 0, cluster.highestWallMillis());
             }
             whenOver.accept(operations.getFirst());
         }

@@ -1,11 +1,12 @@
 package io.ringtail.simulation;
 
+import io.ringtail.cluster.clock.AgreedClock;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.io.DiskFullException;
 import io.ringtail.simulation.check.RingAgreement;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedNetwork;
 import io.ringtail.simulation.world.SimulatedWorld;
-import io.ringtail.cluster.topology.Keyspace;
-import io.ringtail.engine.io.DiskFullException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -244,13 +245,28 @@ final class SimulatedCluster {
         return topologies.size() == 1;
     }
 
-    /** The latest time any clock has shown. */
+    /** No node goes by an earlier time than this now. */
+    long lowestWallMillis() {
+        long lowest = Long.MAX_VALUE;
+        for (SimulatedMachine machine : world.machines()) {
+            lowest = Math.min(lowest, machine.clock().lowestMillis());
+        }
+        return lowest - agreementErrorMillis();
+    }
+
+    /** A node that goes by another's clock knows it only roughly. */
+    private long agreementErrorMillis() {
+        boolean mayFollow = world.machines().stream().anyMatch(machine -> machine.clock().wasEverWrong());
+        return mayFollow ? AgreedClock.TOLERANCE_MILLIS : 0;
+    }
+
+    /** No node has gone by a later time than this. */
     long highestWallMillis() {
         long highest = 0;
         for (SimulatedMachine machine : world.machines()) {
             highest = Math.max(highest, machine.clock().highestMillis());
         }
-        return highest;
+        return highest + agreementErrorMillis();
     }
 
     /** Has {@code listener} told that some node has died, which {@link #node} then shows. */

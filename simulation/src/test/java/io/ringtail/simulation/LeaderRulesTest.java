@@ -121,14 +121,20 @@ class LeaderRulesTest {
     @Test
     void theNextLeaderWritesAboveAClockThatWasAhead() {
         play(Flaw.CLOCK_NOT_TOLD, "[2 ]+", ".*1.*", (stage, keys) -> {
-            stage.setClockAhead(A, 300_000);
+            // One clock alone would be overruled by the others.
+            setAllClocksAhead(stage, 300_000);
             stage.cut(A, C, true);
             assertThat(stage.ask(A, "SET " + String.join(" 1;SET ", keys) + " 1")).isEqualTo("OK");
-            stage.pass(100);
+            setAllClocksAhead(stage, -300_000);
             killA(stage);
             assertThat(stage.ask(C, "SET " + String.join(" 2;SET ", keys) + " 2")).isEqualTo("OK");
             return stage.ask(B, "MGET " + String.join(" ", keys));
         });
+    }
+
+    private static void setAllClocksAhead(Stage stage, long millis) {
+        List.of(A, B, C).forEach(node -> stage.setClockAhead(node, millis));
+        stage.pass(3000);
     }
 
     @Test

@@ -1,7 +1,9 @@
 package io.ringtail.cluster.gossip;
 
+import io.ringtail.cluster.clock.AgreedClock;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * The latest that each peer said of its wall clock. Pure; confined to one thread.
@@ -15,20 +17,25 @@ final class ClockSamples {
     private static final IntPredicate EVERYBODY = peer -> true;
 
     private long[] baseMillis = new long[0];
+    /** The latest sample of each peer whose answer came soon, so that its error is small. */
+    private long[] exactBaseMillis = new long[0];
 
     /** Starts over, with so many peers. */
     void reset(int peers) {
         baseMillis = new long[peers];
         Arrays.fill(baseMillis, NONE);
+        exactBaseMillis = baseMillis.clone();
     }
 
     /** The samples by new indexes; one that was not there is negative in {@code oldIndexes}. */
     void rearrange(int[] oldIndexes) {
         long[] old = baseMillis;
+        long[] oldExact = exactBaseMillis;
         reset(oldIndexes.length);
         for (int i = 0; i < oldIndexes.length; i++) {
             if (oldIndexes[i] >= 0) {
                 baseMillis[i] = old[oldIndexes[i]];
+                exactBaseMillis[i] = oldExact[oldIndexes[i]];
             }
         }
     }
@@ -36,6 +43,16 @@ final class ClockSamples {
     /** The peer's clock stood at {@code peerMillis} about half way between the two times. */
     void add(int peer, long peerMillis, long askedNanos, long answeredNanos) {
         baseMillis[peer] = peerMillis - (askedNanos + (answeredNanos - askedNanos) / 2) / NANOS_PER_MILLI;
+        if (answeredNanos - askedNanos < AgreedClock.TOLERANCE_MILLIS * NANOS_PER_MILLI) {
+            exactBaseMillis[peer] = baseMillis[peer];
+        }
+    }
+
+    long[] exactBases(IntPredicate counts) {
+        return IntStream.range(0, exactBaseMillis.length)
+                .filter(peer -> exactBaseMillis[peer] != NONE && counts.test(peer))
+                .mapToLong(peer -> exactBaseMillis[peer])
+                .toArray();
     }
 
     boolean hasAny() {

@@ -501,6 +501,11 @@ public final class Gossiper {
                 wallClock.millis(), loop.nanoTime(), index -> index != selfIndex && !suspicions.isSuspected(index));
     }
 
+    /** How far the wall clock of each live peer is ahead of this node's monotonic clock, in milliseconds. */
+    public long[] clockBases() {
+        return clocks.exactBases(index -> index != selfIndex && !suspicions.isSuspected(index));
+    }
+
     /** Whether anybody has said what its clock shows, since this node was started. */
     public boolean hasComparedClocks() {
         return clocks.hasAny();

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.antientropy.AntiEntropy;
+import io.ringtail.cluster.clock.AgreedClock;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
@@ -114,6 +115,7 @@ public final class ClusterNode implements RingView {
     private final NodeOptions options;
     private final Place place;
     private final long selfId;
+    private final AgreedClock agreedClock;
     private final NodeClock clock;
     private final LocalCoordinator local;
     private final Leadership leadership;
@@ -149,11 +151,12 @@ public final class ClusterNode implements RingView {
         Store store = place.store();
         selfId = store.nodeId();
         nextClient = new AtomicLong(place.random().nextLong());
+        agreedClock = new AgreedClock(place.wallClock(), place.loop()::nanoTime);
         clock = new NodeClock(
-                place.wallClock(), store.writeLock(), store.maxHlc(), options.maxDriftMillis(), options.flaws());
+                agreedClock, store.writeLock(), store.maxHlc(), options.maxDriftMillis(), options.flaws());
         local = new LocalCoordinator(
                 store,
-                place.wallClock(),
+                agreedClock,
                 clock,
                 key -> ring().keepsSiblings(key.bytes(), key.userKeyOffset(), key.userKeySize()),
                 options.flaws(),
@@ -445,6 +448,11 @@ public final class ClusterNode implements RingView {
             place.loop().schedule(this::compareClocks, FIRST_COMPARISON_PERIOD_MILLIS);
             return;
         }
+        if (isAlone()) {
+            agreedClock.trustOwn();
+        } else {
+            agreedClock.agreeWith(gossiper.clockBases());
+        }
         long aheadMillis = gossiper.estimatedClockOffsetMillis();
         clock.confirm(aheadMillis);
         clockAheadMillis = aheadMillis;
@@ -718,9 +726,13 @@ public final class ClusterNode implements RingView {
         return place.store();
     }
 
+    public AgreedClock agreedClock() {
+        return agreedClock;
+    }
+
     /** A watch over this node's keys, which the caller starts and stops. One runs at a time. */
     public KeyWatch watch(Loop loop, long bytesMax, KeyWatch.Listener listener) {
-        return new KeyWatch(place.store(), place.wallClock(), loop, bytesMax, listener);
+        return new KeyWatch(place.store(), agreedClock, loop, bytesMax, listener);
     }
 
     /** The author of the versions that this node makes. */

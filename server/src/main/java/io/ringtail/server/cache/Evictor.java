@@ -134,7 +134,7 @@ public final class Evictor implements AutoCloseable {
 
     private void measure(OwnShare share, List<Keyspace> caches) {
         Basis now = new Basis(sizes.changeCount(), share.ring().epoch(), caches.stream().map(share::part).toList());
-        if (now.equals(basis) && System.currentTimeMillis() < firstExpiryMillis) {
+        if (now.equals(basis) && node.clock().nowMillis() < firstExpiryMillis) {
             return;
         }
         basis = null;
@@ -197,7 +197,7 @@ public final class Evictor implements AutoCloseable {
         int first = ThreadLocalRandom.current().nextInt(KeySizes.STRETCHES);
         sizes.catchUp();
         for (int i = 0; i < KeySizes.STRETCHES; i++) {
-            sizes.walk((first + i) % KeySizes.STRETCHES, System.currentTimeMillis(), isStopped, visitor);
+            sizes.walk((first + i) % KeySizes.STRETCHES, node.clock().nowMillis(), isStopped, visitor);
         }
     }
 

@@ -81,7 +81,7 @@ final class BigKeys implements AutoCloseable {
     private List<Status.BigKey> search(int stretch) {
         OwnShare share = OwnShare.of(node);
         PriorityQueue<Status.BigKey> largest = new PriorityQueue<>(Comparator.comparingLong(Status.BigKey::bytes));
-        sizes.walk(stretch, System.currentTimeMillis(), chore::isClosed, (key, record, bytes) -> {
+        sizes.walk(stretch, node.clock().nowMillis(), chore::isClosed, (key, record, bytes) -> {
             boolean isFull = largest.size() == Status.LISTED;
             if ((!isFull || bytes > largest.element().bytes()) && share.has(share.keyspace(key), key)) {
                 int size = Math.min(key.userKeySize(), HotKeys.NAME_BYTES_MAX);

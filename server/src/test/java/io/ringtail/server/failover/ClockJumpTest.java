@@ -1,8 +1,10 @@
 package io.ringtail.server.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ringtail.server.process.ClusterProcesses;
+import io.ringtail.server.process.Patience;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -20,6 +22,7 @@ final class ClockJumpTest {
     private static final int ROUNDS = 4 * Integer.getInteger("ringtail.cluster.rounds", 1);
     private static final long SEED = Long.getLong("ringtail.seed", System.nanoTime());
     private static final int CLIENTS = 4;
+    private static final int LOCKS = 30;
     private static final int[] JUMPS = {120, -120, 0};
 
     @TempDir
@@ -60,6 +63,28 @@ final class ClockJumpTest {
                 Settling.check(cluster, load, 0, 1, 2, 3, 4);
                 Settling.awaitReplicasRight(cluster, hinted);
             }
+        }
+    }
+
+    @Test
+    void oneClockThatIsAheadEndsNoLockAndNoField() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(directory, 3, "--gossip-interval", "50")) {
+            FakeClocks clocks = FakeClocks.of(cluster, directory);
+            cluster.start();
+            for (int key = 0; key < LOCKS; key++) {
+                assertThat(cluster.text(0, "SET", "lock:" + key, "first", "EX", "400")).isEqualTo("OK");
+                assertThat(cluster.text(0, "HSETEX", "hash:" + key, "EX", "400", "FIELDS", "1", "f", "v"))
+                        .isEqualTo("1");
+            }
+            clocks.set(1, 500);
+            await().atMost(Patience.LIMIT)
+                    .until(() -> cluster.text(1, "INFO").matches("(?s).*clock_ahead_millis:[45]\\d{5}\r.*"));
+            for (int key = 0; key < LOCKS; key++) {
+                assertThat(cluster.text(1, "HGET", "hash:" + key, "f")).isEqualTo("v");
+                assertThat(cluster.text(1, "SET", "lock:" + key, "second", "NX")).isEqualTo("(nil)");
+            }
+            long told = Long.parseLong(cluster.text(1, "EVAL", "return redis.call('TIME')[1]", "0"));
+            assertThat(told).isLessThanOrEqualTo(clockOf(cluster, 0) + 1);
         }
     }
 

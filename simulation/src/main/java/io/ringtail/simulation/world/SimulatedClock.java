@@ -17,12 +17,15 @@ public final class SimulatedClock implements WallClock {
     private final SimulatedWorld world;
     private final double drift;
     private long skewMillis;
-    private long highestMillis;
+    private long lowestSkewMillis;
+    private long highestSkewMillis;
     private int jumps;
 
     SimulatedClock(SimulatedWorld world, long skewMillis, double drift) {
         this.world = world;
         this.skewMillis = skewMillis;
+        this.lowestSkewMillis = skewMillis;
+        this.highestSkewMillis = skewMillis;
         this.drift = drift;
     }
 
@@ -34,8 +37,9 @@ public final class SimulatedClock implements WallClock {
 
     /** Sets the clock forward, or back. */
     public void jump(long millis) {
-        highestMillis = highestMillis();
         skewMillis += millis;
+        lowestSkewMillis = Math.min(lowestSkewMillis, skewMillis);
+        highestSkewMillis = Math.max(highestSkewMillis, skewMillis);
         jumps++;
     }
 
@@ -44,8 +48,17 @@ public final class SimulatedClock implements WallClock {
         return jumps;
     }
 
-    /** The latest time it has ever shown. */
+    public boolean wasEverWrong() {
+        return lowestSkewMillis != 0 || highestSkewMillis != 0;
+    }
+
+    /** What it would show now, had it stayed as far ahead as it ever was. Other nodes may have followed it then. */
     public long highestMillis() {
-        return Math.max(highestMillis, millis());
+        return millis() - skewMillis + highestSkewMillis;
+    }
+
+    /** Likewise, as far behind. */
+    public long lowestMillis() {
+        return millis() - skewMillis + lowestSkewMillis;
     }
 }

@@ -16,6 +16,7 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
+import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.session.ReplyMode;
 import java.io.IOException;
@@ -40,7 +41,7 @@ final class ServerCommands {
 
     static void register(CommandTable table, Services services) {
         ServerCommands commands = new ServerCommands(services);
-        table.add("time", 1, ServerCommands::time)
+        table.add("time", 1, commands::time)
                 .flags(LOADING, STALE, FAST)
                 .docs(GROUP, "2.6.0", "O(1)", "Answers the seconds since 1970, and the microseconds within.", "");
         table.add("lastsave", 1, call -> call.reply().integer(services.data().lastFlushMillis() / 1000))
@@ -77,8 +78,11 @@ final class ServerCommands {
         HelpText.addTo(module);
     }
 
-    private static void time(Call call) {
-        java.time.Instant now = java.time.Instant.now();
+    /** The time that keys expire by. Scripts compute ends of locks from it. */
+    private void time(Call call) {
+        ClusterView cluster = services.data().cluster();
+        long correctionMillis = cluster == null ? 0 : cluster.node().agreedClock().correctionMillis();
+        java.time.Instant now = java.time.Instant.now().plusMillis(correctionMillis);
         call.reply().arrayHeader(2);
         call.reply().bulk(now.getEpochSecond());
         call.reply().bulk(now.getNano() / 1000);
