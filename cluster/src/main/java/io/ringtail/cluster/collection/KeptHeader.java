@@ -30,7 +30,9 @@ final class KeptHeader {
     /** Returns whether the record is still what it was. */
     boolean read(Key of) {
         overlay.saveDeferred(of);
-        boolean showsStore = overlay.mayCommitEarly() && !overlay.changes().touch(of);
+        boolean showsStore = overlay.mayCommitEarly()
+                && overlay.versions() == null
+                && !overlay.changes().touch(of);
         if (showsStore && keptAt != NOT_KEPT && of.isSame(key) && !changes.isChangedSince(keptAt, of.slot())) {
             return true;
         }

@@ -145,6 +145,9 @@ public final class ClientState {
         ClientState made = new ClientState();
         made.readLevel = readLevel;
         made.answeredTokens = answeredTokens;
+        if (findings.isOvertaken()) {
+            made.noJob.add(Need.LOCKED_READS);
+        }
         return made;
     }
 

@@ -57,7 +57,7 @@ public final class JobFindings {
 
     /** Whether writers keep changing what the job reads, so that it has to keep them out. */
     public boolean isOvertaken() {
-        return has(Need.LOCKED_READS) || missedPages >= MISSED_UNTIL_LOCKED;
+        return has(Need.LOCKED_READS) || has(Need.LOCKED_WALK) || missedPages >= MISSED_UNTIL_LOCKED;
     }
 
     /** How often a page was not there that its root refers to. */
@@ -131,7 +131,7 @@ public final class JobFindings {
 
     /** Whether the job runs with a suspension. */
     public boolean isLong() {
-        return scripts != null && scripts.isLong();
+        return has(Need.LOCKED_WALK) || (scripts != null && scripts.isLong());
     }
 
     public Collection<Key> undeclaredKeys() {

@@ -8,6 +8,8 @@ public enum Need {
     LOCKS,
     /** A read runs under locks: it has not found its records at one moment, or a key has expired. */
     LOCKED_READS,
+    /** A writer has torn a read that is too long for an event loop. It locks its keys, and runs on a script thread. */
+    LOCKED_WALK,
     /** The job has tried for locks in vain, and waits for them from now on. */
     AWAITED_LOCKS,
     /** An owner has handed the job back, because it has to run in parts. */

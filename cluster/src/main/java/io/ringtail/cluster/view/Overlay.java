@@ -48,6 +48,7 @@ public final class Overlay implements RecordSink {
 
     private @Nullable KeyGuard guard;
     private @Nullable Suspension suspension;
+    private @Nullable ReadVersions versions;
     private Source source;
     private Commit commit;
     private boolean isAlone = true;
@@ -216,6 +217,18 @@ public final class Overlay implements RecordSink {
         } else {
             changes.read(key, into, part, source);
         }
+        if (versions != null) {
+            versions.note(key, into);
+        }
+    }
+
+    /** Has what is read noted until {@link #endRead}. */
+    public void noteVersions(ReadVersions into) {
+        versions = into;
+    }
+
+    public @Nullable ReadVersions versions() {
+        return versions;
     }
 
     /** See {@link Source#expect}. */
@@ -301,6 +314,7 @@ public final class Overlay implements RecordSink {
 
     /** A command that reads without the exclusive section has ended. */
     public void endRead() {
+        versions = null;
         inPlace.end();
     }
 

@@ -1,7 +1,7 @@
 package io.ringtail.cluster.view;
 
 import java.lang.invoke.VarHandle;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -15,8 +15,8 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class WriteLock {
     private final ReentrantLock lock;
 
-    /** Written by the holder of the lock, with ordered stores only. */
-    private final AtomicBoolean isInSection = new AtomicBoolean();
+    /** Odd while a thread is in its section. Written by the holder of the lock, with ordered stores only. */
+    private final AtomicLong sequence = new AtomicLong();
 
     public WriteLock(ReentrantLock lock) {
         this.lock = lock;
@@ -25,25 +25,37 @@ public final class WriteLock {
     @SuppressWarnings("LockNotBeforeTry") // exit unlocks
     void enter() {
         lock.lock();
-        show(true);
+        show((sequence.getPlain() + 2) | 1);
     }
 
     void exit() {
-        show(false);
+        show((sequence.getPlain() + 1) & ~1L);
         lock.unlock();
     }
 
     /** What is written afterwards is seen by nobody who does not see this. */
-    private void show(boolean isEntered) {
-        isInSection.setRelease(isEntered);
+    private void show(long next) {
+        sequence.setRelease(next);
         VarHandle.storeStoreFence();
     }
 
-    /** Waits while another thread is in its section. */
-    public void await() {
-        if (isInSection.getAcquire()) {
-            lock.lock();
+    /** Waits while another thread is in its section. Returns a stamp for {@link #wasEnteredSince}. */
+    public long await() {
+        long stamp = sequence.getAcquire();
+        if (stamp % 2 == 0) {
+            return stamp;
+        }
+        lock.lock();
+        try {
+            return sequence.getPlain();
+        } finally {
             lock.unlock();
         }
+    }
+
+    /** Whether the reads that this thread has made since {@link #await} may have met a writer. */
+    public boolean wasEnteredSince(long stamp) {
+        VarHandle.loadLoadFence();
+        return sequence.getAcquire() != stamp;
     }
 }

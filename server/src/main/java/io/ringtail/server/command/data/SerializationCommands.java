@@ -13,6 +13,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.dump.BackLength;
@@ -37,7 +38,7 @@ final class SerializationCommands {
 
     static void register(CommandTable table) {
         table.add("dump", 2, SerializationCommands::dump)
-                .flags(READONLY)
+                .flags(READONLY, CommandFlag.WALKS)
                 .keys(1, 1, 1)
                 .docs(
                         "generic",

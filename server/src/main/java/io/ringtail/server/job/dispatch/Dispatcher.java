@@ -127,7 +127,9 @@ public final class Dispatcher implements JobExecutor {
         if (command.has(CommandFlag.TRACES)) {
             return trace(job, reply);
         }
-        if (command.has(CommandFlag.WORKER) && !execution.mayBlock()) {
+        if (command.has(CommandFlag.WORKER)
+                && !execution.mayBlock()
+                && !job.findings().has(Need.LOCKED_WALK)) {
             // No store shows a write before its leader has committed it.
             return job.client().pending.hasWrites() ? State.BEHIND : State.FOR_WORKER;
         }

@@ -84,7 +84,7 @@ final class JobRoutes {
         note(Trait.NEEDS_REPLICA, findings.has(Need.REPLICA) || command.has(CommandFlag.CHANGES_COLLECTION));
         note(Trait.UNDECLARED_KEYS, !findings.undeclaredKeys().isEmpty());
         note(Trait.NEEDS_PARTS, findings.has(Need.PARTS));
-        note(Trait.STAYS, findings.has(Need.NO_RECORDS) || stays(job));
+        note(Trait.STAYS, findings.has(Need.NO_RECORDS) || findings.has(Need.LOCKED_WALK) || stays(job));
         note(
                 Trait.CONTENDED,
                 plan.size() > 1

@@ -1,6 +1,7 @@
 package io.ringtail.server.job.dispatch;
 
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Savepoint;
@@ -21,6 +22,7 @@ import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.SharedSection;
 import io.ringtail.server.job.run.Statistics;
 import io.ringtail.server.job.run.TrackedReads;
+import io.ringtail.server.job.script.LongRead;
 import io.ringtail.server.job.script.ScriptRuns;
 import io.ringtail.server.job.transaction.StepRunner;
 import io.ringtail.server.job.transaction.TransactionRun;
@@ -117,7 +119,7 @@ final class Runner implements StepRunner {
         }
     }
 
-    /** Returns false when long work has to be done ahead of another attempt. */
+    /** Returns false when another attempt has to follow at once, as after long work. */
     private boolean attempt(Job job, ReplyWriter reply, Followers followers) {
         Command command = job.command();
         begin(job, reply);
@@ -132,8 +134,7 @@ final class Runner implements StepRunner {
                 && !isLocked
                 && !command.has(CommandFlag.EXCLUSIVE)
                 && !job.client().findings().isOvertaken()) {
-            read(job, command);
-            return true;
+            return read(job, command);
         }
         boolean isPlain = writes
                 && !isLocked
@@ -154,14 +155,18 @@ final class Runner implements StepRunner {
         call.begin(job.command(), job.request(), reply, job.caller().database());
     }
 
-    private void read(Job job, Command command) {
+    private boolean read(Job job, Command command) {
         if (command.has(CommandFlag.READONLY)) {
             section.beginRead(command.has(CommandFlag.FAST));
         } else {
             section.leave();
         }
         try {
+            UnlockedReads.begin(execution, job);
             call.run(command);
+            if (!UnlockedReads.end(execution, job)) {
+                return false;
+            }
         } finally {
             execution.endUnlockedRead();
         }
@@ -169,6 +174,7 @@ final class Runner implements StepRunner {
         if (call.messages().count() > 0) {
             publish(outgoing(job, false));
         }
+        return true;
     }
 
     /** What is left of {@link #attemptExclusive} for most writes of an event loop: small enough to be inlined. */
@@ -193,7 +199,9 @@ final class Runner implements StepRunner {
         if (execution.worksAhead()) {
             Preparation.prepare(call, command, queued);
         }
-        boolean hasScripts = transaction == null ? command.has(CommandFlag.SCRIPT) : transaction.hasScripts();
+        boolean maySuspend = transaction == null
+                ? command.has(CommandFlag.SCRIPT) || job.findings().has(Need.LOCKED_WALK)
+                : transaction.hasScripts();
         Tracker tracker = job.tracker();
         if (tracker != null) {
             // What a client tracks depends on the order in which the store hears of changes.
@@ -205,7 +213,7 @@ final class Runner implements StepRunner {
                 : -1;
         scripts.beginGroup();
         try {
-            if (hasScripts) {
+            if (maySuspend) {
                 scripts.beginJob(job);
             }
             if (writes) {
@@ -244,10 +252,12 @@ final class Runner implements StepRunner {
     }
 
     private void stage(Job job, @Nullable TransactionRun transaction) {
-        if (transaction == null) {
-            scripts.handle(job, job.command());
-        } else {
+        if (transaction != null) {
             transaction.stage();
+        } else if (job.findings().has(Need.LOCKED_WALK)) {
+            LongRead.step(context, job, job.command());
+        } else {
+            scripts.handle(job, job.command());
         }
         execution.endReading();
     }

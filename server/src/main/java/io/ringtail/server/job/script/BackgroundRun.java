@@ -17,8 +17,8 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work that runs on a script thread while its job is {@linkplain Suspension suspended}: a long script, or a long read
- * of a transaction. {@code SCRIPT KILL} and the end of the job abort it.
+ * Work that runs on a script thread while its job is {@linkplain Suspension suspended}: a long script, or a
+ * {@link LongRead}. {@code SCRIPT KILL} and the end of the job abort it.
  *
  * <p>Belongs to the thread that has the suspension, except for the methods of {@link ScriptThreads.Running}.
  */

@@ -8,8 +8,9 @@ import io.ringtail.server.job.Job;
 import io.ringtail.server.job.run.RunContext;
 
 /**
- * A read of a cluster's transaction that is too long for an event loop, such as {@code KEYS}. It runs on a script
- * thread while the transaction is {@linkplain Suspension suspended}, and sees what the commands before it have staged.
+ * A read under locks that is too long for an event loop: {@code KEYS} in a cluster's transaction, or a walk that a
+ * writer has torn. It runs on a script thread while its job is {@linkplain Suspension suspended}, and sees what the
+ * commands before it have staged.
  */
 public final class LongRead {
     private LongRead() {}
