@@ -369,11 +369,19 @@ public final class Execution implements AutoCloseable {
     }
 
     private void readLatest(Key key, Record into) {
-        // The session's view may be older than a rotation of the memtable.
-        store.release();
         overlay.source().read(key, into, ValuePart.NONE);
-        if (!isDistributed && into.isLive(0) && into.showsCollection()) {
-            overlay.residents().showLastChange(key, into, section.nowMillis());
+        if (isDistributed || !into.isLive(0) || !into.showsCollection()) {
+            return;
+        }
+        // A write-back between the two steps would hide the changes of a resident tree from both.
+        node.exclusive().lock();
+        try {
+            overlay.source().read(key, into, ValuePart.ALL);
+            if (into.isLive(0) && into.showsCollection()) {
+                overlay.residents().showLastChange(key, into, section.nowMillis());
+            }
+        } finally {
+            node.exclusive().unlock();
         }
     }
 
