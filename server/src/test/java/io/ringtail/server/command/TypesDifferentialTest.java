@@ -124,7 +124,7 @@ class TypesDifferentialTest {
     }
 
     private String run(List<String> words, Store store, CommandTester onLoop, CommandTester onWorker) {
-        for (boolean isDue = random.nextInt(20) == 0; isDue || store.refusal() != null; isDue = false) {
+        for (boolean isDue = random.nextInt(20) == 0; isDue || store.statistics().fullMemtables() > 2; isDue = false) {
             boolean ignored = store.runMaintenance();
         }
         try {
