@@ -9,7 +9,6 @@ import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.fetch.SlotOwners;
 import io.ringtail.cluster.fetch.SyncedCopies;
 import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.ring.Ring;
@@ -23,7 +22,6 @@ import io.ringtail.cluster.view.Commit;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.Overlay;
-import io.ringtail.cluster.view.ReadVersions;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Source;
@@ -31,8 +29,6 @@ import io.ringtail.cluster.view.Suspension;
 import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ValuePart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -50,6 +46,8 @@ import org.jspecify.annotations.Nullable;
 public final class Execution implements AutoCloseable {
     /** The most keys that {@link #prefetch} takes. */
     public static final int PREFETCH_MAX = ReplicaData.PREFETCH_MAX;
+
+    public final ReadCheck readCheck;
 
     private final LocalCoordinator node;
     private final CriticalSection section;
@@ -75,7 +73,6 @@ public final class Execution implements AutoCloseable {
     private @Nullable EntryCommit entries;
     private @Nullable ClusterCommit loopCommit;
     private boolean isDistributed;
-    private long awaitedStamp;
 
     private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock) {
         this.node = node;
@@ -91,6 +88,7 @@ public final class Execution implements AutoCloseable {
         clusterCommit = storeCommit;
         overlay = new Overlay(section, reader.residents(), storeSource, storeCommit);
         context = new RunContext(node.store(), node.clock(), node::keepsSiblings, reader, storeCommit, overlay);
+        readCheck = new ReadCheck(node, peers, context);
         ahead = new WorkAhead(context, store, storeSource);
         elements = new CollectionView(node.collections(), overlay, new PageFetches(context, store, this::isReplicaOf));
         view = new DataView(overlay, node.clock(), node.store().actor(), node.siblingWriter(), node.census(), elements);
@@ -339,50 +337,7 @@ public final class Execution implements AutoCloseable {
 
     /** For a command that reads without the exclusive section: waits until it cannot see half of another command. */
     public void awaitExclusive() {
-        if (!isDistributed) {
-            awaitedStamp = node.lock().await();
-        }
-    }
-
-    /** Whether another thread may have written since {@link #awaitExclusive}, on a node alone. */
-    public boolean hasMetWriter() {
-        return !isDistributed && !section.isHeld() && node.lock().wasEnteredSince(awaitedStamp);
-    }
-
-    /** On a worker: notes the versions of the strict keys that such a command reads. */
-    public void noteVersions() {
-        overlay.noteVersions(new ReadVersions(this::isReadStrictly, this::awaitExclusive));
-    }
-
-    private boolean isReadStrictly(Key key) {
-        if (peers == null || !isDistributed) {
-            return true;
-        }
-        Leadership leadership = peers.leaders().node;
-        return leadership.isActive() && leadership.shards().isStrict(key, client().readLevel(), false);
-    }
-
-    /** Reads the noted keys again. True if none were noted. */
-    public boolean areVersionsUnchanged() {
-        ReadVersions noted = overlay.versions();
-        return noted == null || noted.areUnchanged(this::readLatest);
-    }
-
-    private void readLatest(Key key, Record into) {
-        overlay.source().read(key, into, ValuePart.NONE);
-        if (isDistributed || !into.isLive(0) || !into.showsCollection()) {
-            return;
-        }
-        // A write-back between the two steps would hide the changes of a resident tree from both.
-        node.exclusive().lock();
-        try {
-            overlay.source().read(key, into, ValuePart.ALL);
-            if (into.isLive(0) && into.showsCollection()) {
-                overlay.residents().showLastChange(key, into, section.nowMillis());
-            }
-        } finally {
-            node.exclusive().unlock();
-        }
+        readCheck.awaitWriter();
     }
 
     /** Follows such a command, however it has ended. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Transaction;
+import redis.clients.jedis.params.LCSParams;
 import redis.clients.jedis.params.SortingParams;
 import redis.clients.jedis.params.ZParams;
 
@@ -137,6 +138,19 @@ final class OneMomentTest {
                                     .filter(value -> value != null)
                                     .distinct())
                             .hasSize(1));
+        }
+
+        @Test
+        void commonPartOfTwoStrings() {
+            race(
+                    READS,
+                    (writer, turn) -> {
+                        String text = Integer.toString(turn % 10).repeat(1000);
+                        writer.mset("one", text, "other", text);
+                    },
+                    reader -> assertThat(reader.lcs("one", "other", new LCSParams().len())
+                                    .getLen())
+                            .isEqualTo(1000));
         }
 
         /** Reads until there were so many reads, and as many writes. */

@@ -21,20 +21,20 @@ final class UnlockedReads {
 
     static void begin(Execution execution, Job job) {
         if (execution.mayBlock() && readsSeveralRecords(job)) {
-            execution.noteVersions();
+            execution.readCheck.noteVersions();
         }
     }
 
     /** The handler has ended. Returns false if the job has to run again at once, and restarts it if later. */
     static boolean end(Execution execution, Job job) {
         if (!execution.mayBlock()) {
-            boolean isTorn = execution.hasMetWriter() && readsSeveralRecords(job);
+            boolean isTorn = execution.readCheck.hasMetWriter() && readsSeveralRecords(job);
             if (isTorn) {
                 job.findings().add(Need.LOCKED_READS);
             }
             return !isTorn;
         }
-        if (!execution.areVersionsUnchanged()) {
+        if (!execution.readCheck.areVersionsUnchanged()) {
             // Only an event loop can borrow the locks of the keys that patterns name.
             boolean needsLoop =
                     execution.isDistributed() && job.command().name().equals("sort_ro");

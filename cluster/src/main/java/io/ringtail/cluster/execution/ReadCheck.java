@@ -1,0 +1,75 @@
+package io.ringtail.cluster.execution;
+
+import io.ringtail.cluster.fetch.Peers;
+import io.ringtail.cluster.fetch.RunContext;
+import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.cluster.view.Overlay;
+import io.ringtail.cluster.view.ReadVersions;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out whether a writer has come between the reads of a command that holds no lock. Confined to its thread. */
+public final class ReadCheck {
+    private final LocalCoordinator node;
+    private final @Nullable Peers peers;
+    private final RunContext context;
+    private final Overlay overlay;
+    private long awaitedStamp;
+
+    ReadCheck(LocalCoordinator node, @Nullable Peers peers, RunContext context) {
+        this.node = node;
+        this.peers = peers;
+        this.context = context;
+        this.overlay = context.overlay;
+    }
+
+    void awaitWriter() {
+        if (overlay.isAlone()) {
+            awaitedStamp = node.lock().await();
+        }
+    }
+
+    /** Whether another thread may have written since {@link Execution#awaitExclusive}, on a node alone. */
+    public boolean hasMetWriter() {
+        return overlay.isAlone() && !context.section.isHeld() && node.lock().wasEnteredSince(awaitedStamp);
+    }
+
+    /** On a worker: notes the versions of the strict keys that the command reads. */
+    public void noteVersions() {
+        overlay.noteVersions(new ReadVersions(this::isReadStrictly, this::awaitWriter));
+    }
+
+    private boolean isReadStrictly(Key key) {
+        if (peers == null || overlay.isAlone()) {
+            return true;
+        }
+        Leadership leadership = peers.leaders().node;
+        return leadership.isActive()
+                && leadership.shards().isStrict(key, context.client().readLevel(), false);
+    }
+
+    /** Reads the noted keys again. True if none were noted. */
+    public boolean areVersionsUnchanged() {
+        ReadVersions noted = overlay.versions();
+        return noted == null || noted.areUnchanged(this::readLatest);
+    }
+
+    private void readLatest(Key key, Record into) {
+        overlay.source().read(key, into, ValuePart.NONE);
+        if (!overlay.isAlone() || !into.isLive(0) || !into.showsCollection()) {
+            return;
+        }
+        // A write-back between the two steps would hide the changes of a resident tree from both.
+        node.exclusive().lock();
+        try {
+            overlay.source().read(key, into, ValuePart.ALL);
+            if (into.isLive(0) && into.showsCollection()) {
+                overlay.residents().showLastChange(key, into, context.section.nowMillis());
+            }
+        } finally {
+            node.exclusive().unlock();
+        }
+    }
+}
