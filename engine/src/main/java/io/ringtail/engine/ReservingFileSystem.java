@@ -117,6 +117,11 @@ record ReservingFileSystem(FileSystem files, DiskReserve reserve) implements Fil
         return files.place(directory);
     }
 
+    @Override
+    public long mount(Path directory) throws IOException {
+        return files.mount(directory);
+    }
+
     private final class DrawingFile implements WritableFile {
         private final WritableFile file;
         private final DiskReserve.Use use;

@@ -227,8 +227,8 @@ public final class Store implements Closeable {
      * @throws IOException when the directory is not usable or another process has it open
      */
     public static Store open(StoreOptions options, StoreListener listener) throws IOException {
-        StoreDirectory directory = StoreDirectory.open(
-                options.fileSystem(), options.directory(), options.sources().randoms());
+        StoreDirectory directory = StoreDirectory.open(options.fileSystem(), options.directory(),
+                options.sources().randoms(), options.syncPolicy() == SyncPolicy.ALWAYS);
         Reclaimer reclaimer = new Reclaimer(options.threads());
         try {
             return new Store(options, listener, directory, reclaimer);
@@ -855,7 +855,19 @@ public final class Store implements Closeable {
         return syncPolicy;
     }
 
+    /**
+     * The first change from {@link SyncPolicy#ALWAYS} to another policy waits for the disk.
+     *
+     * @throws UncheckedIOException when that change cannot be noted; the policy stays then
+     */
     public void syncPolicy(SyncPolicy policy) {
+        if (policy != SyncPolicy.ALWAYS) {
+            try {
+                directory.noteUnsyncedWrites(maxHlc());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
         syncPolicy = policy;
         log.policy(policy);
     }
@@ -1231,6 +1243,19 @@ public final class Store implements Closeable {
     /** Who this store is, for as long as its directory lives: 48 bits, drawn when it was created. */
     public long nodeId() {
         return directory.nodeId();
+    }
+
+    /**
+     * Whether acknowledged writes may be missing: the machine has lost power before their sync, or the directory is a
+     * copy. It stays so, through restarts too, until {@link #noteCaughtUp}.
+     */
+    public boolean mayHaveForgotten() {
+        return directory.mayHaveForgotten();
+    }
+
+    /** Notes that nothing is missing any more, or that nobody has what is missing. Blocks on the disk. */
+    public void noteCaughtUp() throws IOException {
+        directory.noteCaughtUp(maxHlc());
     }
 
     /** A number that the store's owner keeps in it, 0 when it keeps none of that name; see {@link #keep}. */

@@ -42,6 +42,9 @@ final class StoreDirectory implements Closeable {
     private static final long ATTRIBUTE_LAST_HLC = 4;
     private static final long ATTRIBUTE_PLACE = 5;
     private static final long ATTRIBUTE_LOG_END = 6;
+    private static final long ATTRIBUTE_MOUNT = 7;
+    private static final long ATTRIBUTE_ALL_SYNCED = 8;
+    private static final long ATTRIBUTE_AMNESIA = 9;
     /** Incarnations are from 1 to this: what a version has room for. */
     private static final int MAX_INCARNATION = 0xFFFF;
     /** The first name that the store's owner may give. */
@@ -55,10 +58,17 @@ final class StoreDirectory implements Closeable {
     private final Manifest manifest;
     private final AtomicLong nextFileId;
     private final long place;
+    private final long mount;
     private final long incarnation;
+    /** Whether this run has acknowledged no write before its sync. Written under the manifest lock, as is the next. */
+    private volatile boolean isAllSynced;
+
+    private volatile boolean mayHaveForgotten;
     private volatile @Nullable IOException beginFailure;
 
-    private StoreDirectory(FileSystem files, Path path, Closeable processLock, LongSupplier randoms) throws IOException {
+    private StoreDirectory(
+            FileSystem files, Path path, Closeable processLock, LongSupplier randoms, boolean isAllSynced)
+            throws IOException {
         this.files = files;
         this.path = path;
         this.processLock = processLock;
@@ -67,7 +77,10 @@ final class StoreDirectory implements Closeable {
         this.manifest = openManifest(randoms);
         this.nextFileId = new AtomicLong(manifest.state().nextFileId());
         this.place = files.place(path);
+        this.mount = files.mount(path);
         this.incarnation = nextIncarnation(randoms);
+        this.isAllSynced = isAllSynced;
+        this.mayHaveForgotten = attribute(ATTRIBUTE_AMNESIA, 0) != 0 || isCopy() || hasLostPower();
         try {
             manifest.install(ofThisRun(manifest.state()));
         } catch (DiskFullException e) {
@@ -75,12 +88,18 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    /** Takes a directory for this process, creating what is missing. {@code randoms} name a new store and its node. */
-    static StoreDirectory open(FileSystem files, Path path, LongSupplier randoms) throws IOException {
+    /**
+     * Takes a directory for this process, creating what is missing.
+     *
+     * @param randoms name a new store and its node
+     * @param isAllSynced whether each write will be synced before it is acknowledged
+     */
+    static StoreDirectory open(FileSystem files, Path path, LongSupplier randoms, boolean isAllSynced)
+            throws IOException {
         files.createDirectories(path);
         Closeable lock = files.lock(path);
         try {
-            return new StoreDirectory(files, path, lock, randoms);
+            return new StoreDirectory(files, path, lock, randoms, isAllSynced);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -112,18 +131,61 @@ final class StoreDirectory implements Closeable {
      */
     private long nextIncarnation(LongSupplier randoms) {
         long last = attribute(ATTRIBUTE_INCARNATION, 1);
-        boolean isClean = attribute(ATTRIBUTE_CLEAN, 0) != 0;
-        long lastPlace = attribute(ATTRIBUTE_PLACE, 0);
-        boolean isHere = lastPlace == 0 || place == 0 || lastPlace == place;
-        if (isClean && isHere) {
+        if (attribute(ATTRIBUTE_CLEAN, 0) != 0 && !isCopy()) {
             return last;
         }
         long steps = 1 + Math.floorMod(randoms.getAsLong(), MAX_INCARNATION - 1L);
         return 1 + Math.floorMod(last - 1 + steps, (long) MAX_INCARNATION);
     }
 
+    private boolean isCopy() {
+        long lastPlace = attribute(ATTRIBUTE_PLACE, 0);
+        return lastPlace != 0 && place != 0 && lastPlace != place;
+    }
+
+    /** A killed process loses nothing: the page cache has what it wrote, as long as the file system stays mounted. */
+    private boolean hasLostPower() {
+        return attribute(ATTRIBUTE_CLEAN, 0) == 0
+                && attribute(ATTRIBUTE_ALL_SYNCED, 1) == 0
+                && (mount == 0 || attribute(ATTRIBUTE_MOUNT, 0) != mount);
+    }
+
     private ManifestState ofThisRun(ManifestState state) {
-        return state.withAttribute(ATTRIBUTE_INCARNATION, incarnation).withAttribute(ATTRIBUTE_CLEAN, 0).withAttribute(ATTRIBUTE_PLACE, place);
+        return state.withAttribute(ATTRIBUTE_INCARNATION, incarnation)
+                .withAttribute(ATTRIBUTE_CLEAN, 0)
+                .withAttribute(ATTRIBUTE_PLACE, place)
+                .withAttribute(ATTRIBUTE_MOUNT, mount)
+                .withAttribute(ATTRIBUTE_ALL_SYNCED, isAllSynced ? 1 : 0)
+                .withAttribute(ATTRIBUTE_AMNESIA, mayHaveForgotten ? 1 : 0);
+    }
+
+    boolean mayHaveForgotten() {
+        return mayHaveForgotten;
+    }
+
+    /** Blocks on the disk. */
+    void noteCaughtUp(long lastHlc) throws IOException {
+        manifestLock.lock();
+        try {
+            mayHaveForgotten = false;
+            install(state -> state, lastHlc);
+        } finally {
+            manifestLock.unlock();
+        }
+    }
+
+    /** Notes that writes will be acknowledged before their sync. Blocks on the disk, once in a run. */
+    void noteUnsyncedWrites(long lastHlc) throws IOException {
+        if (!isAllSynced) {
+            return;
+        }
+        manifestLock.lock();
+        try {
+            install(state -> state.withAttribute(ATTRIBUTE_ALL_SYNCED, 0), lastHlc);
+            isAllSynced = false;
+        } finally {
+            manifestLock.unlock();
+        }
     }
 
     /**

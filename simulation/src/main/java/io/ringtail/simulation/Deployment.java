@@ -44,6 +44,14 @@ final class Deployment {
         return new Deployment(random, syncPolicy, versions);
     }
 
+    boolean isMixed() {
+        return firstVersions.stream().anyMatch(version -> version < ProtocolVersion.NEWEST);
+    }
+
+    boolean syncsEveryWrite() {
+        return syncPolicy == SyncPolicy.ALWAYS;
+    }
+
     Program programOf(int machine) {
         return new Program(machine < versions.size() ? versions.get(machine) : ProtocolVersion.NEWEST, syncPolicy);
     }

@@ -53,6 +53,8 @@ final class SimulatedCluster {
     private long skewMaxMillis;
     /** Those that were told to go: when they are no members any more, nothing is expected of them. */
     private final Set<Integer> sentAway = new HashSet<>();
+    /** Machines that have lost power, and may not have caught up yet. */
+    private final Set<Integer> forgetful = new HashSet<>();
 
     /**
      * @param leastMembers by data center, so many stay; empty for any number
@@ -121,7 +123,8 @@ final class SimulatedCluster {
 
     /** Has a node go, if enough stay that quorums are what they were. */
     private void leave(int index) {
-        if (nodes.size() - sentAway.size() <= STAYING_MIN || sentAway.contains(index) || isNeededInDatacenter(index)) {
+        if (nodes.size() - sentAway.size() <= STAYING_MIN || sentAway.contains(index) || isNeededInDatacenter(index)
+                || (!deployment.syncsEveryWrite() && isAnyoneForgetful())) {
             return;
         }
         SimulatedNode other = anotherThan(index);
@@ -306,11 +309,11 @@ final class SimulatedCluster {
         SimulatedNetwork network = world.network();
         switch (fault.kind()) {
             case CRASH -> crash(fault.node(), fault.durationNanos(), false);
-            case POWER_LOSS -> crash(fault.node(), fault.durationNanos(), true);
+            case POWER_LOSS -> crash(fault.node(), fault.durationNanos(), mayLosePower());
             case DATACENTER_DEATH -> {
                 for (int i = 0; i < nodes.size(); i++) {
                     if (Workload.datacenterOf(i) == Workload.datacenterOf(fault.node())) {
-                        crash(i, fault.durationNanos(), (fault.amount() & 1) == 1);
+                        crash(i, fault.durationNanos(), (fault.amount() & 1) == 1 && mayLosePower());
                     }
                 }
             }
@@ -402,10 +405,26 @@ final class SimulatedCluster {
         return mask;
     }
 
+    /**
+     * A write is lost if all replicas that have it lose power before their sync. And a member that is being removed is
+     * not waited for. So without {@code appendfsync always} one node forgets at a time, and none while a member leaves.
+     */
+    private boolean mayLosePower() {
+        return deployment.syncsEveryWrite() || (!isAnyoneForgetful() && sentAway.stream().allMatch(this::isGone));
+    }
+
+    private boolean isAnyoneForgetful() {
+        forgetful.removeIf(index -> machine(index).isOn() && !nodes.get(index).hasAmnesia());
+        return !forgetful.isEmpty();
+    }
+
     private void crash(int index, long nanos, boolean powerLoss) {
         SimulatedMachine machine = machine(index);
         if (!machine.isOn()) {
             return;
+        }
+        if (powerLoss) {
+            forgetful.add(index);
         }
         machine.crash(powerLoss);
         nodes.get(index).crash();

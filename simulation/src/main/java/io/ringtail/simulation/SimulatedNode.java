@@ -62,6 +62,11 @@ public interface SimulatedNode {
     /** Equal for equal topologies only. */
     String topologyFingerprint();
 
+    /** Whether it may have forgotten writes, and has not caught up yet. */
+    default boolean hasAmnesia() {
+        return false;
+    }
+
     /** Hints it keeps for others. */
     long hintCount();
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.commitlog.SyncPolicy;
+import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import io.ringtail.simulation.world.SimulatedWorld;
 import java.util.Collections;
@@ -18,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Simulated nodes, to which a test does one thing after the other. They keep hints, and never compare their data.
@@ -29,6 +32,7 @@ final class Stage implements AutoCloseable {
     private final SimulatedWorld world = new SimulatedWorld(1);
     private final SimulatedCluster cluster;
     private final Deployment deployment;
+    private final List<Long> memberIds;
     private int clients;
 
     Stage(Set<Flaw> flaws) {
@@ -46,6 +50,7 @@ final class Stage implements AutoCloseable {
                 List.of(Keyspace.DEFAULT), List.of(), 1, Mending.HINTS, deployment);
         cluster.start(versions.size(), 0);
         pass(3000);
+        memberIds = IntStream.range(0, versions.size()).mapToObj(index -> node(index).memberId()).toList();
     }
 
     void pass(long millis) {
@@ -102,6 +107,14 @@ final class Stage implements AutoCloseable {
         return reply;
     }
 
+    /** All keys, at a quorum; null if the walk fails. */
+    @Nullable List<String> walk(int node) {
+        CompletableFuture<@Nullable List<String>> keys = new CompletableFuture<>();
+        node(node).walk(ConsistencyLevel.QUORUM, keys::complete);
+        passUntil(keys::isDone);
+        return keys.join();
+    }
+
     /** What one node sends to another waits. */
     void cut(int from, int to, boolean isCut) {
         world.network().cut(cluster.machine(from), cluster.machine(to), isCut);
@@ -114,6 +127,27 @@ final class Stage implements AutoCloseable {
 
     void crash(int node, long millis) {
         cluster.suffer(new Fault(world.nowNanos(), Fault.Kind.CRASH, node, node, millis * MILLI, 0));
+    }
+
+    SimulatedFileSystem copyDisk(int node) {
+        SimulatedFileSystem copy = cluster.machine(node).disk().copy();
+        copy.moveTo(world.nowNanos());
+        return copy;
+    }
+
+    /** Kills the node, and starts it again on another disk. */
+    void startOn(int node, SimulatedFileSystem disk) {
+        crash(node, 10);
+        cluster.machine(node).replaceDisk(disk);
+    }
+
+    /** Of a node that may be down. */
+    long memberId(int node) {
+        return memberIds.get(node);
+    }
+
+    void holdUpComparisons(boolean isSo) {
+        world.network().lose(type -> isSo && type == MessageType.COMPARE.code());
     }
 
     /** Starts the node again, with the newest program. */

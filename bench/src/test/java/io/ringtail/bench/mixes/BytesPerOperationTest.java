@@ -15,6 +15,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BytesPerOperationTest {
     /**
      * @param divisor see {@link SmallMix}
-     * @param count of operations that warm up, and of those that are measured
+     * @param count of operations that warm up, and of those in each measured window
      * @param redisBytes what Redis 8.8 appends to its log for one of the same operations
      * @param allocatedBytes the bound of what the event loop and the workers allocate on the heap
      */
@@ -32,6 +33,12 @@ class BytesPerOperationTest {
 
     /** The bound of the logged bytes. */
     private static final int TIMES_REDIS_MAX = 3;
+
+    /**
+     * The median of these counts. A thread also allocates for what it does once, such as loading the classes of a
+     * timer, and the speed of the machine decides in which window that happens.
+     */
+    private static final int WINDOWS = 3;
 
     static final List<Bounds> BOUNDS = List.of(
             new Bounds("cache", 1000, 2000, 35, 150),
@@ -76,11 +83,16 @@ class BytesPerOperationTest {
         mix.fill();
         mix.run(bounds.count);
         DataStatistics before = data.statistics();
-        long allocatedBefore = allocatedBytes();
-        mix.run(bounds.count);
-        long allocated = (allocatedBytes() - allocatedBefore) / bounds.count;
+        long[] windows = new long[WINDOWS];
+        for (int index = 0; index < WINDOWS; index++) {
+            long allocatedBefore = allocatedBytes();
+            mix.run(bounds.count);
+            windows[index] = (allocatedBytes() - allocatedBefore) / bounds.count;
+        }
+        Arrays.sort(windows);
+        long allocated = windows[WINDOWS / 2];
         DataStatistics after = data.statistics();
-        long logged = (after.bytesWritten() - before.bytesWritten()) / bounds.count;
+        long logged = (after.bytesWritten() - before.bytesWritten()) / WINDOWS / bounds.count;
         System.out.printf("%-15s logs %6d B and allocates %6d B for an operation%n", bounds.mix, logged, allocated);
         assertThat(after.flushes()).as("flushes, whose bytes would count too").isZero();
         softly.assertThat(logged).as("logged bytes of " + bounds.mix).isLessThanOrEqualTo((long)

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +136,16 @@ public final class AntiEntropy {
         started = begun;
         long first = Math.min(random.nextLong(options.intervalMillis() + 1), FIRST_MILLIS_MAX);
         loop.execute(() -> beginCycles(begun, first));
+    }
+
+    /**
+     * Lets a node that may have forgotten writes catch up. After {@link #start}.
+     *
+     * @param isReelected whether all leaders of a partition were elected after this node's start
+     */
+    public void catchUp(CatchUp catchUp, IntPredicate isReelected) {
+        Started begun = Objects.requireNonNull(started);
+        catchUp.start(begun.around, begun.isReachable, isReelected);
     }
 
     /** Ends it all: what is under way ends unheard. */

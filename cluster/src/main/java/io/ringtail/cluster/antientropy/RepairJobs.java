@@ -37,6 +37,11 @@ final class RepairJobs {
         for (int partition = 0; partition < ring.topology().partitions(); partition++) {
             jobs.addAll(of(ring, selfId, partition));
         }
+        return joined(jobs);
+    }
+
+    /** As few jobs as do the same, ordered by member. */
+    static List<Job> joined(List<Job> jobs) {
         Map<Long, Map<Integer, List<Integer>>> shared = new TreeMap<>();
         for (Job job : jobs) {
             shared.computeIfAbsent(job.memberId, unused -> new TreeMap<>())

@@ -111,6 +111,12 @@ public enum Flaw {
     /** A read of several records does not check that they were current at one moment. */
     MOMENT_UNCHECKED,
 
+    /** A replica that has lost power, or runs on an old copy, counts toward majorities at once. */
+    AMNESIA_IGNORED,
+
+    /** A replica that has forgotten entries compares its data without a new election before. */
+    CAUGHT_UP_UNELECTED,
+
     /** A leader goes on in its term after an entry or a loan has ended with an unknown outcome. */
     TERM_OUTLIVES_DOUBT,
     /** The jobs of a group are answered as soon as they have run, whatever becomes of their entry. */

@@ -63,6 +63,7 @@ final class Campaign {
     private final Leadership node;
     private final BooleanSupplier isMember;
     private final Leftovers leftovers;
+    private final Reelection reelection;
     private final Demand demand;
     private final SplittableRandom random;
     private final AtomicBoolean plansSoon = new AtomicBoolean();
@@ -88,6 +89,7 @@ final class Campaign {
         this.node = at.node;
         this.isMember = isMember;
         leftovers = new Leftovers(at);
+        reelection = new Reelection(at);
         demand = new Demand(at);
         random = new SplittableRandom(node.proposalIds.get());
     }
@@ -103,6 +105,7 @@ final class Campaign {
             plan();
         }
         leftovers.look();
+        reelection.look();
         node.unfit.pass(at.loop.nanoTime());
     }
 

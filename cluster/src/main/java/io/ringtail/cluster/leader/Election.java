@@ -61,7 +61,7 @@ final class Election {
 
     private void promised(Poll poll) {
         won = poll.won;
-        told = at.node.has(Flaw.ENTRIES_NOT_ADOPTED) ? List.of() : poll.told;
+        told = at.node.has(Flaw.ENTRIES_NOT_ADOPTED) ? List.of() : poll.told();
         Set<Shard> others = new LinkedHashSet<>();
         open().stream().filter(each -> !each.isCommitted()).forEach(each -> others.addAll(each.entry().shards(shards)));
         others.removeAll(won);

@@ -6,6 +6,7 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.replica.UnappliedKeys;
+import io.ringtail.cluster.ring.Amnesia;
 import io.ringtail.engine.Notes;
 import io.ringtail.engine.record.Key;
 import java.util.Arrays;
@@ -95,8 +96,7 @@ final class EntryLog {
         if (term <= shard.established) {
             return false;
         }
-        shard.established = term;
-        shard.promise(term);
+        shard.establish(term);
         node.sawTerm(term);
         return true;
     }
@@ -127,15 +127,24 @@ final class EntryLog {
     }
 
     boolean refuses(List<LogEntry> entries) {
+        Amnesia amnesia = node.ringView.amnesia();
         Shards shards = node.shards();
         for (LogEntry entry : entries) {
             for (int i = 0; i < entry.fenceCount; i++) {
                 if (shards.isOver(entry.shardId(i), entry.term(i))) {
                     return !node.has(Flaw.OLD_TERM_ACCEPTED);
                 }
+                if (!amnesia.isNone() && mayBeOver(amnesia, shards.of(entry.shardId(i)), entry.term(i))) {
+                    return true;
+                }
             }
         }
         return false;
+    }
+
+    /** An old copy of the data lacks later promises. So only the terms from an election after the start are safe. */
+    private static boolean mayBeOver(Amnesia amnesia, @Nullable Shard shard, long term) {
+        return shard != null && amnesia.covers(shard.partition()) && !shard.isReelected() && term != shard.granted;
     }
 
     // ---- proposals

@@ -5,6 +5,8 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.ring.Amnesia;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.AbridgedNotes;
@@ -216,7 +218,7 @@ final class Follower {
                 send(from, MessageType.ELECT_REPLY, id, verdict);
                 return;
             }
-            vote(from.memberId(), step, term, in, out);
+            vote(from, step, term, in, out);
             switch (step) {
                 case PROBE -> logged.accept(true);
                 case PROMISE -> afterSync(logged);
@@ -225,14 +227,19 @@ final class Follower {
         });
     }
 
-    private void vote(long candidateId, Poll.Step step, long term, MessageReader in, MessageWriter out) {
+    private void vote(ReplyPath candidate, Poll.Step step, long term, MessageReader in, MessageWriter out) {
+        // An older candidate cannot count such votes, and could never win without them if most replicas have amnesia.
+        Amnesia amnesia = candidate.version() >= ProtocolVersion.AMNESIA ? node.ringView.amnesia() : Amnesia.NONE;
         Shards shards = node.shards();
         Set<Shard> granted = new HashSet<>();
         out.writeLong(node.clock.nowHlc()).writeLong(node.sawTerm(term));
         while (in.remaining() > 0) {
             Shard shard = shards.of(in.readLong());
-            boolean grants = shard != null && grant(candidateId, step, term, shard) && granted.add(shard);
-            out.writeBoolean(grants).writeLong(shard == null ? 0 : shard.established);
+            Vote vote = Vote.REFUSED;
+            if (shard != null && grant(candidate.memberId(), step, term, shard) && granted.add(shard)) {
+                vote = amnesia.covers(shard.partition()) ? Vote.GRANTED_WITH_AMNESIA : Vote.GRANTED;
+            }
+            out.writeByte(vote.ordinal()).writeLong(shard == null ? 0 : shard.established);
         }
         if (step != Poll.Step.PROBE) {
             node.log.termsChanged();
@@ -251,6 +258,7 @@ final class Follower {
             }
             case PROMISE -> {
                 shard.promise(term);
+                shard.granted = term > promised ? term : shard.granted;
                 yield term > promised;
             }
             case ESTABLISH -> {

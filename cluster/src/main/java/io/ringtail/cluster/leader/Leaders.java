@@ -13,6 +13,7 @@ import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Transition;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One event loop's way to leaders, and its part in leading. It only wires. Confined to the loop. */
@@ -202,5 +204,11 @@ public final class Leaders {
             }
         });
         messages.forEach(calls::tell);
+    }
+
+    /** All replicas of a shard, without those that are being removed and cannot be reached. */
+    Stream<Long> awaited(Shards.Seat seat) {
+        Transition transition = node.ringView.ring().topology().transition();
+        return seat.candidates().stream().filter(member -> !transition.isLeaving(member) || reaches(member));
     }
 }

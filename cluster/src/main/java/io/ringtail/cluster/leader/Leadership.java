@@ -273,6 +273,13 @@ public final class Leadership {
         }
     }
 
+    /** Whether all shards of a partition that this node stores have elected a leader since its start. */
+    public boolean isReelected(int partition) {
+        return !isActive || ringView.ring().hasOnly(selfId) || has(Flaw.CAUGHT_UP_UNELECTED)
+                || shards().seatsOf(partition).allMatch(seat ->
+                        seat.shard().isReelected() || !seat.candidates().contains(selfId));
+    }
+
     /** Whether no election is to be expected: each shard is led by its preferred replica. */
     public boolean isAtRest() {
         return !isActive || ringView.ring().hasOnly(selfId) || shards().seats.stream().allMatch(seat -> {

@@ -9,7 +9,9 @@ import io.ringtail.cluster.transport.ReplyPath;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,18 +39,33 @@ final class Poll implements Calls.Callback {
     /** An entry that a replica holds. */
     record Told(LogEntry entry, boolean isCommitted) {}
 
+    /** The replicas that have granted one shard. */
+    private static final class Tally {
+        final List<Long> voters = new ArrayList<>(3);
+        int trusted;
+    }
+
     final Set<Shard> won = new LinkedHashSet<>();
-    final List<Told> told = new ArrayList<>();
 
     private final Leaders at;
     private final Leadership node;
     private final Consumer<Poll> ended;
     private final Map<Long, List<Shards.Seat>> asked = new TreeMap<>();
-    private final Map<Shard, Integer> votes = new HashMap<>();
+    private final Shards shards;
+    private final Map<Shard, Tally> tallies = new HashMap<>();
+    private final List<Told> told = new ArrayList<>();
+
+    /** Entries that only replicas with amnesia vouch for. Such a replica may have forgotten that it took one back. */
+    private final List<Told> doubtful = new ArrayList<>();
+
+    /** Shards that were won only because all their replicas took part. */
+    private final Set<Shard> wonByAll = new HashSet<>();
+
     private final int wantedCount;
     private boolean isOver;
 
-    private Poll(Leaders at, int wantedCount, Consumer<Poll> ended) {
+    private Poll(Leaders at, Shards shards, int wantedCount, Consumer<Poll> ended) {
+        this.shards = shards;
         this.at = at;
         this.node = at.node;
         this.wantedCount = wantedCount;
@@ -56,7 +73,7 @@ final class Poll implements Calls.Callback {
     }
 
     static void begin(Leaders at, Shards shards, Step step, long term, Collection<Shard> wanted, Consumer<Poll> ended) {
-        Poll poll = new Poll(at, wanted.size(), ended);
+        Poll poll = new Poll(at, shards, wanted.size(), ended);
         for (Shard shard : wanted) {
             Shards.Seat seat = Objects.requireNonNull(shards.seat(shard.id));
             seat.candidates().forEach(member -> poll.asked.computeIfAbsent(member, _ -> new ArrayList<>()).add(seat));
@@ -100,20 +117,25 @@ final class Poll implements Calls.Callback {
             int size = in.remaining();
             int from = in.skip(size);
             MessageReader kept = new MessageReader().wrap(Arrays.copyOfRange(in.array(), from, from + size), 0, size);
-            node.locked(() -> count(asked.getOrDefault(memberId, List.of()), kept));
+            node.locked(() -> count(memberId, kept));
         }
         failed(memberId, false);
     }
 
-    private void count(List<Shards.Seat> seats, MessageReader in) {
+    private void count(long memberId, MessageReader in) {
         long hlc = in.readLong();
         node.clock.observe(node.has(Flaw.CLOCK_NOT_TOLD) ? 0 : hlc);
         node.sawTerm(in.readLong());
         boolean hasLearnt = false;
         List<Shards.Seat> granted = new ArrayList<>();
-        for (Shards.Seat seat : seats) {
+        Set<Shard> forgotten = new HashSet<>();
+        for (Shards.Seat seat : asked.getOrDefault(memberId, List.of())) {
+            Vote vote = Vote.values()[in.readVarint(Vote.values().length - 1)];
+            if (vote == Vote.GRANTED_WITH_AMNESIA) {
+                forgotten.add(seat.shard());
+            }
             // A leader that cannot go above a replica's clock could write beneath what that replica holds.
-            if (in.readBoolean() && !node.clock.isTooFarAhead(hlc)) {
+            if (vote != Vote.REFUSED && !node.clock.isTooFarAhead(hlc)) {
                 granted.add(seat);
             }
             hasLearnt |= node.log.establish(seat.shard(), in.readLong());
@@ -123,13 +145,31 @@ final class Poll implements Calls.Callback {
         }
         while (in.remaining() > 0) {
             boolean isCommitted = in.readBoolean();
-            told.add(new Told(LogEntry.read(in), isCommitted));
+            LogEntry entry = LogEntry.read(in);
+            boolean isSure = isCommitted || Collections.disjoint(forgotten, entry.shards(shards));
+            (isSure ? told : doubtful).add(new Told(entry, isCommitted));
         }
-        for (Shards.Seat seat : granted) {
-            if (votes.merge(seat.shard(), 1, Integer::sum) == seat.council().majority()) {
-                won.add(seat.shard());
-            }
+        granted.forEach(seat -> tally(seat, memberId, !forgotten.contains(seat.shard())));
+    }
+
+    private void tally(Shards.Seat seat, long memberId, boolean isTrusted) {
+        Tally tally = tallies.computeIfAbsent(seat.shard(), _ -> new Tally());
+        tally.voters.add(memberId);
+        tally.trusted += isTrusted ? 1 : 0;
+        if (tally.trusted >= seat.council().majority()) {
+            won.add(seat.shard());
+            wonByAll.remove(seat.shard());
+        } else if (tally.voters.size() >= seat.council().majority() && at.awaited(seat).allMatch(tally.voters::contains)) {
+            won.add(seat.shard());
+            wonByAll.add(seat.shard());
         }
+    }
+
+    /** The entries that the voters hold. Where a majority remembers everything, its word is enough. */
+    List<Told> told() {
+        List<Told> all = new ArrayList<>(told);
+        doubtful.stream().filter(each -> !Collections.disjoint(wonByAll, each.entry.shards(shards))).forEach(all::add);
+        return all;
     }
 
     @Override

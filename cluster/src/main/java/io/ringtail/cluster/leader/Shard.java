@@ -19,6 +19,12 @@ public final class Shard {
     /** Each entry of a lower term is in the stores of a majority, or will never be committed. Written under the lock. */
     volatile long established;
 
+    /** The last term that this node has granted since its start; 0 if none. Written under the lock. */
+    volatile long granted;
+
+    /** Whether a term that was {@link #granted} has been established. Written under the lock. */
+    private volatile boolean isReelected;
+
     Shard(long id, int number, Terms terms) {
         this.terms = terms;
         this.id = id;
@@ -40,6 +46,18 @@ public final class Shard {
     /** The caller holds the store's write lock. */
     void promise(long term) {
         terms.promised.set(partition(), Math.max(term, promised()));
+    }
+
+    /** The caller holds the store's write lock. */
+    void establish(long term) {
+        established = term;
+        isReelected |= term == granted;
+        promise(term);
+    }
+
+    /** Whether a leader has been elected since this node's start. */
+    boolean isReelected() {
+        return isReelected;
     }
 
     void serve(long term) {

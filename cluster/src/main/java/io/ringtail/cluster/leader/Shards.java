@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Shard}s of one ring, their replicas, and which levels go through their leaders. Immutable. */
@@ -142,6 +143,10 @@ public final class Shards {
 
     Seat seat(Key key) {
         return table(key).seats[partition(key)];
+    }
+
+    Stream<Seat> seatsOf(int partition) {
+        return tables.stream().map(table -> table.seats[partition]);
     }
 
     @Nullable Seat seat(long shardId) {

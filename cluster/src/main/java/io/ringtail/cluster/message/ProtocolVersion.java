@@ -58,6 +58,9 @@ public final class ProtocolVersion {
     /** From which on a proposal may have the headers of collections as differences. */
     public static final int ABRIDGED_PROPOSALS = 12;
 
+    /** From which on a replica marks its answers and votes while it may have forgotten writes. */
+    public static final int AMNESIA = 12;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

@@ -17,7 +17,9 @@ public enum ReplyStatus {
     /** The asker's clock is too far ahead. */
     CLOCK,
     /** What was to be passed on to the replica has not reached it, as far as the relay knows; or nobody knows. */
-    UNREACHED;
+    UNREACHED,
+    /** Of a page of keys: done, by a replica that may have forgotten writes of them. */
+    DONE_WITH_AMNESIA;
 
     private static final ReplyStatus[] BY_CODE = values();
 

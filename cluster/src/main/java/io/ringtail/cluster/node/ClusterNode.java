@@ -1,10 +1,12 @@
 package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.antientropy.AntiEntropy;
+import io.ringtail.cluster.antientropy.CatchUp;
 import io.ringtail.cluster.clock.AgreedClock;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.gossip.GossipListener;
 import io.ringtail.cluster.gossip.Gossiper;
 import io.ringtail.cluster.gossip.Liveness;
@@ -26,6 +28,7 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.cluster.replica.NodeClock;
+import io.ringtail.cluster.ring.Amnesia;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.settle.SettledTimes;
@@ -136,6 +139,7 @@ public final class ClusterNode implements RingView {
     private final SettledTimes times;
     private final Settlement settlement;
     private final AntiEntropy antiEntropy;
+    private final CatchUp catchUp;
     private final Transfers transfers;
     private final Cleanup cleanup;
     private final Rebalancer rebalancer;
@@ -163,6 +167,8 @@ public final class ClusterNode implements RingView {
                 options.heldElementsMax());
         none = Ring.of(Topology.alone(
                 1, "none", new Member(selfId, "none", 1, 1, 1, ""), 1, List.of(Keyspace.DEFAULT)));
+        boolean hasAmnesia = store.mayHaveForgotten() && !options.flaws().contains(Flaw.AMNESIA_IGNORED);
+        catchUp = new CatchUp(selfId, store, hasAmnesia ? Amnesia.TOTAL : Amnesia.NONE, place.storeListener());
         leadership = new Leadership(
                 store, this, clock, options.quorums(), options.protocolVersion(), place.random().nextLong());
         calls = new Calls(place.transport(), place.loop());
@@ -427,13 +433,14 @@ public final class ClusterNode implements RingView {
         hintDelivery.start();
         antiEntropy.start(dataLoops().getFirst().repairCarrier());
         settlement.start();
-        transfers.start();
+        transfers.start(this::amnesia);
         cleanup.start();
         rebalancer.start();
         if (isMember() && !isAlone()) {
             clock.awaitComparison();
         }
         leadership.start(this::isMember);
+        antiEntropy.catchUp(catchUp, leadership::isReelected);
         started = true;
         compareClocks();
     }
@@ -594,6 +601,16 @@ public final class ClusterNode implements RingView {
         Membership begun = membership;
         Ring ring = begun == null ? null : begun.ring();
         return ring == null ? none : ring;
+    }
+
+    @Override
+    public Amnesia amnesia() {
+        return catchUp.amnesia();
+    }
+
+    /** How many of its partitions this node may have forgotten writes of. */
+    public int partitionsCatchingUp() {
+        return catchUp.partitionsBehind(ring());
     }
 
     /** Whether this node is a member of a cluster, including a cluster of one. */

@@ -75,8 +75,7 @@ final class Confirmations {
         Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
         ReplicaSet replicaSet = ring.replicas(keyspace, key.token());
         Plan plan = plan(ring, keyspace, replicaSet, level == null ? keyspace.readLevel() : level);
-        if (!plan.possible || (plan.count > 0 && node.data().unapplied().mayHave(key.token()))
-                || !node.data().read(key, into, part)) {
+        if (!plan.possible || (plan.count > 0 && !mayCount(key.token())) || !node.data().read(key, into, part)) {
             return false;
         }
         long newest = into.maxHlc();
@@ -92,6 +91,11 @@ final class Confirmations {
             }
         }
         return true;
+    }
+
+    /** Whether this node's store may be one of a majority without more ado. */
+    private boolean mayCount(long token) {
+        return !node.data().unapplied().mayHave(token) && !node.hasAmnesia(token, token);
     }
 
     /**

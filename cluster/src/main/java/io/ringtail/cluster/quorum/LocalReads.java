@@ -22,6 +22,9 @@ final class LocalReads {
     void read(ReadOperation operation, int candidate) {
         operation.note(node.selfId(), "read here", null);
         operation.asked(candidate, false);
+        if (node.hasAmnesia(operation.key.token(), operation.key.token())) {
+            operation.distrust(candidate);
+        }
         if (!operation.isStrict || !node.data().unapplied().mayHave(operation.key.token())) {
             readStore(operation, candidate);
             return;

@@ -39,4 +39,9 @@ record QuorumContext(
         outboxes.beginTurn();
         return true;
     }
+
+    /** Whether this node may have forgotten writes from one token through another. */
+    boolean hasAmnesia(long fromToken, long throughToken) {
+        return ringView.amnesia().covers(ringView.ring(), fromToken, throughToken);
+    }
 }

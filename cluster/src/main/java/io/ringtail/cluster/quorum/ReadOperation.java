@@ -30,6 +30,9 @@ final class ReadOperation {
     /** Is given the merge without having answered. */
     static final byte GIVEN = 4;
 
+    /** Why a read may need more answers than a majority. */
+    static final String CATCHING_UP = "a replica may have forgotten writes, and has not caught up yet";
+
     /** Told when a repair of the present attempt ends. */
     private final Consumer<ReadOperation> repairs;
 
@@ -48,6 +51,12 @@ final class ReadOperation {
     boolean[] given = new boolean[candidates.length];
     /** Those that were asked for versions only. */
     boolean[] tellsVersions = new boolean[candidates.length];
+
+    /** Those that may have forgotten writes, and for which one more answer is {@link #needed}. */
+    private boolean[] isMadeUpFor = new boolean[candidates.length];
+
+    /** Whether the answers are to be those of a majority that remembers everything, or else of all replicas. */
+    private boolean needsMemory;
 
     /** The part of the requirement that a candidate counts for. Kept where there are parts. */
     byte[] partOf = new byte[candidates.length];
@@ -68,6 +77,9 @@ final class ReadOperation {
     int candidateCount;
     private int nextCandidate;
     int needed;
+    /** What is {@link #needed} of replicas that remember everything. */
+    private int neededAtLeast;
+
     int replicas;
     /**
      * While the partition is handed over, whichever way that ends, later reads ask the replicas of one side only: what
@@ -127,7 +139,8 @@ final class ReadOperation {
         }
     }
 
-    void beginPlan(long epoch, boolean isStrict, @Nullable BothSides sides) {
+    void beginPlan(long epoch, boolean needsMemory, boolean isStrict, @Nullable BothSides sides) {
+        this.needsMemory = needsMemory;
         this.epoch = epoch;
         this.isStrict = isStrict;
         this.sides = sides;
@@ -141,6 +154,7 @@ final class ReadOperation {
             fetching = Arrays.copyOf(fetching, capacity);
             given = Arrays.copyOf(given, capacity);
             tellsVersions = Arrays.copyOf(tellsVersions, capacity);
+            isMadeUpFor = Arrays.copyOf(isMadeUpFor, capacity);
             partOf = Arrays.copyOf(partOf, capacity);
             digests = Arrays.copyOf(digests, capacity);
             for (int i = candidateCount; i < capacity; i++) {
@@ -150,6 +164,7 @@ final class ReadOperation {
         candidates[candidateCount] = memberId;
         states[candidateCount] = NOT_ASKED;
         given[candidateCount] = false;
+        isMadeUpFor[candidateCount] = false;
         tellsVersions[candidateCount] = false;
         fetching[candidateCount++] = false;
     }
@@ -170,6 +185,7 @@ final class ReadOperation {
     /** Counts all answers as one. The first {@code needed} candidates are asked at once. */
     void require(int needed, int replicas) {
         this.needed = needed;
+        neededAtLeast = needed;
         this.replicas = replicas;
         nextCandidate = needed;
     }
@@ -211,6 +227,31 @@ final class ReadOperation {
         outstanding++;
     }
 
+    /** A candidate that is asked may have forgotten writes. So one more replica has to answer, if there is one. */
+    void distrust(int candidate) {
+        if (!needsMemory || states[candidate] != ASKED || isMadeUpFor[candidate] || repairing) {
+            return;
+        }
+        note(candidates[candidate], "catching up", "may have forgotten writes: one more answer is needed");
+        reason = CATCHING_UP;
+        isMadeUpFor[candidate] = true;
+        recount(candidate);
+    }
+
+    /** Works out what is needed, after a candidate has begun or ceased to be made up for. */
+    private void recount(int changed) {
+        int part = parts == null ? 0 : partOf[changed];
+        int more = 0;
+        for (int i = 0; i < candidateCount; i++) {
+            more += isMadeUpFor[i] && (parts == null || partOf[i] == part) ? 1 : 0;
+        }
+        if (parts == null) {
+            needed = Math.min(replicas, neededAtLeast + more);
+        } else {
+            neededOf[part] = Math.min(parts.replicas(part), parts.needed(part) + more);
+        }
+    }
+
     void fetches(int candidate) {
         fetching[candidate] = true;
         tellsVersions[candidate] = false;
@@ -246,6 +287,10 @@ final class ReadOperation {
         }
         fetching[candidate] = false;
         states[candidate] = FAILED;
+        if (isMadeUpFor[candidate]) {
+            isMadeUpFor[candidate] = false;
+            recount(candidate);
+        }
     }
 
     /** How many candidates of a part are in a state. */

@@ -26,12 +26,12 @@ final class ReadPlanner {
         int[] preference = replicaSet.preference();
         ConsistencyLevel level = operation.level == null ? keyspace.readLevel() : operation.level;
         Requirement requirement = Quota.of(ring, replicaSet, level, node.selfId());
-        boolean isStrict = !keyspace.sloppy()
-                && replicaSet.isMajority(level)
-                && !(operation.listener != null && operation.listener.passesEntries());
+        boolean isMajority = !keyspace.sloppy() && replicaSet.isMajority(level);
+        boolean isStrict = isMajority && !(operation.listener != null && operation.listener.passesEntries());
         boolean hasSides = replicaSet.isJoint() && !keyspace.sloppy();
         operation.beginPlan(
-                ring.epoch(), isStrict, hasSides ? new BothSides(ring, replicaSet, requirement, level) : null);
+                ring.epoch(), isMajority, isStrict,
+                hasSides ? new BothSides(ring, replicaSet, requirement, level) : null);
         if (!requirement.isAnywhere()) {
             planParts(operation, ring, keyspace, replicaSet, requirement);
             return;

@@ -163,6 +163,12 @@ final class ReadSender {
                 ReadOperation operation = operations[i];
                 int candidate = candidates[i];
                 boolean awaited = isAwaited(i);
+                if (answer == Replica.ANSWER_AMNESIA) {
+                    answer = body.readByte();
+                    if (awaited) {
+                        operation.distrust(candidate);
+                    }
+                }
                 switch (answer) {
                     case Replica.ANSWER_DIGEST -> {
                         digest.read(body);

@@ -19,7 +19,11 @@ record Refusal(ReplyStatus status, String why) {
      * @return null when the request was done, and what it says of each entry follows
      */
     static @Nullable Refusal read(long memberId, MessageReader answer, RingView ringView) {
-        ReplyStatus status = ReplyStatus.of(answer.readByte());
+        return read(memberId, ReplyStatus.of(answer.readByte()), answer, ringView);
+    }
+
+    /** The same behind the status. */
+    static @Nullable Refusal read(long memberId, ReplyStatus status, MessageReader answer, RingView ringView) {
         if (status == ReplyStatus.DONE) {
             return null;
         }

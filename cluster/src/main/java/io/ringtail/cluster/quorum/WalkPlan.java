@@ -34,6 +34,11 @@ final class WalkPlan {
     interface Candidates {
         boolean isReachable(long memberId);
 
+        /** Whether it is known that the member may have forgotten writes. */
+        default boolean hasAmnesia(long memberId) {
+            return false;
+        }
+
         double cost(long memberId);
     }
 
@@ -133,7 +138,9 @@ final class WalkPlan {
     private @Nullable NoReplicas extend(int partition, Keyspace keyspace) {
         ReplicaSet replicaSet = ring.replicasOf(keyspace, partition);
         int[] preference = replicaSet.preference();
-        Requirement requirement = Quota.of(ring, replicaSet, level == null ? keyspace.readLevel() : level, selfId);
+        ConsistencyLevel wanted = level == null ? keyspace.readLevel() : level;
+        Requirement requirement = Quota.of(ring, replicaSet, wanted, selfId);
+        boolean needsMemory = !keyspace.sloppy() && replicaSet.isMajority(wanted);
         int parts = requirement.parts();
         int listed = keyspace.sloppy() ? preference.length : replicaSet.count();
         long[][] reachable = new long[parts][listed];
@@ -165,6 +172,14 @@ final class WalkPlan {
         }
         for (int part = 0; part < parts; part++) {
             int needed = keyspace.sloppy() ? Math.min(requirement.needed(part), counts[part]) : requirement.needed(part);
+            if (needsMemory) {
+                long forgetful = Arrays.stream(reachable[part], 0, counts[part]).filter(candidates::hasAmnesia).count();
+                needed = (int) Math.min(requirement.replicas(part), needed + forgetful);
+            }
+            if (needed > counts[part]) {
+                return new NoReplicas(needed + " of " + requirement.replicas(part) + " replicas are needed to walk the keys, "
+                        + counts[part] + " can be reached: " + ReadOperation.CATCHING_UP);
+            }
             askNearest(reachable[part], counts[part], needed - asked[part]);
         }
         return null;

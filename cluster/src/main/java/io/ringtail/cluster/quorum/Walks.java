@@ -4,6 +4,7 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.replica.ReplicaScan;
 import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.topology.ConsistencyLevel;
@@ -54,6 +55,7 @@ final class Walks {
         private final WalkListener listener;
         private final long deadlineNanos;
         private final Set<Long> failed = new HashSet<>();
+        private final Set<Long> withAmnesia = new HashSet<>();
         /** By member: null is under way. */
         private final Map<Long, byte @Nullable []> answers = new TreeMap<>();
 
@@ -80,6 +82,11 @@ final class Walks {
         }
 
         @Override
+        public boolean hasAmnesia(long memberId) {
+            return withAmnesia.contains(memberId);
+        }
+
+        @Override
         public double cost(long memberId) {
             // A member that has already been asked costs nothing more.
             return answers.containsKey(memberId) ? -2 : nearness.cost(node.ringView().ring(), memberId);
@@ -96,6 +103,9 @@ final class Walks {
         private void proceed() {
             byte[] after = wanted.after();
             long fromToken = after.length == 0 ? wanted.fromToken() : Key.token(after, 0);
+            if (node.hasAmnesia(fromToken, throughToken)) {
+                withAmnesia.add(node.selfId());
+            }
             WalkPlan.Stretch planned;
             try {
                 planned = WalkPlan.of(node.ringView().ring(), node.selfId(), fromToken, throughToken, level, this);
@@ -215,14 +225,20 @@ final class Walks {
         }
 
         private void replied(long memberId, MessageReader body) {
-            Refusal refusal = Refusal.read(memberId, body, node.ringView());
+            ReplyStatus status = ReplyStatus.of(body.readByte());
+            boolean isUnsure = status == ReplyStatus.DONE_WITH_AMNESIA;
+            Refusal refusal = isUnsure ? null : Refusal.read(memberId, status, body, node.ringView());
             if (refusal == null) {
                 int size = body.remaining();
                 int at = body.skip(size);
                 byte[] answer = new byte[size];
                 System.arraycopy(body.array(), at, answer, 0, size);
                 answers.put(memberId, answer);
-                lookWhetherDone();
+                if (isUnsure && withAmnesia.add(memberId)) {
+                    proceed();
+                } else {
+                    lookWhetherDone();
+                }
             } else if (refusal.isOfTopology()) {
                 replan(memberId);
             } else {

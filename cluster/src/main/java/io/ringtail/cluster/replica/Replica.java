@@ -84,6 +84,9 @@ public final class Replica implements AutoCloseable {
     public static final int ANSWER_UNREADABLE = 3;
     public static final int ANSWER_HEADER = 4;
 
+    /** Stands before one of those: the replica may have forgotten writes of the key. */
+    public static final int ANSWER_AMNESIA = 5;
+
     /**
      * In a write's answer, in place of the hybrid time that hides an entry: it is too far ahead of this node's clock;
      * this node has no room for the hint, or for a write of this kind.
@@ -628,6 +631,9 @@ public final class Replica implements AutoCloseable {
             readReads(body, ahead);
             for (int i = 0; i < ahead; i++) {
                 int flags = entryFlags[i];
+                if (hasAmnesia(from, keys[i].token(), keys[i].token())) {
+                    out.writeByte(ANSWER_AMNESIA);
+                }
                 if (out.size() > MAX_ANSWER_BYTES && (flags & (ENTRY_DIGEST | ENTRY_MAY_BLOCK | ENTRY_LEAVES_VALUE)) == 0) {
                     out.writeByte(ANSWER_COLD);
                     continue;
@@ -660,6 +666,12 @@ public final class Replica implements AutoCloseable {
         } else {
             readLater(reply, waiting, waitingKeys, waitingBytes);
         }
+    }
+
+    /** An older coordinator cannot count such answers, so it gets plain ones. */
+    private boolean hasAmnesia(ReplyPath asker, long fromToken, long throughToken) {
+        return ringView.amnesia().covers(ringView.ring(), fromToken, throughToken)
+                && asker.version() >= ProtocolVersion.AMNESIA;
     }
 
     private void readLater(Reply reply, List<Integer> flags, List<Key> keys, long bytes) {
@@ -785,7 +797,8 @@ public final class Replica implements AutoCloseable {
             }
             prefetch(ahead, false);
             for (int i = 0; i < ahead; i++) {
-                if (data.unapplied().mayHave(keys[i].token()) || !holds(keys[i], digests[i])) {
+                long token = keys[i].token();
+                if (data.unapplied().mayHave(token) || hasAmnesia(from, token, token) || !holds(keys[i], digests[i])) {
                     out.writeVarint(first + i);
                     differing++;
                 }
@@ -821,11 +834,12 @@ public final class Replica implements AutoCloseable {
     }
 
     private void page(Reply reply, ReplicaScan.Request request) {
+        boolean isUnsure = hasAmnesia(reply.path, request.fromToken(), request.throughToken());
         boolean tellsHeader = reply.path.version() >= ProtocolVersion.HEADERS_ABOVE;
         boolean taken = loop.offload(() -> {
             String failure = null;
             try {
-                reply.message.writeByte(ReplyStatus.DONE.ordinal());
+                reply.message.writeByte((isUnsure ? ReplyStatus.DONE_WITH_AMNESIA : ReplyStatus.DONE).ordinal());
                 data.page(request, tellsHeader, reply.message);
             } catch (UncheckedIOException e) {
                 failure = "the replica cannot read its data";

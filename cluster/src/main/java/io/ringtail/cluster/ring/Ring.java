@@ -176,6 +176,20 @@ public final class Ring {
         return Arrays.copyOf(keepers, count);
     }
 
+    /** Whether a member is a replica of a partition, or becomes one, by any keyspace. */
+    public boolean stores(long memberId, int partition) {
+        int member = topology.indexOf(memberId);
+        return member >= 0 && topology.keyspaces().stream().anyMatch(each -> replicasOf(each, partition).contains(member));
+    }
+
+    /** Whether a partition is being handed over to a member, by any keyspace. */
+    public boolean receives(long memberId, int partition) {
+        int member = topology.indexOf(memberId);
+        return topology.keyspaces().stream()
+                .flatMapToInt(each -> Arrays.stream(replicasOf(each, partition).receivers()))
+                .anyMatch(receiver -> receiver == member);
+    }
+
     private static int sortedDistinct(int[] values) {
         Arrays.sort(values);
         int count = 0;

@@ -14,6 +14,11 @@ public interface RingView {
      */
     boolean isFrozen();
 
+    /** What this node may have forgotten. A reader asks before it reads the store. */
+    default Amnesia amnesia() {
+        return Amnesia.NONE;
+    }
+
     /** A peer is at {@code epoch}, which is not that of this ring. The one that is behind will be told. */
     void heardOfEpoch(long memberId, long epoch);
 }

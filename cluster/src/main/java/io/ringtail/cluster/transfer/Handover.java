@@ -56,6 +56,8 @@ final class Handover {
         /** The ring in force; a hand-over whose epoch is over goes on by that of the one now, if it is still wanted. */
         Ring ring();
 
+        boolean mayHaveForgotten(int partition);
+
         RecordCarrier carrier();
 
         /** Whether so many bytes may go now, by the limit of the rate; else {@link #resume} is called when they may. */
@@ -146,6 +148,10 @@ final class Handover {
     /** Does the next step, if none is under way and none is being waited for. */
     void resume() {
         if (busy || done || cancelled || loop.nanoTime() - notBeforeNanos < 0 || !owner.mayCarry(this)) {
+            return;
+        }
+        if (owner.mayHaveForgotten(partition)) {
+            pause();
             return;
         }
         busy = true;

@@ -5,6 +5,7 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.ring.Amnesia;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -92,6 +94,7 @@ public final class Transfers {
     /** Written by the control loop, read by threads that read pages. */
     private volatile Ring ring;
 
+    private Supplier<Amnesia> amnesia = () -> Amnesia.NONE;
     private boolean stopped;
     private final TokenBucket rate;
     private long complainedNanos;
@@ -120,6 +123,11 @@ public final class Transfers {
         @Override
         public Ring ring() {
             return ring;
+        }
+
+        @Override
+        public boolean mayHaveForgotten(int partition) {
+            return amnesia.get().covers(partition);
         }
 
         @Override
@@ -202,7 +210,9 @@ public final class Transfers {
     }
 
     /** Begins to look for something to do, now and then every tick. Called once. */
-    public void start() {
+    /** @param forgotten what this node must not hand over yet, because it would count as all that it has accepted */
+    public void start(Supplier<Amnesia> forgotten) {
+        amnesia = forgotten;
         loop.schedule(this::tick, TICK_MILLIS);
     }
 

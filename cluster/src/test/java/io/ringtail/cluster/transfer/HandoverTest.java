@@ -41,6 +41,11 @@ class HandoverTest {
 
     private final Handover.Owner owner = new Handover.Owner() {
         @Override
+        public boolean mayHaveForgotten(int partition) {
+            return false;
+        }
+
+        @Override
         public Store store() {
             if (crashesAfter >= 0 && crashesAfter-- == 0) {
                 throw new IllegalStateException("a mistake");

@@ -9,6 +9,7 @@ import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.ring.Amnesia;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
@@ -37,10 +38,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.jspecify.annotations.Nullable;
 
 /** What is proposed, and when, by the member with the smallest id. The others answer what the test has them say. */
 class RebalancerTest {
@@ -128,7 +129,7 @@ class RebalancerTest {
         calls = new Calls(new Others(), loop);
         transfers = new Transfers(
                 SELF, store, ring, loop, new KnownCarrier(loop, ring.topology().partitions()), 1 << 20, Set.of(), () -> hints.getOrDefault(SELF, 0L), StoreListener.NONE);
-        transfers.start();
+        transfers.start(() -> Amnesia.NONE);
         rebalancer = new Rebalancer(
                 SELF,
                 new KnownCluster() {

@@ -7,6 +7,7 @@ import io.ringtail.cluster.hint.ManualLoop;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.ring.Amnesia;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
@@ -61,7 +62,7 @@ class TransfersTest {
                         failures.add(what + ": " + cause.getMessage());
                     }
                 });
-        transfers.start();
+        transfers.start(() -> Amnesia.NONE);
     }
 
     @AfterEach
@@ -145,7 +146,7 @@ class TransfersTest {
         Topology shared = new Topology(1, "c", 1, two.members(), owners, two.keyspaces());
         Ring moving = Ring.of(givingAll(shared, 3));
         Transfers other = new Transfers(2, store, moving, loop, carrier, 50 << 20, Set.of(), () -> 0, StoreListener.NONE);
-        other.start();
+        other.start(() -> Amnesia.NONE);
         transfers.ringChanged(moving);
         other.ringChanged(moving);
         loop.pass(1_000);

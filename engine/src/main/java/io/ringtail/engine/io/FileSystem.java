@@ -71,4 +71,10 @@ public interface FileSystem {
      * cannot be told.
      */
     long place(Path directory) throws IOException;
+
+    /**
+     * A number that stays the same for as long as what was written to a directory is safe without a sync. It is another
+     * after the machine has started, or the file system was mounted anew; 0 when that cannot be told.
+     */
+    long mount(Path directory) throws IOException;
 }

@@ -208,6 +208,15 @@ public final class LocalFileSystem implements FileSystem {
     }
 
     @Override
+    public long mount(Path directory) throws IOException {
+        try {
+            return MountIdentity.of(directory);
+        } catch (IOException e) {
+            throw typed(directory, "look at", e, 0);
+        }
+    }
+
+    @Override
     @SuppressWarnings("MustBeClosedChecker") // closed with the lock
     public Closeable lock(Path directory) throws IOException {
         Path file = directory.resolve(LOCK_FILE);

@@ -79,6 +79,7 @@ public final class SimulatedFileSystem implements FileSystem {
     private int bytesOfFailedWrite;
     private long generation;
     private long place = 1;
+    private long mount = 1;
 
     /** A name that disappears, one that appears, or, in a rename, both at once. */
     private record NameChange(@Nullable Path removed, @Nullable Path added, @Nullable SimulatedInode inode) {}
@@ -181,6 +182,7 @@ public final class SimulatedFileSystem implements FileSystem {
             powerIsCut = false;
             cutAtChange = Long.MAX_VALUE;
             generation++;
+            mount++;
         }
     }
 
@@ -232,6 +234,7 @@ public final class SimulatedFileSystem implements FileSystem {
             copy.directories.addAll(directories);
             copy.capacity = capacity;
             copy.place = place;
+            copy.mount = mount;
             return copy;
         }
     }
@@ -398,6 +401,13 @@ public final class SimulatedFileSystem implements FileSystem {
     public long place(Path directory) {
         synchronized (lock) {
             return place;
+        }
+    }
+
+    @Override
+    public long mount(Path directory) {
+        synchronized (lock) {
+            return mount;
         }
     }
 

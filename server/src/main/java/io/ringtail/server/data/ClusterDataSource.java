@@ -275,6 +275,10 @@ public final class ClusterDataSource implements DataSource {
         }
         LOG.info("node {} of cluster '{}' at {}:{} for nodes, {} for clients", settings.self().name(),
                 settings.clusterName(), settings.self().host(), nodePort, clientPort);
+        if (node.partitionsCatchingUp() > 0) {
+            LOG.warn("this node has lost power, or its data directory is a copy: it counts toward no majority until it"
+                    + " has compared its data with all other replicas");
+        }
         load.start(control);
         othersServe = FirstLinks.await(node);
         if (othersServe && configuration.integer(Settings.WARM_UP_MAX) > 0) {

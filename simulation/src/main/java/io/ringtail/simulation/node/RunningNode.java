@@ -431,9 +431,15 @@ final class RunningNode implements SimulatedNode {
             leftovers.put("proposals held", node.leadership().heldThrough(Long.MAX_VALUE));
         }
         leftovers.put("shards without a leader", node.leadership().leaderlessCount());
+        leftovers.put("partitions catching up", (long) node.partitionsCatchingUp());
         leftovers.put("slots locked", (long) node.lockedSlots());
         loops.forEach(loop -> loop.addLeftovers(leftovers));
         return leftovers;
+    }
+
+    @Override
+    public boolean hasAmnesia() {
+        return store.mayHaveForgotten();
     }
 
     @Override

@@ -1,0 +1,140 @@
+package io.ringtail.cluster.antientropy;
+
+import io.ringtail.cluster.ring.Amnesia;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.transport.Loop;
+import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreListener;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the {@link Amnesia} of this node, partition by partition.
+ *
+ * <ol>
+ *   <li>The partition elects its leaders anew. Then each entry that this node has accepted before its start is in the
+ *       store of another replica, or is void.
+ *   <li>This node compares the partition with all other replicas, and syncs what it has received.
+ * </ol>
+ *
+ * <p>A replica that is being removed and cannot be reached is not waited for: an operator has given its data up. The
+ * store remembers the amnesia until all partitions have caught up, so a restart begins again.
+ *
+ * <p>Confined to the loop of the comparisons, except for {@link #amnesia}.
+ */
+public final class CatchUp {
+    private static final long LOOK_MILLIS = 100;
+    private static final long RETRY_MILLIS = 500;
+
+    /** So many partitions share one sync. */
+    private static final int PARTITIONS_AT_ONCE = 32;
+
+    private final long selfId;
+    private final Store store;
+    private final StoreListener listener;
+    private volatile Amnesia amnesia;
+
+    /** Where the search for partitions begins, so that one that keeps failing holds up no other. */
+    private int nextPartition;
+
+    /** What it works with, from {@link #start} on. */
+    private record Means(RangeRepair.Surroundings around, LongPredicate isReachable, IntPredicate isReelected) {}
+
+    public CatchUp(long selfId, Store store, Amnesia amnesia, StoreListener listener) {
+        this.selfId = selfId;
+        this.store = store;
+        this.amnesia = amnesia;
+        this.listener = listener;
+    }
+
+    /** For any thread. */
+    public Amnesia amnesia() {
+        return amnesia;
+    }
+
+    /** For any thread: how many partitions this node stores and may have forgotten writes of. */
+    public int partitionsBehind(Ring ring) {
+        return ring.hasOnly(selfId) ? 0 : (int) amnesia.partitions(ring).filter(each -> ring.stores(selfId, each)).count();
+    }
+
+    void start(RangeRepair.Surroundings around, LongPredicate isReachable, IntPredicate isReelected) {
+        if (!amnesia.isNone()) {
+            around.loop().execute(() -> look(new Means(around, isReachable, isReelected)));
+        }
+    }
+
+    private void look(Means means) {
+        if (means.around.isStopped().getAsBoolean() || amnesia.isNone()) {
+            return;
+        }
+        Ring ring = means.around.ringView().ring();
+        List<Integer> ready = new ArrayList<>();
+        List<RepairJobs.Job> jobs = new ArrayList<>();
+        int count = ring.topology().partitions();
+        for (int i = 0; i < count && ready.size() < PARTITIONS_AT_ONCE; i++) {
+            nextPartition = (nextPartition + 1) % count;
+            List<RepairJobs.Job> needed = jobsIfReady(means, ring, nextPartition);
+            if (needed != null) {
+                ready.add(nextPartition);
+                jobs.addAll(needed);
+            }
+        }
+        if (ready.isEmpty()) {
+            means.around.loop().schedule(() -> look(means), LOOK_MILLIS);
+            return;
+        }
+        new RepairRound(means.around, means.isReachable, ring, RepairJobs.joined(jobs), 0, report -> {
+            if (report.isWhole()) {
+                // The other replicas have the same ring, so this node was given nothing of the other partitions.
+                amnesia.partitions(ring).filter(each -> !ring.stores(selfId, each)).forEach(ready::add);
+                syncAndEnd(means, ring, ready);
+            } else {
+                retry(means);
+            }
+        }).next();
+    }
+
+    /** Null if the partition cannot catch up now, or need not. */
+    private @Nullable List<RepairJobs.Job> jobsIfReady(Means means, Ring ring, int partition) {
+        if (!amnesia.covers(partition) || !ring.stores(selfId, partition) || ring.receives(selfId, partition)
+                || !means.isReelected.test(partition)) {
+            return null;
+        }
+        List<RepairJobs.Job> jobs = new ArrayList<>(RepairJobs.of(ring, selfId, partition));
+        jobs.removeIf(job ->
+                !means.isReachable.test(job.memberId()) && ring.topology().transition().isLeaving(job.memberId()));
+        return jobs.stream().allMatch(job -> means.isReachable.test(job.memberId())) ? jobs : null;
+    }
+
+    private void syncAndEnd(Means means, Ring ring, List<Integer> partitions) {
+        Amnesia left = amnesia.without(ring, partitions);
+        Loop loop = means.around.loop();
+        boolean isTaken = loop.offload(() -> {
+            try {
+                means.around.data().sync();
+                if (left.isNone()) {
+                    store.noteCaughtUp();
+                }
+            } catch (IOException e) {
+                listener.backgroundFailure("catching up with the other replicas", e);
+                loop.execute(() -> retry(means));
+                return;
+            }
+            loop.execute(() -> {
+                amnesia = left;
+                look(means);
+            });
+        });
+        if (!isTaken) {
+            retry(means);
+        }
+    }
+
+    private void retry(Means means) {
+        means.around.loop().schedule(() -> look(means), RETRY_MILLIS);
+    }
+}
