@@ -118,6 +118,7 @@ public final class Store implements Closeable {
     private final SlotChanges changes = new SlotChanges();
     private final CommitLog log;
     private final Notes notes;
+    private final Spills spills;
     private final Residents residents;
     private final Writability writability;
     private final long recoveryNanos;
@@ -200,10 +201,12 @@ public final class Store implements Closeable {
             throw e;
         }
         notes = new Notes(noted, log);
+        spills = new Spills(this, options);
         writability = new Writability(log, listener, pressure);
         replaying = false;
         try {
             apply(deltas);
+            spills.recover();
         } catch (IOException | RuntimeException e) {
             log.abandon();
             residents.close();
@@ -218,6 +221,7 @@ public final class Store implements Closeable {
         lookAtDisk();
         flusher.start();
         compactor.start();
+        spills.start();
     }
 
     /**
@@ -673,6 +677,10 @@ public final class Store implements Closeable {
         keyListeners = Stream.of(keyListeners).filter(other -> other != told).toArray(KeyListener[]::new);
     }
 
+    public Spills spills() {
+        return spills;
+    }
+
     public Notes notes() {
         return notes;
     }
@@ -926,6 +934,7 @@ public final class Store implements Closeable {
         long synced = log.syncedPosition();
         long ignored = log.runOnce();
         boolean did = log.syncedPosition() != synced;
+        did |= spills.runOnce();
         did |= flusher.runOnce();
         did |= compactor.runOnce();
         did |= reclaimer.runOnce();
@@ -1435,6 +1444,7 @@ public final class Store implements Closeable {
             return;
         }
         try {
+            spills.stop();
             compactor.stop();
             flusher.stop();
             log.abandon();
@@ -1450,6 +1460,7 @@ public final class Store implements Closeable {
             return;
         }
         try {
+            spills.stop();
             compactor.stop();
             flusher.stop();
             log.close();

@@ -122,7 +122,13 @@ public final class StoreBackups {
      *
      * @return null if some of them are gone
      */
-    public synchronized @Nullable List<Item> logFrom(long position) throws IOException {
+    public @Nullable List<Item> logFrom(long position) throws IOException {
+        // Outside of the monitor, which a flush needs. The backup gets no spill, so the log has to have its records.
+        store.spills().awaitMerged();
+        return listLogFrom(position);
+    }
+
+    private synchronized @Nullable List<Item> listLogFrom(long position) throws IOException {
         store.append();
         store.awaitDurable();
         LogPosition from = LogPosition.of(position);

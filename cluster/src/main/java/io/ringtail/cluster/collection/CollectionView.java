@@ -1,21 +1,26 @@
 package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.scan.KnownMembers;
+import io.ringtail.cluster.scan.MemberCursor;
 import io.ringtail.cluster.scan.MemberOrder;
 import io.ringtail.cluster.scan.NameCursor;
 import io.ringtail.cluster.scan.PausingCursor;
+import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.ElementTracker;
 import io.ringtail.cluster.view.Overlay;
+import io.ringtail.engine.Spill;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ShownElements;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.resident.SortedElements;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
@@ -53,6 +58,23 @@ public final class CollectionView implements ElementTracker {
         this.growth = new Growth(node, section, overlay);
     }
 
+    public BulkWrites bulk() {
+        return overlay.bulk;
+    }
+
+    /** Sends a command to the background that is about to walk a set or a hash, if that may be long. */
+    public void maybeTakeLong(Record header) {
+        if (mayBeLong(header, section.nowMillis())) {
+            overlay.bulk.takeLong();
+        }
+    }
+
+    /** Whether a header is of a set or a hash with many elements, or with an unknown number. */
+    public static boolean mayBeLong(Record header, long nowMillis) {
+        long outside = header.hasElementsOutside() ? new ShownElements().of(header, nowMillis).outside() : 0;
+        return outside < 0 || outside > BulkWrites.LONG_COUNT;
+    }
+
     // ---- scanning
 
     /**
@@ -67,6 +89,10 @@ public final class CollectionView implements ElementTracker {
         if (!header.hasElementsOutside()) {
             return NameCursor.ofHeld(key, header, fromHash, section.nowMillis());
         }
+        MemberCursor spilled = spilled(key, header, fromHash);
+        if (spilled != null) {
+            return spilled;
+        }
         SortedElements packed = packed(key, header);
         if (packed != null) {
             return new PackedMembers(packed, key, header.causal().type(), fromHash);
@@ -74,6 +100,21 @@ public final class CollectionView implements ElementTracker {
         return sourceShows(key)
                 ? overlay.source().members(key, header, fromHash)
                 : NameCursor.of(key, header, gatherChanged(key, header, 0, Integer.MAX_VALUE), fromHash);
+    }
+
+    /** Null unless an earlier command of the job has spilled the collection. */
+    private @Nullable MemberCursor spilled(Key key, Record header, long fromHash) {
+        if (!overlay.isSuspended()) {
+            return null;
+        }
+        int type = header.causal().type();
+        Key member = MemberKeys.set(new Key(), key, type, key.bytes(), 0, 0);
+        Spill spill = overlay.bulk.spillOf(member);
+        if (spill == null) {
+            return null;
+        }
+        SpilledElements records = new SpilledElements(overlay, key, type, spill.elements(member, fromHash));
+        return new MemberCursor(records, key, header, fromHash, section.nowMillis());
     }
 
     /** All elements of a large collection in the order of their hashes, if they are at hand; else null. */
@@ -98,6 +139,15 @@ public final class CollectionView implements ElementTracker {
     public List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
         if (!header.hasElementsOutside()) {
             return NameCursor.ofHeld(key, header, 0, section.nowMillis()).some(fromHash, wanted);
+        }
+        MemberCursor spilled = spilled(key, header, fromHash);
+        if (spilled != null) {
+            MemberCursor.Members found = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
+            spilled.gather(found, 0);
+            if (fromHash != 0 && !found.isEnough()) {
+                Objects.requireNonNull(spilled(key, header, 0)).gather(found, fromHash);
+            }
+            return found.list;
         }
         return sourceShows(key)
                 ? overlay.source().gather(key, header, fromHash, wanted, toChange)

@@ -222,7 +222,7 @@ public final class CollectionWriter {
     }
 
     /** The earlier of two ends, of which 0 is never. */
-    private static long earlier(long end, long other) {
+    static long earlier(long end, long other) {
         return end == 0 || (other != 0 && other < end) ? other : end;
     }
 

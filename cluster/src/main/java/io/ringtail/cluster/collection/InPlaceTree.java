@@ -75,7 +75,7 @@ final class InPlaceTree {
         if (section.isHeld() && section.mayBlock() && !overlay.isSuspended() && residents.hasMuchToWriteBack(of)) {
             section.doOutside(of, kept -> residents.writeBack(kept, true));
         }
-        residents.writeBack(of, false);
+        overlay.writeBack(of);
     }
 
     /** Makes a tree resident that a command has just opened from its records, if that pays. Returns null if not. */

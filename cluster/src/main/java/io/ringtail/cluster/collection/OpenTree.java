@@ -1,11 +1,14 @@
 package io.ringtail.cluster.collection;
 
+import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.tree.EntrySorter;
 import io.ringtail.engine.tree.MergeRule;
 import io.ringtail.engine.tree.Tree;
+import io.ringtail.engine.tree.TreeBuilder;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -160,8 +163,43 @@ public abstract class OpenTree {
                 : current.key().size() + Math.max(current.header().size(), entryBytes);
     }
 
+    /** Sends the command to the background if it is about to go over many entries. */
+    public final void maybeTakeLong(long entries) {
+        if (entries > BulkWrites.LONG_COUNT) {
+            overlay.bulk.takeLong();
+        }
+    }
+
     /** Fills this collection, which was opened to be replaced, with all of another one of its type. */
     public final void copy(OpenTree other) {
-        current.tree().copy(other.tree);
+        copyEntries(other, 0, other.tree.count());
+    }
+
+    /** The same with its entries of the ranks {@code [from, to)}. */
+    protected final void copyEntries(OpenTree other, long from, long to) {
+        long samples = Math.min(to - from, SAMPLED_ENTRIES);
+        long bytes = 0;
+        maybeTakeLong(to - from);
+        for (long i = 0; i < samples; i++) {
+            bytes += other.tree.seek(from + i * (to - from) / samples).entrySize() * (to - from) / samples;
+        }
+        if (bytes > BulkWrites.LONG_BYTES) {
+            overlay.bulk.takeLong();
+        }
+        TreeBuilder.copy(other.tree, from, to, current.tree());
+    }
+
+    /** What fills this collection, which was opened to be replaced. */
+    protected final TreeBuilder builder() {
+        return new TreeBuilder(current.tree());
+    }
+
+    protected final EntrySorter newSorter() {
+        return new EntrySorter(overlay.bulk.scratch());
+    }
+
+    /** Whether the command's changes take effect at once, and no other node changes the collection meanwhile. */
+    protected final boolean isChangedAlone() {
+        return overlay.commit().isAtomic();
     }
 }

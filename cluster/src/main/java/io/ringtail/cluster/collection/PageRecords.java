@@ -56,6 +56,7 @@ final class PageRecords implements PageStore {
 
     void begin() {
         readBytes = 0;
+        sink = overlay;
     }
 
     private Key keyOf(PageId id) {
@@ -125,7 +126,12 @@ final class PageRecords implements PageStore {
 
     @Override
     public void write(PageId id, byte[] bytes, int size, @Nullable Page page) {
-        sink.write(keyOf(id), record.clear().addSibling(id.hlc(), actor, null, bytes, 0, size, 0), true);
+        record.clear().addSibling(id.hlc(), actor, null, bytes, 0, size, 0);
+        if (sink == overlay) {
+            overlay.bulk.write(keyOf(id), record, true);
+        } else {
+            sink.write(keyOf(id), record, true);
+        }
         record = size > KEPT_BYTES_MAX ? new Record() : record;
         if (page != null) {
             cache.put(id, page);

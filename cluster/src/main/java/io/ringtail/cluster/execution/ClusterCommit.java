@@ -159,6 +159,11 @@ final class ClusterCommit implements Commit {
         return context.client().placement.isLed();
     }
 
+    @Override
+    public boolean takesSpill() {
+        return isAtomic() && entries.takesChunks();
+    }
+
     /** What has gone to replicas cannot be taken back, so nothing is committed early: too much is refused. */
     @Override
     public boolean hasRoom(int count, long bytes) {

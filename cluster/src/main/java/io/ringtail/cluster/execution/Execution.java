@@ -79,14 +79,14 @@ public final class Execution implements AutoCloseable {
         this.peers = peers;
         section = new CriticalSection(node.lock(), node.wallClock(), mayBlock);
         store = node.store().session();
-        StoreReader reader = new StoreReader(store, node.store().residents(), section);
+        StoreReader reader = new StoreReader(store, node.store().residents(), node.store().spills(), section);
         storeSource = new StoreSource(node.store(), reader, section, node.knownMembers(), node.census());
         storeCommit = new StoreCommit(node.store(), store, reader, section);
         aloneSource = storeSource;
         aloneCommit = storeCommit;
         clusterSource = storeSource;
         clusterCommit = storeCommit;
-        overlay = new Overlay(section, reader.residents(), storeSource, storeCommit);
+        overlay = new Overlay(section, reader.residents(), node.store().spills(), storeSource, storeCommit);
         context = new RunContext(node.store(), node.clock(), node::keepsSiblings, reader, storeCommit, overlay);
         readCheck = new ReadCheck(node, peers, context);
         ahead = new WorkAhead(context, store, storeSource);
@@ -116,13 +116,14 @@ public final class Execution implements AutoCloseable {
     }
 
     /**
-     * For a worker. In a cluster it only reads.
+     * For a worker. In a cluster it commits nothing.
      *
      * @param timeoutMillis a little more than a read may take
      */
     public static Execution onWorker(LocalCoordinator node, Peers peers, long timeoutMillis) {
         Execution made = new Execution(node, peers, true);
         made.clusterSource = new QuorumSource(made.context, node, peers, timeoutMillis);
+        made.clusterCommit = new BackgroundCommit(made.context, peers);
         return made;
     }
 
@@ -287,6 +288,7 @@ public final class Execution implements AutoCloseable {
         if (isDistributed && loopCommit != null) {
             loopCommit.commitStaged();
         } else {
+            overlay.bulk.commitAlone();
             overlay.commitChanges();
         }
     }
@@ -398,8 +400,12 @@ public final class Execution implements AutoCloseable {
         overlay.guard(isDistributed && borrowed != null ? borrowed : suspension);
     }
 
-    /** A script's thread has run a command. Threads that wait for the exclusive section go first. */
+    /** A script's thread has run a command, also one in the background. Threads that wait for the exclusive section go first. */
     public void detach() {
+        if (overlay.bulk.isInBackground()) {
+            boolean ignored = overlay.end();
+            ignored = overlay.flush();
+        }
         overlay.detach();
         store.release();
         while (node.exclusive().hasQueuedThreads() && !node.exclusive().isLocked()) {

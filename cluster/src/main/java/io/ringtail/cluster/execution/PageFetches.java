@@ -44,7 +44,7 @@ final class PageFetches implements PageSource {
         JobFindings findings = context.client().findings();
         JobPlacement placement = context.client().placement;
         CriticalSection section = context.section;
-        if (overlay.changes().touch(page)) {
+        if (overlay.changes().touch(page) || overlay.bulk.find(page) != null) {
             overlay.read(page, into, ValuePart.ALL);
         } else if (overlay.isAlone()) {
             boolean othersWait = section.mayBlock() && section.isHeld();
@@ -55,7 +55,8 @@ final class PageFetches implements PageSource {
             overlay.read(page, into, ValuePart.ALL);
         } else if (!readHere(page, into, section.mayBlock())) {
             boolean isScan = section.mayBlock() || findings.fetchedPages() > FETCHED_SINGLY_MAX;
-            if (isScan && !placement.writes() && !findings.isOvertaken() && !isReplica.test(collection)) {
+            boolean hasLocks = placement.writes() || findings.isOvertaken() || overlay.bulk.isInBackground();
+            if (isScan && !hasLocks && !isReplica.test(collection)) {
                 findings.lacksPages();
                 throw Restart.Reason.LATER.restart();
             }

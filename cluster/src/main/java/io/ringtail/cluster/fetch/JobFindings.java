@@ -131,7 +131,7 @@ public final class JobFindings {
 
     /** Whether the job runs with a suspension. */
     public boolean isLong() {
-        return has(Need.LOCKED_WALK) || (scripts != null && scripts.isLong());
+        return has(Need.LOCKED_WALK) || has(Need.BACKGROUND) || (scripts != null && scripts.isLong());
     }
 
     public Collection<Key> undeclaredKeys() {

@@ -10,6 +10,8 @@ public enum Need {
     LOCKED_READS,
     /** A writer has torn a read that is too long for an event loop. It locks its keys, and runs on a script thread. */
     LOCKED_WALK,
+    /** A command of the job takes long. It keeps writers from its keys, and runs on a script thread. */
+    BACKGROUND,
     /** The job has tried for locks in vain, and waits for them from now on. */
     AWAITED_LOCKS,
     /** An owner has handed the job back, because it has to run in parts. */

@@ -9,12 +9,15 @@ import io.ringtail.engine.record.ValuePatch;
  * Walks the changes of a {@link LogEntry}. Reusable; confined to its thread.
  *
  * <pre>change = 0 · key · record | 1 · key · patch | 2 · database (1) · HLC (8)</pre>
+ *
+ * <p>An entry may have {@link #CHUNKS} in place of its changes. Those are not walked here: see {@link LogEntry#chunks}.
  */
 final class ChangeCursor {
 
     static final int RECORD = 0;
     static final int PATCH = 1;
     static final int CLEAR = 2;
+    static final int CHUNKS = 3;
 
     private static final byte[] NOTHING = {};
 

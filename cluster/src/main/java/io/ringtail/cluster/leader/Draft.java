@@ -81,6 +81,12 @@ public final class Draft {
         change(ChangeCursor.CLEAR, hlc).writeByte(database).writeLong(hlc);
     }
 
+    /** In place of all changes. */
+    void chunks(ChunkRecords records, long hlc) {
+        isQuick = false;
+        records.write(change(ChangeCursor.CHUNKS, hlc));
+    }
+
     /** Takes the changes of an entry of an earlier term. */
     void adopt(LogEntry entry) {
         isQuick = false;

@@ -93,7 +93,7 @@ final class Election {
         Consumer<@Nullable Failure> done = failure -> finished(failure == null ? List.of() : touched);
         unfinished++;
         if (open.isCommitted()) {
-            new Storing(at, open.entry(), ConsistencyLevel.QUORUM, WriteKind.URGENT, nobody, done).begin();
+            Storing.begin(at, open.entry(), null, ConsistencyLevel.QUORUM, WriteKind.URGENT, nobody, done);
         } else if (!promised.containsAll(touched)) {
             finished(touched);
         } else {

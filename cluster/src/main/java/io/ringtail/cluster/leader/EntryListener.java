@@ -30,6 +30,11 @@ public interface EntryListener {
         return 1;
     }
 
+    /** The changes, if the entry only names them. */
+    default @Nullable Chunks chunks() {
+        return null;
+    }
+
     /** The failure is null if the entry is done. */
     void ended(Fate fate, @Nullable Failure failure);
 

@@ -8,6 +8,7 @@ import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.Amnesia;
 import io.ringtail.engine.Notes;
+import io.ringtail.engine.commitlog.SpillNote;
 import io.ringtail.engine.record.Key;
 import java.util.Arrays;
 import java.util.Collection;
@@ -42,6 +43,9 @@ final class EntryLog {
         /** How often {@link Leftovers} has met it. Time in which this node stands still does not count. */
         int looks;
 
+        /** Of its entries; each takes a while to be stored. */
+        int chunkCount;
+
         boolean wasTold;
         private UnappliedKeys.@Nullable Mark mark;
 
@@ -74,6 +78,9 @@ final class EntryLog {
 
     void replay() {
         notes.all().forEach((id, note) -> {
+            if (id == SpillNote.ID) {
+                return;
+            }
             if (id != TERMS) {
                 node.clock.restore(LogEntry.longAt(note, LogEntry.NEWEST_OFFSET));
                 hold(id, note, LogEntry.allOf(note), false);
@@ -159,7 +166,7 @@ final class EntryLog {
 
     /** @param abridged the body's short form, or null; see {@link Notes#put(long, byte[], byte[])} */
     Held accept(long id, byte[] body, byte @Nullable [] abridged, List<LogEntry> entries, long proposerId) {
-        if (id == TERMS) {
+        if (id == TERMS || id == SpillNote.ID) {
             throw new MalformedMessageException("a proposal with the id " + id);
         }
         Held accepted = hold(id, body, entries, proposerId == node.selfId);
@@ -172,6 +179,9 @@ final class EntryLog {
         Held made = new Held(id, body);
         if (body[0] != LogEntry.APPLY) {
             made.mark = node.unapplied.add(tokens(entries, isOwn));
+            for (LogEntry entry : entries) {
+                made.chunkCount += entry.chunks() instanceof ChunkRecords chunks ? chunks.count : 0;
+            }
             node.changes.addAndGet(2);
         }
         held.put(id, made);
@@ -185,6 +195,14 @@ final class EntryLog {
         int count = 0;
         boolean clears = false;
         for (LogEntry entry : entries) {
+            ChunkRecords chunks = entry.chunks();
+            if (chunks != null) {
+                clears |= chunks.tokens.length == 0;
+                tokens = Arrays.copyOf(tokens, tokens.length + chunks.tokens.length);
+                System.arraycopy(chunks.tokens, 0, tokens, count, chunks.tokens.length);
+                count += chunks.tokens.length;
+                continue;
+            }
             for (change.of(entry); isOwn ? change.nextToken() : change.next(); ) {
                 clears |= change.kind == ChangeCursor.CLEAR;
                 if (count == 0 || tokens[count - 1] != change.token) {

@@ -13,6 +13,9 @@ import java.util.Set;
  */
 final class Leftovers {
 
+    /** Half a second, where a chunk usually takes some tens of milliseconds. */
+    private static final long LOOKS_PER_CHUNK = 500 / Campaign.TICK_MILLIS;
+
     private final Leaders at;
     private final Leadership node;
 
@@ -37,7 +40,8 @@ final class Leftovers {
         long looksMax = node.options.writeTimeoutMillis() / 2 / Campaign.TICK_MILLIS + 1;
         node.log.all().forEach(held -> held.looks++);
         List<EntryLog.Held> left = node.log.all().stream()
-                .filter(held -> held.proposerId == 0 || !at.reaches(held.proposerId) || held.looks > looksMax)
+                .filter(held -> held.proposerId == 0 || !at.reaches(held.proposerId)
+                        || held.looks > looksMax + LOOKS_PER_CHUNK * held.chunkCount)
                 .toList();
         node.log.dropSettled(left);
         Shards shards = node.shards();

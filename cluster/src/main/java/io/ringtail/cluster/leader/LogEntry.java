@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All changes of one command, with a <i>fence</i> for each shard that it has read or written: the shard and the term of
@@ -57,6 +58,11 @@ final class LogEntry {
         this.offset = offset;
         this.end = end;
         this.fenceCount = fenceCount;
+    }
+
+    /** Changes without fences: one of an entry's {@link Chunks}. */
+    static LogEntry ofChanges(byte[] changes) {
+        return new LogEntry(changes, -HEADER_SIZE, changes.length, 0);
     }
 
     static byte holdMode(WriteKind kind) {
@@ -111,6 +117,14 @@ final class LogEntry {
 
     boolean hasChanges() {
         return changesOffset() < end;
+    }
+
+    /** Null unless its changes are in chunks. */
+    @Nullable ChunkRecords chunks() {
+        if (!hasChanges() || body[changesOffset()] != ChangeCursor.CHUNKS) {
+            return null;
+        }
+        return ChunkRecords.read(new MessageReader().wrap(body, changesOffset() + 1, end - changesOffset() - 1));
     }
 
     /** Tells of each fence whose shard a ring has. */

@@ -75,7 +75,8 @@ final class Proposal {
     }
 
     boolean isLike(Draft entry, boolean keepsKindsApart) {
-        if (keepsKindsApart && entry.kind != kind) {
+        // Reads of the keys of a proposal wait until all of it is stored, which takes long for chunks.
+        if ((keepsKindsApart && entry.kind != kind) || listeners.getFirst().chunks() != null) {
             return false;
         }
         return entry.isQuick == isQuick && entry.shards == draftedOn && Objects.equals(entry.council, council)
@@ -349,10 +350,10 @@ final class Proposal {
         unstored = entries.size();
         for (int i = 0; i < entries.size(); i++) {
             EntryListener listener = listeners.get(i);
-            new Storing(at, entries.get(i), level, kind, listener.group(), failure -> {
+            Storing.begin(at, entries.get(i), listener.chunks(), level, kind, listener.group(), failure -> {
                 stored(failure == null);
                 listener.ended(failure == null ? Fate.STORED : Fate.UNKNOWN, failure);
-            }).begin();
+            });
         }
     }
 

@@ -61,7 +61,7 @@ public final class Proposer {
         boolean keepsKindsApart = entry.council == null || at.node.mayLackRoom(entry.council);
         // Only a proposal that is not quick can tell its kind.
         entry.isQuick &= !keepsKindsApart || entry.kind == WriteKind.ADDS;
-        for (int i = open.size() - 1; i >= 0 && entry.council != null; i--) {
+        for (int i = open.size() - 1; i >= 0 && entry.council != null && listener.chunks() == null; i--) {
             if (open.get(i).isLike(entry, keepsKindsApart) && open.get(i).draft.size() < PROPOSAL_BYTES) {
                 open.get(i).add(entry, listener);
                 return;

@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +37,7 @@ final class Storing {
     /** Keys whose patches could not be sent as such. */
     private final List<Key> writtenWhole = new ArrayList<>();
 
-    /** @param ended is told an unknown outcome, or null if all changes are stored; not from within {@link #begin} */
-    Storing(
+    private Storing(
             Leaders at,
             LogEntry entry,
             @Nullable ConsistencyLevel level,
@@ -53,14 +53,39 @@ final class Storing {
         change.of(entry);
     }
 
-    void begin() {
+    /**
+     * @param own the chunks that the entry names, if this node has made them
+     * @param ended is told an unknown outcome, or null if all changes are stored; not from within this call
+     */
+    static void begin(
+            Leaders at,
+            LogEntry entry,
+            @Nullable Chunks own,
+            @Nullable ConsistencyLevel level,
+            WriteKind kind,
+            WriteGroup client,
+            Consumer<@Nullable Failure> ended) {
+        BiConsumer<LogEntry, Consumer<@Nullable Failure>> storing =
+                (changes, told) -> new Storing(at, changes, level, kind, client, told).begin();
+        ChunkRecords chunks = entry.chunks();
+        if (chunks == null) {
+            storing.accept(entry, ended);
+        } else {
+            new ChunkStoring(at, chunks, own, storing, ended).goOn(0);
+        }
+    }
+
+    /** The entry is committed, so the next leader may still store it. */
+    static Failure asUnknown(Failure cause) {
+        return cause.isOutcomeUnknown() ? cause : new Failure.Unknown(FailureTexts.of(cause));
+    }
+
+    private void begin() {
         WriteGroup batch = client.ofCommitted().writes(kind);
         batch.began();
         batch.whenDone(() -> at.later(0, () -> {
             if (!batch.failures().isEmpty()) {
-                // The entry is committed, so the next leader may still store it.
-                Failure cause = batch.failures().getFirst().failure();
-                ended.accept(cause.isOutcomeUnknown() ? cause : new Failure.Unknown(FailureTexts.of(cause)));
+                ended.accept(asUnknown(batch.failures().getFirst().failure()));
             } else if (change.remainingBytes() > 0) {
                 begin();
             } else {

@@ -61,6 +61,9 @@ public final class ProtocolVersion {
     /** From which on a replica marks its answers and votes while it may have forgotten writes. */
     public static final int AMNESIA = 12;
 
+    /** From which on an entry may name chunks in place of its changes. */
+    public static final int CHUNKS = 12;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

@@ -336,6 +336,10 @@ public final class ClusterNode implements RingView {
         }
         settlement.ringChanged(ring);
         place.store().residents().hasPeers(!ring.hasOnly(selfId));
+        if (!ring.hasOnly(selfId)) {
+            // Only a node alone has its readers wait for a spill.
+            place.store().spills().finish();
+        }
     }
 
     /** What one loop knows of the members' versions. Gossip also tells of members to which there is no link. */

@@ -130,9 +130,11 @@ public final class NodeClock implements ReplicaClock {
         return wallClock.millis();
     }
 
-    /** {@link #tick()} when the wall clock has been read already. The caller holds the lock. */
+    /** {@link #tick()} when the wall clock has been read already. Only a command in the background lacks the lock. */
     public long tick(long wallMillis) {
-        assert lock.isHeldByCurrentThread();
+        if (!lock.isHeldByCurrentThread()) {
+            return tick();
+        }
         long tick = clock.tick(wallMillis);
         if (wallMillis > reachedMillis) {
             REACHED_MILLIS.setRelease(this, wallMillis);

@@ -107,6 +107,11 @@ public final class StoreCommit implements Commit {
     }
 
     @Override
+    public boolean takesSpill() {
+        return true;
+    }
+
+    @Override
     public boolean hasRoom(int count, long bytes) {
         return bytes <= STAGED_BYTES_MAX;
     }

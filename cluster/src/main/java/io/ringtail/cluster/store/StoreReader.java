@@ -3,6 +3,7 @@ package io.ringtail.cluster.store;
 import io.ringtail.cluster.scan.MemberCursor;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.engine.Spills;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -20,9 +21,11 @@ public final class StoreReader {
     private final StoreSession data;
     private final CriticalSection section;
     private final ResidentSession residents;
+    private final Spills spills;
     private final Record glimpse = new Record();
 
-    public StoreReader(StoreSession data, Residents all, CriticalSection section) {
+    public StoreReader(StoreSession data, Residents all, Spills spills, CriticalSection section) {
+        this.spills = spills;
         this.residents =
                 new ResidentSession(all, (key, into, wait) -> tryRead(key, into, ValuePart.ALL, wait), section);
         this.data = data;
@@ -33,7 +36,19 @@ public final class StoreReader {
         return residents;
     }
 
+    /** Has the command wait while a spill with elements of the key is being merged. */
+    void checkWhole(Key key) {
+        if (!spills.isMerging(key.token())) {
+            return;
+        }
+        if (!section.isPinned()) {
+            throw Restart.Reason.BUSY.restart();
+        }
+        spills.finish();
+    }
+
     void read(Key key, Record into, ValuePart part) {
+        checkWhole(key);
         if (!tryRead(key, into, part, section.mayWait())) {
             throw Restart.Reason.WORKER.restart();
         }
@@ -59,6 +74,7 @@ public final class StoreReader {
 
     /** A scan over what the store holds of a collection, from a hash on. */
     MemberCursor members(Key key, Record header, long fromHash) {
+        checkWhole(key);
         byte[] behind = MemberKeys.before(key, header.causal().type(), fromHash);
         long voidThrough = header.causal().membersVoidThrough();
         RecordCursor records = data.scanDatabase(key.database(), behind, key.token(), key.token(), voidThrough);

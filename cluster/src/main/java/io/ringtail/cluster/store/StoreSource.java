@@ -42,6 +42,7 @@ public final class StoreSource implements Source {
 
     @Override
     public @Nullable SortedElements packed(Key key, Record header) {
+        reader.checkWhole(key);
         return reader.residents().packed(key, header, section.nowMillis());
     }
 

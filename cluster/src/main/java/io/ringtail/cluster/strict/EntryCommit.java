@@ -8,12 +8,15 @@ import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.leader.ChunkUpload;
+import io.ringtail.cluster.leader.Chunks;
 import io.ringtail.cluster.leader.Draft;
 import io.ringtail.cluster.leader.EntryListener;
 import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.leader.Shard;
 import io.ringtail.cluster.leader.Shards;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.ReadGroup;
@@ -25,6 +28,7 @@ import io.ringtail.cluster.view.Changes;
 import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.engine.Spill;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -37,17 +41,25 @@ import org.jspecify.annotations.Nullable;
  * Commits a job that has the locks of leaders, as one entry. A job that has changed nothing ends with an empty entry,
  * which proves that its terms still hold.
  *
- * <p>Changes that are too large for every replica to keep a second time go to the stores directly, under the same
- * locks, and an empty entry follows them. One for each event loop; confined to it.
+ * <p>Changes that are too many for an entry go to the replicas as {@link Chunks} first, and the entry names those. A
+ * single large value needs no entry to be whole: it goes to the stores directly, under the same locks, and an empty
+ * entry follows it. So do all large changes while a member is too old for chunks.
+ *
+ * <p>One for each event loop; confined to it.
  */
 public final class EntryCommit implements ChangeSink {
 
     /** The largest entry is this part of the clients' memory, and no larger than a link takes beside other messages. */
     private static final int BUDGET_SHARE = 16;
 
+    private static final byte[] NO_NAME = {};
     private static final int ENTRY_BYTES_MAX = 16 << 20;
 
+    /** A replica takes an entry in one turn of its event loop. */
+    private static final int ENTRY_CHANGES_MAX = 8192;
+
     private final RunContext context;
+    private final Peers peers;
     private final Leaders leaders;
     private final Leadership leadership;
     private final Quorums quorums;
@@ -55,8 +67,15 @@ public final class EntryCommit implements ChangeSink {
 
     private @Nullable Draft draft;
 
+    /** Null while changes go to the {@link #draft}. */
+    private @Nullable Chunks chunks;
+
+    /** Of the changes that go to the chunks: a key whose replicas can keep them. */
+    private @Nullable Key chunksKey;
+
     public EntryCommit(RunContext context, Peers peers) {
         this.context = context;
+        this.peers = peers;
         this.leaders = peers.leaders();
         this.leadership = leaders.node;
         this.quorums = peers.quorums();
@@ -124,7 +143,13 @@ public final class EntryCommit implements ChangeSink {
         }
         context.storeCommit.noteWrite();
         client.wroteElsewhere();
-        if (changes.encodedBytes() > entryBytesMax()) {
+        Spill spill = overlay.bulk.takeSpill();
+        boolean isLarge = changes.encodedBytes() > entryBytesMax();
+        if (spill != null || ((isLarge || changes.count() > ENTRY_CHANGES_MAX) && changes.count() > 1 && takesChunks())) {
+            commitInChunks(overlay, ending, new Chunks(quorums.memory(), spill));
+            return;
+        }
+        if (isLarge) {
             if (of.assumed() != null) {
                 // These writes could not be taken back.
                 client.findings().add(Need.QUORUM_READS);
@@ -146,6 +171,43 @@ public final class EntryCommit implements ChangeSink {
         } finally {
             ending.group.ended();
         }
+    }
+
+    public boolean takesChunks() {
+        return peers.versions().hasReached(ProtocolVersion.CHUNKS);
+    }
+
+    private void commitInChunks(Overlay overlay, Ending ending, Chunks all) {
+        ClientState client = context.client();
+        ConsistencyLevel level = client.writeLevel();
+        chunks = all;
+        ending.group.began();
+        try {
+            overlay.changes().commit(this);
+            all.seal();
+            ChunkUpload upload = new ChunkUpload(
+                    leaders, all, Objects.requireNonNullElse(chunksKey, new Key().set(0, NO_NAME)), client.writeKind());
+            ending.chunks = all;
+            upload.begin(
+                    () -> ending.propose(upload.nameIn(ending.fence(leaders.proposer.lastingDraft(leadership.shards(), level)))),
+                    failure -> ending.ended(EntryListener.Fate.VOID, failure));
+            overlay.noteCommitted();
+            ending.takeLocks(client.locks);
+        } finally {
+            if (ending.chunks == null) {
+                all.close();
+            }
+            chunks = null;
+            chunksKey = null;
+            ending.group.ended();
+        }
+    }
+
+    private Chunks chunksFor(Chunks open, Key key) {
+        if (chunksKey == null || (leadership.shards().isStrict(key, null, true) && !leadership.shards().isStrict(chunksKey, null, true))) {
+            chunksKey = new Key().set(key.database(), key.userKey());
+        }
+        return open;
     }
 
     private void writeDirectly(ClientState client, Overlay overlay, Ending ending) {
@@ -180,7 +242,11 @@ public final class EntryCommit implements ChangeSink {
     @Override
     public void write(Key key, Record record, boolean isWhole) {
         ClientState client = context.client();
-        Objects.requireNonNull(draft).write(key, record);
+        if (chunks == null) {
+            Objects.requireNonNull(draft).write(key, record);
+        } else {
+            chunksFor(chunks, key).write(key, record);
+        }
         if (client.locks.slot() == key.slot() && record.hasValue() && !FreedPages.isPage(key)) {
             leadership.currentKeys().add(key, client.locks.term(), record);
         }
@@ -189,19 +255,28 @@ public final class EntryCommit implements ChangeSink {
 
     @Override
     public void patch(Key key, ValuePatch patch) {
-        Objects.requireNonNull(draft).patch(key, patch);
+        if (chunks == null) {
+            Objects.requireNonNull(draft).patch(key, patch);
+        } else {
+            chunksFor(chunks, key).patch(key, patch);
+        }
         context.client().pending.wrote(key, false, false);
     }
 
     @Override
     public void clear(int database, long hlc) {
-        Objects.requireNonNull(draft).clear(database, hlc);
+        if (chunks == null) {
+            Objects.requireNonNull(draft).clear(database, hlc);
+        } else {
+            chunks.clear(database, hlc);
+        }
         context.client().pending.raiseBarrier(context.client().writes());
     }
 
     /** Keeps a command's locks, and its reply, until its entry has ended and its messages have arrived. */
     private final class Ending implements EntryListener {
         final WriteGroup group;
+        @Nullable Chunks chunks;
         private boolean hasWritten;
         private final int replyIndex;
         private final int commandCount;
@@ -233,9 +308,12 @@ public final class EntryCommit implements ChangeSink {
         }
 
         Draft draft(@Nullable ConsistencyLevel level) {
-            Draft entry = assumed == null
+            return fence(assumed == null
                     ? leaders.proposer.draft(leadership.shards(), level)
-                    : leaders.proposer.lastingDraft(leadership.shards(), level);
+                    : leaders.proposer.lastingDraft(leadership.shards(), level));
+        }
+
+        Draft fence(Draft entry) {
             if (shard != null) {
                 entry.fence(shard, term);
             }
@@ -259,6 +337,7 @@ public final class EntryCommit implements ChangeSink {
         /** No other node has heard of the entry, so the terms stay. */
         private void endUnconfirmed() {
             quorums.beginTurn();
+            closeChunks();
             if (publication != null) {
                 publication.voided();
             }
@@ -286,7 +365,19 @@ public final class EntryCommit implements ChangeSink {
         }
 
         @Override
+        public @Nullable Chunks chunks() {
+            return chunks;
+        }
+
+        private void closeChunks() {
+            if (chunks != null) {
+                chunks.close();
+            }
+        }
+
+        @Override
         public void ended(Fate fate, @Nullable Failure failure) {
+            closeChunks();
             if (publication != null && fate == Fate.VOID && !hasWritten) {
                 publication.voided();
             }

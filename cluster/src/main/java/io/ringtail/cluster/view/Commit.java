@@ -73,6 +73,11 @@ public interface Commit extends ChangeSink {
         return true;
     }
 
+    /** Whether the running command may stage changes in a spill, to be committed as one with its other changes. */
+    default boolean takesSpill() {
+        return false;
+    }
+
     /** Commits the only change of a command. False, and nothing done, if the change has to be staged. */
     default boolean writeUnstaged(Key key, Record register) {
         return false;

@@ -92,6 +92,10 @@ public final class CriticalSection implements Patience {
         isPinned = true;
     }
 
+    public boolean isPinned() {
+        return isPinned;
+    }
+
     public void unpin() {
         isPinned = false;
     }

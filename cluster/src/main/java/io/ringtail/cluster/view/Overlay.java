@@ -1,6 +1,7 @@
 package io.ringtail.cluster.view;
 
 import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.Spills;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Overlay implements RecordSink {
     private static final long GUARDED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+    public final BulkWrites bulk;
 
     private final Changes own = new Changes();
     private final DeferredChanges deferred = new DeferredChanges();
@@ -57,7 +60,8 @@ public final class Overlay implements RecordSink {
     private boolean holdsChanges;
     private boolean hasCommitted;
 
-    public Overlay(CriticalSection section, ResidentSession residents, Source source, Commit commit) {
+    public Overlay(CriticalSection section, ResidentSession residents, Spills spills, Source source, Commit commit) {
+        this.bulk = new BulkWrites(this, spills);
         this.section = section;
         this.residents = residents;
         this.inPlace = new InPlaceChanges(residents);
@@ -170,6 +174,7 @@ public final class Overlay implements RecordSink {
             changes.rollBack(Savepoint.COMMAND);
             changes = own;
             suspension = null;
+            bulk.leaveBackground();
             section.freeze(0);
         }
     }
@@ -208,11 +213,9 @@ public final class Overlay implements RecordSink {
     public void read(Key key, Record into, ValuePart part) {
         guardRead(key);
         saveDeferred(key);
-        if (suspension != null && isAlone) {
-            // A write-back before the commit would make a root that a staged deletion has not seen.
-            residents.writeBack(key, false);
-        }
-        if (changes.count() == 0) {
+        if (suspension != null) {
+            readSuspended(key, into, part);
+        } else if (changes.count() == 0) {
             source.read(key, into, part);
         } else {
             changes.read(key, into, part, source);
@@ -220,6 +223,30 @@ public final class Overlay implements RecordSink {
         if (versions != null) {
             versions.note(key, into);
         }
+    }
+
+    private void readSuspended(Key key, Record into, ValuePart part) {
+        if (isAlone) {
+            // A write-back before the commit would make a root that a staged deletion has not seen.
+            writeBack(key);
+        }
+        Record spilled = bulk.find(key);
+        if (spilled == null || changes.touch(key)) {
+            changes.read(key, into, part, source);
+        } else {
+            into.clear();
+        }
+        if (spilled != null) {
+            into.merge(spilled).detach();
+        }
+    }
+
+    /** Has the records of a key show all changes of its resident tree. */
+    public void writeBack(Key key) {
+        if (suspension != null && residents.hasMuchToWriteBack(key)) {
+            bulk.takeLong();
+        }
+        residents.writeBack(key, bulk.isInBackground());
     }
 
     /** Has what is read noted until {@link #endRead}. */
@@ -263,7 +290,7 @@ public final class Overlay implements RecordSink {
     public void bury(FreedPages pages) {
         if (commitsAtOnce) {
             commit.bury(pages);
-        } else {
+        } else if (!bulk.bury(pages)) {
             staging.bury(pages);
             checkRoom();
         }
@@ -289,6 +316,10 @@ public final class Overlay implements RecordSink {
     }
 
     // ---- changes in place
+
+    @Nullable Suspension suspension() {
+        return suspension;
+    }
 
     public boolean isSuspended() {
         return suspension != null;

@@ -14,6 +14,8 @@ public final class Restart extends RuntimeException {
         WORKER,
         /** It would hold the exclusive section for long: its worker does the long part outside. */
         LONG_WORK,
+        /** It reads or writes many elements. It goes on outside of the exclusive section: see {@link BulkWrites}. */
+        BACKGROUND,
         /** It needs something that has to be fetched from other nodes. */
         FETCH,
         /** It changes a collection or siblings, which only a replica may do, under the lock of the slot. */
@@ -26,7 +28,7 @@ public final class Restart extends RuntimeException {
         LATER,
         /** It waits for something that will call it back. */
         CALLBACK,
-        /** A long script has a key or a thread that it needs. It is tried again until the script has ended. */
+        /** A long script or command has a key or a thread that it needs. It is tried again until that has ended. */
         BUSY,
         /** Another thread is to go on with it. Its locks and its {@link Suspension} stay. */
         SUSPENDED;

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.view;
 
+import io.ringtail.engine.Spill;
 import io.ringtail.engine.record.Key;
 import java.util.HashMap;
 import java.util.List;
@@ -9,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that keeps its staged changes while it lets go of the exclusive section: a long script, or a transaction
- * with one. Its clock stands still. On a node alone it has {@link Claims} on its keys, in a cluster their slots' locks.
+ * A command that keeps its staged changes while it lets go of the exclusive section: a long script, a command in the
+ * background, or a transaction with one. Its clock stands still. On a node alone it has {@link Claims} on its keys, in a cluster their slots' locks.
  *
  * <p>It belongs to one thread at a time: the client's, or, from {@link #leave} to {@link #comeBack}, that of its
  * script. The client's thread may {@link #end} it at any time.
@@ -32,6 +33,7 @@ public final class Suspension implements KeyGuard, Claims.Owner {
     private @Nullable Runnable errand;
     private Runnable wake = () -> {};
     private Runnable whenEnded = () -> {};
+    private volatile @Nullable Spill spill;
     private volatile boolean isAway;
     private volatile boolean isInterrupted;
 
@@ -58,6 +60,10 @@ public final class Suspension implements KeyGuard, Claims.Owner {
             parts.put(type, part);
         }
         return type.cast(part);
+    }
+
+    public boolean has(Class<?> part) {
+        return parts.containsKey(part);
     }
 
     public void drop(Class<?> part) {
@@ -110,6 +116,33 @@ public final class Suspension implements KeyGuard, Claims.Owner {
         interrupt();
         claims.remove(this);
         whenEnded.run();
+        closeSpill();
+    }
+
+    @Nullable Spill spill() {
+        return spill;
+    }
+
+    /** The spill is closed when this ends, unless it is taken before. */
+    void keep(Spill made) {
+        spill = made;
+        if (isInterrupted) {
+            closeSpill();
+        }
+        checkAlive();
+    }
+
+    synchronized @Nullable Spill takeSpill() {
+        Spill taken = spill;
+        spill = null;
+        return taken;
+    }
+
+    private void closeSpill() {
+        Spill taken = takeSpill();
+        if (taken != null) {
+            taken.close();
+        }
     }
 
     @Override

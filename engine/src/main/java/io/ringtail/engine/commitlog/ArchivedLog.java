@@ -9,10 +9,14 @@ import io.ringtail.engine.tree.TreeDelta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Segments outside of a running log: in its archive, and in backups. Stateless. */
 public final class ArchivedLog {
@@ -55,10 +59,11 @@ public final class ArchivedLog {
         Key key = new Key();
         Record record = new Record();
         Latest latest = new Latest();
+        Cut cut = new Cut(into);
         long end = from;
         // Only a log that was repaired lacks bases, and its server has left those differences out too.
         try (Differences looking = new Differences(latest, _ -> {});
-                Differences taking = new Differences(into, _ -> {})) {
+                Differences taking = new Differences(cut, _ -> {})) {
             long restart = RestartAhead.find(files, segments, from);
             looking.beginAtRestart(restart);
             taking.beginAtRestart(restart);
@@ -68,7 +73,7 @@ public final class ArchivedLog {
                         long position = LogPosition.toLong(segment.getKey(), reader.frameOffset());
                         if (position == end || reader.link() == end) {
                             int ignored = throughHlc == -1 ? 0 : reader.replay(looking, key, record);
-                            if (Long.compareUnsigned(latest.hlc, throughHlc) > 0) {
+                            if (Long.compareUnsigned(latest.hlc, throughHlc) > 0 && !cut.isPassedForSpills()) {
                                 return;
                             }
                             ignored = reader.replay(taking, key, record);
@@ -82,6 +87,62 @@ public final class ArchivedLog {
             LogPosition gap = LogPosition.of(end);
             Path file = segments.getOrDefault(gap.segmentId(), segments.firstEntry().getValue());
             throw new CorruptionException(file, gap.offset(), "the frame that follows is damaged or missing");
+        }
+    }
+
+    /** Behind the cut it takes only the records of spills that were committed before it. */
+    private static final class Cut implements CommitLogReplay {
+        private final CommitLogReplay into;
+        private List<SpillNote.Item> merging = List.of();
+
+        /** Null before the cut. */
+        private @Nullable Set<Long> awaitedTokens;
+
+        Cut(CommitLogReplay into) {
+            this.into = into;
+        }
+
+        /** The next frame lies behind the cut. Returns whether it has to be replayed all the same. */
+        boolean isPassedForSpills() {
+            if (awaitedTokens == null) {
+                awaitedTokens = merging.stream().map(SpillNote.Item::token).collect(Collectors.toSet());
+            }
+            Set<Long> awaited = awaitedTokens;
+            return merging.stream().anyMatch(item -> awaited.contains(item.token()));
+        }
+
+        @Override
+        public void record(Key key, Record record) throws IOException {
+            if (awaitedTokens == null || (key.hasSubkey() && awaitedTokens.contains(key.token()))) {
+                into.record(key, record);
+            }
+        }
+
+        @Override
+        public void patch(Key key, ValuePatch patch) throws IOException {
+            if (awaitedTokens == null) {
+                into.patch(key, patch);
+            }
+        }
+
+        @Override
+        public void delta(Key key, ByteBuffer delta) throws IOException {
+            if (awaitedTokens == null) {
+                into.delta(key, delta);
+            }
+        }
+
+        @Override
+        public void clear(int database, long hlc) throws IOException {
+            if (awaitedTokens == null) {
+                into.clear(database, hlc);
+            }
+        }
+
+        @Override
+        public void note(long id, byte[] note) throws IOException {
+            merging = id == SpillNote.ID ? SpillNote.decode(note) : merging;
+            into.note(id, note);
         }
     }
 

@@ -53,6 +53,22 @@ final class Balancer {
         }
     }
 
+    /**
+     * A page without its entries of the ranks {@code [from, to)}. Only the pages at the ends of the range are written
+     * anew. Those between them are freed, with their large values.
+     */
+    Page cut(Page page, long from, long to) {
+        if (!page.isLeaf()) {
+            return new Inner(page).cut(from, to);
+        }
+        for (int i = (int) from; i < to; i++) {
+            if (page.run.has(i, Run.EXTERNAL)) {
+                draft.free(page.run.valueId(i));
+            }
+        }
+        return to - from == page.run.count ? Page.EMPTY : Page.leaf(page.run.without((int) from, (int) to));
+    }
+
     private boolean fitsRoot(Page page, int times) {
         return page.isLeaf()
                 ? times * page.run.size() <= shape.rootBytes()
@@ -222,6 +238,19 @@ final class Balancer {
                 from = to;
             }
             return changes.size() > bytesMax || mostBytes >= batchBytes ? fullest : -1;
+        }
+
+        /** A child that has lost all its keys keeps its range, until {@link #drain} joins it with a neighbor. */
+        Page cut(long from, long to) {
+            long before = 0;
+            for (int i = 0; i < children.size() && before < to; ) {
+                long count = children.get(i).count() + changes.added(firstChange(i), firstChange(i + 1));
+                long first = Math.max(from - before, 0);
+                long end = Math.min(to - before, count);
+                before += count;
+                i += first < end ? replace(i, 1, Balancer.this.cut(take(i), first, end)) : 1;
+            }
+            return new Page(height, changes, children);
         }
 
         private void fill(int child) {

@@ -149,6 +149,32 @@ final class Draft {
         return id.number();
     }
 
+    /** Writes a value at once, and returns its number. */
+    int writeValue(byte[] value) {
+        PageId id = new PageId(hlc, writer, nextNumber++);
+        store.write(id, value, value.length, null);
+        return id.number();
+    }
+
+    /** Writes a page at once, whose children are saved. It is not kept in memory. */
+    Child write(byte[] low, Page page) {
+        PageId id = new PageId(hlc, writer, nextNumber++);
+        PageFormat.writePage(page, encoded.clear());
+        store.write(id, encoded.array(), encoded.size(), null);
+        return new Child(low, page.count(), id, null);
+    }
+
+    /** Frees all pages beneath one, but not their large values. No leaf is read. */
+    void freeBeneath(Page parent) {
+        for (Child child : parent.children) {
+            if (parent.height > 1) {
+                freeBeneath(take(child, parent.height - 1));
+            } else if (child.id() != null) {
+                free(child.savedId());
+            }
+        }
+    }
+
     private void putValue(PageId id, byte[] value) {
         values.put(id, value);
         valueBytes += value.length;

@@ -20,7 +20,11 @@ public interface PageStore {
     /** Whether a deletion of the whole collection has seen a change. */
     boolean isVoid(long hlc, long actor);
 
-    /** Stores a page, or a value if {@code page} is null. The bytes are valid for the call. */
+    /**
+     * Stores a page or a value. The bytes are valid for the call.
+     *
+     * @param page the same decoded, if it may be read soon; else null
+     */
     void write(PageId id, byte[] bytes, int size, @Nullable Page page);
 
     /** The new root does not refer to this any more. */

@@ -36,13 +36,16 @@ public final class PagedTree extends Tree {
 
     private static final int MANY_KEYS = 8;
 
+    /** A range of fewer entries is removed by changes that wait in the root. */
+    private static final int CUT_COUNT_MIN = 256;
+
     private static final byte[] NOTHING = {};
 
     final Draft draft;
     final Balancer balancer;
     final Writers writers = new Writers();
+    final TreeShape shape;
 
-    private final TreeShape shape;
     private final MergeRule rule;
     private final long[] summary;
     private final Run rootRun = new Run(0, 0);
@@ -50,7 +53,7 @@ public final class PagedTree extends Tree {
     private final UndoLog undo = new UndoLog();
     private final Window window = new Window();
     private final EntryBytes entry = new EntryBytes();
-    private Page root = leafRoot;
+    Page root = leafRoot;
     private long count;
     private boolean isChanged;
     private boolean isChangedSinceSavepoint;
@@ -70,8 +73,11 @@ public final class PagedTree extends Tree {
     private Page measuredRoot = leafRoot;
 
     private long unsavedPageBytes;
-    private Run run = Run.EMPTY;
-    private int index;
+
+    /** The entry that the tree stands at. */
+    Run run = Run.EMPTY;
+
+    int index;
 
     public PagedTree(TreeShape shape, MergeRule rule, PageStore store) {
         this.shape = shape;
@@ -131,6 +137,18 @@ public final class PagedTree extends Tree {
         rootRun.count = 0;
         root = new Page(balanced.height, rootRun.append(balanced.run, 0, balanced.run.count), balanced.children);
         count = root.count();
+    }
+
+    /** The same as a change of the tree, with other entries. */
+    void replaceRoot(Page page) {
+        changed();
+        maybeSnapshot();
+        window.close();
+        plant(page);
+    }
+
+    int summarySize() {
+        return summary.length;
     }
 
     private void balanceBeyond(int bytes) {
@@ -397,20 +415,12 @@ public final class PagedTree extends Tree {
 
     @Override
     public void removeRanks(long from, long to) {
+        if (to - from >= CUT_COUNT_MIN) {
+            replaceRoot(balancer.cut(new Page(root.height, rootRun.slice(0, rootRun.count), root.children), from, to));
+            return;
+        }
         for (long left = to - from; left > 0; left--) {
             seek(from).remove();
-        }
-    }
-
-    /** Fills this empty tree with the entries and the summary of another. */
-    public void copy(Tree other) {
-        changed();
-        maybeSnapshot();
-        Arrays.setAll(summary, other::summary);
-        for (long rank = 0; rank < other.count(); rank++) {
-            byte[] value = other.seek(rank).valueArray();
-            write(0, other.keyArray(), other.keyOffset(), other.keySize(), value, other.valueOffset(),
-                    other.valueSize());
         }
     }
 

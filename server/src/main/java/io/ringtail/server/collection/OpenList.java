@@ -2,6 +2,7 @@ package io.ringtail.server.collection;
 
 import io.ringtail.cluster.collection.CollectionView;
 import io.ringtail.cluster.collection.OpenTree;
+import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.tree.EntryBytes;
@@ -81,8 +82,19 @@ public final class OpenList extends OpenTree {
         if (to - from == size()) {
             tree.removeAll();
         } else {
+            maybeTakeLong(to - from);
             tree.removeRanks(from, to);
         }
+    }
+
+    /** Whether a copy of so many elements costs less than removing all others, whose pages have to be read. */
+    public boolean isBetterReplacedBy(long keptCount) {
+        return keptCount > 0 && size() > BulkWrites.LONG_COUNT && keptCount < size() / 4 && isChangedAlone();
+    }
+
+    /** Fills this list, which was opened to be replaced, with the elements {@code [from, to)} of another. */
+    public void copy(OpenList other, long from, long to) {
+        copyEntries(other, from, to);
     }
 
     /** Inserts an element so that it has the given index. */

@@ -2,12 +2,16 @@ package io.ringtail.server.collection;
 
 import io.ringtail.cluster.collection.CollectionView;
 import io.ringtail.cluster.collection.OpenTree;
+import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.tree.EntryBytes;
+import io.ringtail.engine.tree.EntrySorter;
 import io.ringtail.engine.tree.MergeRule;
+import io.ringtail.engine.tree.PagedTree;
 import io.ringtail.engine.tree.Tree;
+import io.ringtail.engine.tree.TreeBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +33,9 @@ public final class OpenSortedSet extends OpenTree {
     private static final int BY_HASH = 1;
     private static final int BY_SCORE_PREFIX = 9;
     private static final int BY_HASH_PREFIX = 5;
+    /** A removal of more than one member in so many writes the whole tree anew. */
+    private static final int REWRITTEN_SHARE = 256;
+
     private static final int SORTED_BYTES_MAX = 1 << 20;
     private static final byte[] NOTHING = {};
 
@@ -131,6 +138,38 @@ public final class OpenSortedSet extends OpenTree {
         tree.removeUnread(foundByScore(foundScore));
     }
 
+    // ---- all at once
+
+    /** Fills a set that was opened to be replaced. Confined to the command's thread. */
+    public final class Loader implements AutoCloseable {
+        private final EntrySorter sorter = newSorter();
+        private long count;
+
+        /** Adds a member that it has not. */
+        public void add(byte[] member, int offset, int size, double score) {
+            maybeTakeLong(++count);
+            byHash(member, offset, size);
+            StoredScore.writeSet(value.clear(), score);
+            sorter.add(found, value);
+            sorter.add(foundByScore(score), value.clear());
+        }
+
+        public void finish() {
+            TreeBuilder builder = builder();
+            sorter.drainTo(builder);
+            builder.finish();
+        }
+
+        @Override
+        public void close() {
+            sorter.close();
+        }
+    }
+
+    public Loader load() {
+        return new Loader();
+    }
+
     // ---- by rank
 
     /** How many members have a lower score, or also an equal one. */
@@ -173,6 +212,11 @@ public final class OpenSortedSet extends OpenTree {
             tree.removeUnread(found);
             return;
         }
+        maybeTakeLong(to - from);
+        if (tree instanceof PagedTree paged && to - from > Math.max(BulkWrites.LONG_COUNT, size() / REWRITTEN_SHARE)) {
+            rewriteWithout(paged, from, to);
+            return;
+        }
         // In the order of their hashes, many removals reach a page together.
         for (long left = to - from; left > 0; ) {
             List<byte[]> hashed = new ArrayList<>();
@@ -183,6 +227,26 @@ public final class OpenSortedSet extends OpenTree {
             hashed.sort(Arrays::compareUnsigned);
             hashed.forEach(each -> tree.removeUnread(found.clear().add(each)));
         }
+    }
+
+    /** The members lie all over the half of the tree that is sorted by hash, so most of its pages change. */
+    private void rewriteWithout(PagedTree paged, long from, long to) {
+        long size = size();
+        double lowScore = at(from).score();
+        byte[] lowMember = member();
+        double highScore = at(to - 1).score();
+        byte[] highMember = member();
+        TreeBuilder.filter(paged, rank -> rank < size
+                ? rank < from || rank >= to
+                : compareTo(lowScore, lowMember) < 0 || compareTo(highScore, highMember) > 0);
+    }
+
+    /** Compares the member that it has moved to with another, as their ranks compare. */
+    private int compareTo(double score, byte[] member) {
+        int order = Double.compare(score(), score);
+        return order != 0
+                ? order
+                : Arrays.compareUnsigned(memberArray(), memberOffset(), memberOffset() + memberSize(), member, 0, member.length);
     }
 
     /** Leaves the member's other key in {@link #found}. */

@@ -47,6 +47,8 @@ public enum CommandFlag {
     CHANGES_PART,
     /** May take long, so a worker runs it, never an event loop. */
     WORKER,
+    /** May read or write so many elements that it runs in the background, for longer than any timeout. */
+    MAY_TAKE_LONG,
     /** Tells of the client's connection, or changes it. Another node that runs a transaction for it has none. */
     CONNECTION,
     /** Stages a message. It follows the client's earlier writes, and waits while other nodes are behind. */

@@ -222,6 +222,11 @@ public final class Job implements CurrentJob {
         return queued == null ? command().has(CommandFlag.SCRIPT) : queued.any(QueuedTransaction::maySuspend);
     }
 
+    /** Whether its command has a flag, or one of its transaction. */
+    public boolean has(CommandFlag flag) {
+        return queued == null ? command().has(flag) : queued.any(command -> command.has(flag));
+    }
+
     /** Whether it is one command that only reads the keys that it names. */
     public boolean isRead() {
         return queued == null

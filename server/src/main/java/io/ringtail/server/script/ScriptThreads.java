@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The threads that run long scripts, and the scripts that have one. Safe for concurrent use. */
@@ -25,6 +26,11 @@ public final class ScriptThreads {
         Request request();
 
         boolean isFunction();
+
+        /** False for a command that writes many elements: it comes to its end, and cannot be killed. */
+        default boolean countsAsScript() {
+            return true;
+        }
 
         long elapsedMillis();
 
@@ -71,11 +77,15 @@ public final class ScriptThreads {
     }
 
     public Optional<Running> oldest() {
-        return running.stream().findFirst();
+        return scripts().findFirst();
+    }
+
+    private Stream<Running> scripts() {
+        return running.stream().filter(Running::countsAsScript);
     }
 
     public int count() {
-        return running.size();
+        return (int) scripts().count();
     }
 
     /** The error for other commands while a script is past {@code busy-reply-threshold}; otherwise null. */
@@ -84,7 +94,7 @@ public final class ScriptThreads {
             return null;
         }
         // A killed script may take a moment to end.
-        return running.stream().filter(script -> !script.isAborted() && script.elapsedMillis() >= busyMillis)
+        return scripts().filter(script -> !script.isAborted() && script.elapsedMillis() >= busyMillis)
                 .findFirst().map(ScriptThreads::busy).orElse(null);
     }
 
@@ -95,7 +105,7 @@ public final class ScriptThreads {
 
     /** Kills all functions, or all other scripts; whether there was one. */
     boolean kill(boolean functions) {
-        List<Running> killed = running.stream().filter(script -> script.isFunction() == functions).toList();
+        List<Running> killed = scripts().filter(script -> script.isFunction() == functions).toList();
         killed.forEach(script -> script.abort(
                 "ERR Script killed by user with " + (functions ? "FUNCTION" : "SCRIPT") + " KILL..."));
         return !killed.isEmpty();

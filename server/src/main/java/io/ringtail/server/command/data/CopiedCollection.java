@@ -10,7 +10,7 @@ import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.NamedElements;
 
 /**
- * All of a collection, read to be stored under another key. It is in memory as a whole, {@value #MAX_BYTES} bytes at
+ * All of a collection, read to be dumped. It is in memory as a whole, {@value #MAX_BYTES} bytes at
  * most. Made for one command; confined to its thread.
  */
 final class CopiedCollection {
@@ -19,12 +19,10 @@ final class CopiedCollection {
     private static final int OVERHEAD = 64;
 
     private final ElementChanges elements = new ElementChanges();
-    private final long endMillis;
     private long bytes;
 
-    private CopiedCollection(CollectionType type, long endMillis) {
+    private CopiedCollection(CollectionType type) {
         elements.begin(type);
-        this.endMillis = endMillis;
     }
 
     /** Reads the collection whose header {@link Call#record} is. */
@@ -34,7 +32,7 @@ final class CopiedCollection {
         if (type == null) {
             throw new IllegalStateException("a collection of a later version");
         }
-        CopiedCollection copy = new CopiedCollection(type, header.expireAtMillis());
+        CopiedCollection copy = new CopiedCollection(type);
         OpenCollection source = call.collection();
         boolean ignored = call.open(source, from, type);
         source.forEach((name, nameOffset, nameSize, value, offset, size) -> {
@@ -54,10 +52,6 @@ final class CopiedCollection {
 
     ElementChanges elements() {
         return elements;
-    }
-
-    void write(Call call, Key to) {
-        write(call, to, elements, endMillis);
     }
 
     /** Stores a collection in place of whatever a key holds. */

@@ -5,6 +5,7 @@ import static io.ringtail.server.command.CommandFlag.EXCLUSIVE;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
+import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
@@ -64,7 +65,7 @@ final class KeyCommands {
                 .keys(1, 1, 1)
                 .docs("generic", "1.0.0", "O(1)", "Names the type of the value a key holds.", "key");
         table.add("rename", 3, KeyCommands::rename)
-                .flags(WRITE, FIRST_KEY)
+                .flags(WRITE, FIRST_KEY, MAY_TAKE_LONG)
                 .keys(1, 2, 1)
                 .docs(
                         "generic",
@@ -73,7 +74,7 @@ final class KeyCommands {
                         "Gives a value another key, over any value that is there.",
                         "key newkey");
         table.add("renamenx", 3, KeyCommands::renamenx)
-                .flags(WRITE, FAST)
+                .flags(WRITE, FAST, MAY_TAKE_LONG)
                 .keys(1, 2, 1)
                 .docs(
                         "generic",
@@ -82,7 +83,7 @@ final class KeyCommands {
                         "Gives a value another key, if that one holds nothing.",
                         "key newkey");
         table.add("copy", -3, KeyCommands::copy)
-                .flags(WRITE, DENYOOM)
+                .flags(WRITE, DENYOOM, MAY_TAKE_LONG)
                 .keys(1, 2, 1)
                 .docs(
                         "generic",
@@ -91,7 +92,7 @@ final class KeyCommands {
                         "Copies a value and its expiry to another key, in another database if asked.",
                         "source destination [DB destination-db] [REPLACE]");
         table.add("move", 3, KeyCommands::move)
-                .flags(WRITE, FAST)
+                .flags(WRITE, FAST, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .docs(
                         "generic",
@@ -223,10 +224,12 @@ final class KeyCommands {
         Record record = call.record();
         OpenTree tree = WholeTrees.open(call, from);
         if (tree != null) {
-            Consumer<OpenTrees> filler = made -> made.of(tree.type()).copy(WholeTrees.checkSize(call, tree));
+            tree.maybeTakeLong(tree.size());
+            OpenTree source = call.elements().bulk().isInBackground() ? tree : WholeTrees.checkCopied(call, tree);
+            Consumer<OpenTrees> filler = made -> made.of(tree.type()).copy(source);
             WholeTrees.write(call, to, tree.type(), filler, record.expireAtMillis());
         } else if (record.showsCollection()) {
-            CopiedCollection.read(call, from).write(call, to);
+            StoredElements.copy(call, from, to);
         } else {
             call.data().copy(from, record, to);
         }

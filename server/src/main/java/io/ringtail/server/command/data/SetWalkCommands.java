@@ -5,9 +5,9 @@ import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
+import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.PICKS;
 import static io.ringtail.server.command.CommandFlag.READONLY;
-import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
@@ -26,8 +26,10 @@ import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.NamedElements;
 import io.ringtail.server.command.Numbers;
 import io.ringtail.server.command.RandomElements;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
 /**
  * Sets walked: counted, listed, scanned, joined. Members come in the order of their hashes, in every set the same, so
@@ -42,9 +44,6 @@ final class SetWalkCommands {
             "ERR value is out of range, value must between " + -Long.MAX_VALUE + " and " + Long.MAX_VALUE);
     /** Members that one command takes at random when it may take one twice. */
     private static final int MAX_REPEATED = 1 << 24;
-
-    /** Members that one command stores. */
-    private static final int MAX_STORED = 1 << 18;
 
     /** Sets that one command joins: each has a page of its own in memory, and every member is looked for in each. */
     private static final int MAX_SETS = 256;
@@ -97,16 +96,16 @@ final class SetWalkCommands {
                     }
                 })
                 .docs("set", "7.0.0", "O(N), N members", "Counts what is in all of several sets.", "numkeys key [key ...] [LIMIT limit]");
-        table.add("sinterstore", -3, call -> store(call, SetJoin.intersection(gathered(call)), KeyEvent.SINTERSTORE))
-                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, READS_FIRST)
+        table.add("sinterstore", -3, call -> store(call, SetJoin::intersection, KeyEvent.SINTERSTORE))
+                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, MAY_TAKE_LONG)
                 .keys(1, -1, 1)
                 .docs("set", "1.0.0", "O(N), N members", "Stores what is in all of several sets.", "destination key [key ...]");
-        table.add("sunionstore", -3, call -> store(call, SetJoin.union(gathered(call)), KeyEvent.SUNIONSTORE))
-                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, READS_FIRST)
+        table.add("sunionstore", -3, call -> store(call, SetJoin::union, KeyEvent.SUNIONSTORE))
+                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, MAY_TAKE_LONG)
                 .keys(1, -1, 1)
                 .docs("set", "1.0.0", "O(N), N members", "Stores what is in any of several sets.", "destination key [key ...]");
-        table.add("sdiffstore", -3, call -> store(call, SetJoin.difference(gathered(call)), KeyEvent.SDIFFSTORE))
-                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, READS_FIRST)
+        table.add("sdiffstore", -3, call -> store(call, SetJoin::difference, KeyEvent.SDIFFSTORE))
+                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, MAY_TAKE_LONG)
                 .keys(1, -1, 1)
                 .docs("set", "1.0.0", "O(N), N members", "Stores what is in the first of several sets and in no other.", "destination key [key ...]");
     }
@@ -151,8 +150,12 @@ final class SetWalkCommands {
         return streams;
     }
 
-    private static MemberStream[] gathered(Call call) {
+    /** The sets that are joined to be stored. Only in the background are they read while the result is written. */
+    private static MemberStream[] sources(Call call) {
         int count = call.count() - 2;
+        if (call.elements().bulk().isInBackground()) {
+            return streams(call, 2, count);
+        }
         if (count > MAX_SETS) {
             throw new CommandFailure("ERR at most " + MAX_SETS + " sets are joined at a time");
         }
@@ -163,6 +166,7 @@ final class SetWalkCommands {
             Record header = new Record();
             headers[i] = readSet(call, keys[i], header) ? header.detach() : new Record();
         }
+        Arrays.stream(headers).forEach(call.elements()::maybeTakeLong);
         MemberStream[] streams = new MemberStream[count];
         long bytes = 0;
         for (int i = 0; i < count; i++) {
@@ -193,35 +197,22 @@ final class SetWalkCommands {
         batch.writeSetTo(call.reply());
     }
 
-    private static void store(Call call, SetJoin join, KeyEvent event) {
-        KeyBatch batch = new KeyBatch(INSTEAD);
-        try (join) {
+    private static void store(Call call, Function<MemberStream[], SetJoin> joining, KeyEvent event) {
+        Key key = call.key(1, new Key());
+        StoredElements stored = new StoredElements(call, key, SET);
+        try (SetJoin join = joining.apply(sources(call))) {
             while (join.next()) {
-                if (batch.count() == MAX_STORED) {
-                    throw new CommandFailure("ERR at most " + MAX_STORED + " members are stored at a time");
-                }
-                batch.add(join.array(), join.offset(), join.size());
+                stored.add(join.array(), join.offset(), join.size(), NO_VALUE, 0, 0, 0);
             }
         }
-        DataView data = call.data();
-        Key key = call.key(1);
-        Record before = call.record();
-        boolean found = data.read(key, before);
-        int count = batch.count();
-        if (count > 0) {
-            NamedElements.checkBytes(key, count);
-            ElementChanges members = new ElementChanges().begin(SET);
-            batch.forEach((index, array, offset, size) -> {
-                Call.checkElement(key, size);
-                members.put(array, offset, size, NO_VALUE, 0, 0, 0, false);
-            });
-            call.elements().change(key, null, members, true);
+        if (stored.count() > 0) {
+            stored.finish(0);
             call.changed(event, 1);
-        } else if (found) {
-            data.deleteFound(key, before);
+        } else if (call.data().read(key, call.record())) {
+            call.data().deleteFound(key, call.record());
             call.changed(KeyEvent.DEL, 1);
         }
-        call.reply().integer(count);
+        call.reply().integer(stored.count());
     }
 
     private static void smembers(Call call) {

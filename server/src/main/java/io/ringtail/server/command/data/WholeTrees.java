@@ -5,6 +5,7 @@ import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
 
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.collection.OpenTree;
+import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
@@ -30,6 +31,14 @@ final class WholeTrees {
             throw Restart.Reason.LATER.restart();
         }
         return collection;
+    }
+
+    /** For a copy outside of the background, which is staged in memory. */
+    static OpenTree checkCopied(Call call, OpenTree collection) {
+        if (collection.isLarge() && collection.estimateBytes() > BulkWrites.LONG_BYTES) {
+            call.elements().bulk().takeLong();
+        }
+        return checkSize(call, collection);
     }
 
     /** For commands that hold all of it in memory. */

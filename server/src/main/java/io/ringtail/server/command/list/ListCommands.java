@@ -2,14 +2,17 @@ package io.ringtail.server.command.list;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
+import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
+import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenTree;
+import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.tree.Tree;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.OpenList;
@@ -22,6 +25,9 @@ import java.util.stream.LongStream;
 
 /** Lists filled, read and changed in the middle. Stateless; each handler is confined to the thread of its call. */
 public final class ListCommands {
+    /** Elements that are compared in a few milliseconds. */
+    private static final int LOOKED_AT_SOON_MAX = 1 << 15;
+
     private static final CommandException RANK_ZERO = new CommandException("ERR RANK can't be zero: use 1 to start from"
             + " the first match, 2 from the second ... or use negative to start from the end of the list");
 
@@ -76,11 +82,11 @@ public final class ListCommands {
                 .docs("list", "2.2.0", "O(N)", "Inserts an element beside another.",
                         "key <BEFORE|AFTER> pivot element");
         table.add("lrem", 4, ListCommands::lrem)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST)
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .docs("list", "1.0.0", "O(N)", "Removes the elements that equal a given one.", "key count element");
         table.add("ltrim", 4, ListCommands::ltrim)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST)
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .docs("list", "1.0.0", "O(log N + M), M elements removed", "Keeps only a stretch of a list.",
                         "key start stop");
@@ -214,7 +220,12 @@ public final class ListCommands {
     private static void lrem(Call call) {
         long count = call.integer(2);
         OpenList list = open(call, CHANGE);
-        long[] found = matches(list, call.bytes(3), count < 0, list.size()).limit(most(count)).toArray();
+        long[] found = matches(list, call.bytes(3), count < 0, LOOKED_AT_SOON_MAX).limit(most(count)).toArray();
+        if (found.length < most(count) && list.size() > LOOKED_AT_SOON_MAX) {
+            list.maybeTakeLong(list.size());
+            found = matches(list, call.bytes(3), count < 0, list.size()).limit(most(count)).toArray();
+        }
+        list.maybeTakeLong(found.length);
         for (int i = 0; i < found.length; i++) {
             list.at(count < 0 ? found[i] : found[i] - i).remove();
         }
@@ -228,12 +239,29 @@ public final class ListCommands {
     private static void ltrim(Call call) {
         Ranks kept = Ranks.ofIndexes(call.integer(2), call.integer(3), open(call, CHANGE).size());
         OpenList list = call.trees().list();
-        if (list.replacesAnything()) {
+        if (list.isBetterReplacedBy(kept.count())) {
+            replaceByPart(call, list, kept);
+            call.changed(KeyEvent.LTRIM, 1);
+        } else if (list.replacesAnything()) {
+            list.maybeTakeLong(kept.count() == 0 ? 0 : list.size() - kept.count());
             list.remove(kept.to(), list.size());
             list.remove(0, kept.from());
             list.commit();
             call.removed(KeyEvent.LTRIM, 1);
         }
         call.reply().ok();
+    }
+
+    /** The old pages are void then, as after {@code DEL}. */
+    private static void replaceByPart(Call call, OpenList list, Ranks kept) {
+        boolean ignored = call.data().read(call.key(1), call.record(), ValuePart.NONE);
+        long endMillis = call.record().expireAtMillis();
+        OpenList made = call.otherTrees().list();
+        ignored = call.open(made, 1, REPLACE);
+        made.copy(list, kept.from(), kept.to());
+        made.commit();
+        if (endMillis != 0) {
+            call.data().expire(call.key(1), endMillis);
+        }
     }
 }

@@ -5,6 +5,7 @@ import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.LAST_KEY;
+import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
@@ -51,7 +52,7 @@ final class SortCommand {
 
     static void register(CommandTable table) {
         table.add("sort", -2, call -> new SortCommand(call, true).run())
-                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY, WALKS)
+                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY, WALKS, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .keyFinder(SortCommand::keys)
                 .docs("generic", "1.0.0", "O(N log N)", "Sorts the elements of a list, a set or a sorted set.",
@@ -137,7 +138,12 @@ final class SortCommand {
             return List.of();
         }
         CollectionType type = call.record().collectionType();
+        // In the background a command has the locks of the keys that it names, and of no others.
+        boolean mayLeave = destination > 0 && answered.isEmpty() && !weights.namesKeys();
         if (type == CollectionType.SET) {
+            if (mayLeave) {
+                call.elements().maybeTakeLong(call.record());
+            }
             return chosenOfSet();
         }
         OpenList list = call.trees().list();
@@ -145,6 +151,7 @@ final class SortCommand {
         OpenTree source = type == CollectionType.LIST ? list : set;
         boolean ignored = call.open(source, 1, READ);
         Ranks ranks = sorts ? new Ranks(0, source.size()) : new Ranks(0, source.size()).limit(skipped, most, descends);
+        source.maybeTakeLong(mayLeave ? ranks.count() : 0);
         List<byte[]> elements = new ArrayList<>();
         for (long i = 0; i < ranks.count(); i++) {
             long rank = ranks.at(i, descends && !sorts);

@@ -7,6 +7,7 @@ import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.LAST_KEY;
+import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
@@ -57,7 +58,7 @@ final class GeoSearch {
                                 + " <M|KM|FT|MI>|BYBOX width height <M|KM|FT|MI>> [COUNT count [ANY]] [ASC|DESC]"
                                 + " [WITHCOORD] [WITHDIST] [WITHHASH]");
         table.add("geosearchstore", -8, call -> new GeoSearch(call, 2).search(true))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY)
+                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, MAY_TAKE_LONG)
                 .keys(1, 2, 1)
                 .docs("geo", "6.2.0", "O(log N + M), M places nearby", "Stores the places in a circle or a box.",
                         "destination source <FROMMEMBER member|FROMLONLAT longitude latitude> <BYRADIUS"
@@ -234,7 +235,12 @@ final class GeoSearch {
             return;
         }
         boolean ignored = call.open(set, destination, REPLACE);
-        chosen.forEach(found -> set.put(found.member, storesDistance ? found.distance : found.score));
+        try (OpenSortedSet.Loader loader = set.load()) {
+            for (Found found : chosen) {
+                loader.add(found.member, 0, found.member.length, storesDistance ? found.distance : found.score);
+            }
+            loader.finish();
+        }
         call.store(set, destination, stored);
     }
 
@@ -246,6 +252,7 @@ final class GeoSearch {
             for (long rank = set.countBelow(cell.from(), false); rank < end; rank++) {
                 GeoPoint point = GeoPoint.ofScore(set.at(rank).score());
                 if (area.contains(point)) {
+                    set.maybeTakeLong(destination == 0 ? 0 : all.size());
                     all.add(new Found(memory.keep(set.member()), set.score(), center.metersTo(point) / unitMeters));
                 }
                 if (takesAny && all.size() == most) {

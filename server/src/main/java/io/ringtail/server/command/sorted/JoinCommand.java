@@ -6,6 +6,7 @@ import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
+import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
@@ -14,6 +15,7 @@ import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.server.collection.OpenSortedSet;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
@@ -27,10 +29,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
@@ -38,6 +43,9 @@ import java.util.function.ToDoubleFunction;
 /**
  * One union, intersection or difference of sorted sets. A plain set counts as a sorted set whose scores are 1. Made
  * for the command; confined to its thread.
+ *
+ * <p>All inputs can be read in the order of their members' hashes. So a long join is stored in <i>slices</i> of hashes,
+ * and only one slice is in memory at a time.
  */
 final class JoinCommand {
     private enum Join { UNION, INTER, DIFF }
@@ -46,16 +54,30 @@ final class JoinCommand {
 
     private record Input(int key, boolean isPlain, long size) {}
 
+    /** Hashes of members: their upper 32 bits, in {@code [from, to)}. */
+    private record Slice(long from, long to) {
+        static final long END = 1L << Integer.SIZE;
+
+        static Slice of(long index, long count) {
+            return new Slice(END * index / count, END * (index + 1) / count);
+        }
+    }
+
+    private static final int SLICE_MEMBERS = 16_384;
+
+    /** Scanning a plain set costs less than looking members up, unless it has so many times more of them. */
+    private static final int SCANNED_TIMES_MAX = 16;
+
     private final Call call;
     private final Join join;
     private final Result result;
-    private final ScratchMemory memory;
     private final List<Input> inputs = new ArrayList<>();
     private final Map<ByteBuffer, Double> scores = new HashMap<>();
 
     /** By the argument that names the input. */
     private final double[] weights;
 
+    private ScratchMemory memory;
     private DoubleBinaryOperator aggregate = Double::sum;
     private boolean withScores;
     private long countedMax;
@@ -71,7 +93,7 @@ final class JoinCommand {
                 .docs("sorted-set", "6.2.0", "O(N log N)", "Lists what is in any of several sorted sets.",
                         "numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM|MIN|MAX>] [WITHSCORES]");
         table.add("zunionstore", -4, call -> new JoinCommand(call, Join.UNION, Result.STORE).run())
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS)
+                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .keyFinder(storedKeys)
                 .docs("sorted-set", "2.0.0", "O(N log N)", "Stores what is in any of several sorted sets.",
@@ -82,7 +104,7 @@ final class JoinCommand {
                 .docs("sorted-set", "6.2.0", "O(N log N)", "Lists what is in all of several sorted sets.",
                         "numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM|MIN|MAX>] [WITHSCORES]");
         table.add("zinterstore", -4, call -> new JoinCommand(call, Join.INTER, Result.STORE).run())
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS)
+                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .keyFinder(storedKeys)
                 .docs("sorted-set", "2.0.0", "O(N log N)", "Stores what is in all of several sorted sets.",
@@ -93,7 +115,7 @@ final class JoinCommand {
                 .docs("sorted-set", "6.2.0", "O(N log N)", "Lists what is in the first sorted set and in no other.",
                         "numkeys key [key ...] [WITHSCORES]");
         table.add("zdiffstore", -4, call -> new JoinCommand(call, Join.DIFF, Result.STORE).run())
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS)
+                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .keyFinder(storedKeys)
                 .docs("sorted-set", "6.2.0", "O(N log N)", "Stores what is in the first sorted set and in no other.",
@@ -121,18 +143,24 @@ final class JoinCommand {
             // The smallest first: an intersection has no more, and sums are rounded as in Redis.
             inputs.sort(Comparator.comparingLong(Input::size));
         }
-        addAll(inputs.getFirst());
-        for (Input input : inputs.subList(1, inputs.size())) {
-            if (join == Join.UNION) {
-                addAll(input);
-            } else {
-                filterBy(input);
-            }
-        }
         switch (result) {
-            case COUNT -> call.reply().integer(countedMax == 0 ? scores.size() : Math.min(countedMax, scores.size()));
+            case COUNT -> count();
             case LIST -> list();
             case STORE -> store();
+        }
+    }
+
+    /** Leaves the result for one slice in {@link #scores}. */
+    private void join(Slice slice) {
+        scores.clear();
+        memory = new ScratchMemory(call);
+        addAll(inputs.getFirst(), slice);
+        for (Input input : inputs.subList(1, inputs.size())) {
+            if (join == Join.UNION) {
+                addAll(input, slice);
+            } else {
+                filterBy(input, slice);
+            }
         }
     }
 
@@ -191,15 +219,29 @@ final class JoinCommand {
         return Double.isNaN(score) ? 0 : score;
     }
 
-    private void addAll(Input input) {
+    private void addAll(Input input, Slice slice) {
         double weight = weights[input.key];
         if (input.isPlain) {
-            plain(input.key).forEach((name, at, size, _, _, _) -> add(Arrays.copyOfRange(name, at, at + size), weight));
+            forEachOfPlain(input, slice, member -> add(member, weight));
             return;
         }
         OpenSortedSet set = sorted(input.key);
-        for (long rank = 0; rank < set.size(); rank++) {
-            add(set.at(rank).member(), numberOrZero(weight * set.score()));
+        long end = slice.to == Slice.END ? set.size() : set.countBelowHash((int) slice.to);
+        for (long place = slice.from == 0 ? 0 : set.countBelowHash((int) slice.from); place < end; place++) {
+            int ignored = set.atHashed(place);
+            add(set.member(), numberOrZero(weight * set.score()));
+        }
+    }
+
+    private void forEachOfPlain(Input input, Slice slice, Consumer<byte[]> taker) {
+        if (input.size == 0) {
+            return;
+        }
+        try (RecordCursor cursor = plain(input.key).scan(slice.from << Integer.SIZE)) {
+            while (cursor.next() && MemberKeys.hash(cursor.key()) >>> Integer.SIZE < slice.to) {
+                Key member = cursor.key();
+                taker.accept(Arrays.copyOfRange(member.bytes(), MemberKeys.memberOffset(member), member.size()));
+            }
         }
     }
 
@@ -212,8 +254,8 @@ final class JoinCommand {
     }
 
     /** Keeps the members that the input has too, or for a difference those that it has not. */
-    private void filterBy(Input input) {
-        ToDoubleFunction<byte[]> scoreOf = input.isPlain ? lookUpInPlain(input.key) : sorted(input.key)::find;
+    private void filterBy(Input input, Slice slice) {
+        ToDoubleFunction<byte[]> scoreOf = input.isPlain ? lookUpInPlain(input, slice) : sorted(input.key)::find;
         scores.entrySet().removeIf(entry -> {
             double score = scoreOf.applyAsDouble(entry.getKey().array());
             if (join == Join.INTER) {
@@ -223,7 +265,17 @@ final class JoinCommand {
         });
     }
 
-    private ToDoubleFunction<byte[]> lookUpInPlain(int key) {
+    private ToDoubleFunction<byte[]> lookUpInPlain(Input input, Slice slice) {
+        if (call.elements().bulk().isInBackground() && input.size <= SCANNED_TIMES_MAX * inputs.getFirst().size) {
+            Set<ByteBuffer> common = new HashSet<>();
+            forEachOfPlain(input, slice, member -> {
+                if (scores.containsKey(ByteBuffer.wrap(member))) {
+                    common.add(ByteBuffer.wrap(member));
+                }
+            });
+            return member -> common.contains(ByteBuffer.wrap(member)) ? 1 : Double.NaN;
+        }
+        int key = input.key;
         OpenCollection set = plain(key);
         Key header = call.key(key);
         Predicate<byte[]> fits = member -> header.userKeySize() + member.length <= MemberKeys.MAX_SIZE;
@@ -243,15 +295,31 @@ final class JoinCommand {
                 .forEach(entry -> taker.accept(entry.getKey().array(), entry.getValue()));
     }
 
+    private void count() {
+        join(Slice.of(0, 1));
+        call.reply().integer(countedMax == 0 ? scores.size() : Math.min(countedMax, scores.size()));
+    }
+
     private void list() {
+        join(Slice.of(0, 1));
         Listing listing = Listing.of(call.reply(), withScores);
         listing.begin(call.reply(), scores.size());
         inOrder((member, score) -> listing.add(call.reply(), member, 0, member.length, score));
     }
 
     private void store() {
-        OpenSortedSet made = SortedSetCommands.open(call, REPLACE);
-        inOrder(made::put);
+        long members = join == Join.UNION ? inputs.stream().mapToLong(Input::size).sum() : inputs.getFirst().size;
+        OpenSortedSet made = call.otherTrees().sortedSet();
+        made.maybeTakeLong(members);
+        long slices = call.elements().bulk().isInBackground() ? 1 + members / SLICE_MEMBERS : 1;
+        try (OpenSortedSet.Loader loader = made.load()) {
+            for (long i = 0; i < slices; i++) {
+                join(Slice.of(i, slices));
+                scores.forEach((member, score) -> loader.add(member.array(), 0, member.capacity(), score));
+            }
+            boolean ignored = call.open(made, 1, REPLACE);
+            loader.finish();
+        }
         call.store(made, 1, switch (join) {
             case UNION -> KeyEvent.ZUNIONSTORE;
             case INTER -> KeyEvent.ZINTERSTORE;

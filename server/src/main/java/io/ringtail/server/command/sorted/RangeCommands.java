@@ -8,6 +8,7 @@ import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
+import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
@@ -58,7 +59,7 @@ final class RangeCommands {
                 .docs("sorted-set", "2.8.9", "O(log N + M), M members", "Lists members by text, backwards.",
                         "key max min [LIMIT offset count]");
         table.add("zrangestore", -5, RangeCommands::store)
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY)
+                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, MAY_TAKE_LONG)
                 .keys(1, 2, 1)
                 .docs("sorted-set", "6.2.0", "O(M log N), M members", "Stores what ZRANGE would list.",
                         "destination source min max [BYSCORE|BYLEX] [REV] [LIMIT offset count]");
@@ -71,15 +72,15 @@ final class RangeCommands {
                 .keys(1, 1, 1)
                 .docs("sorted-set", "2.8.9", "O(log N)", "Counts the members between two texts.", "key min max");
         table.add("zremrangebyrank", 4, call -> remove(call, RangeKind.RANK, KeyEvent.ZREMRANGEBYRANK))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST)
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .docs("sorted-set", "2.0.0", "O(M log N), M members", "Removes members by rank.", "key start stop");
         table.add("zremrangebyscore", 4, call -> remove(call, RangeKind.SCORE, KeyEvent.ZREMRANGEBYSCORE))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST)
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .docs("sorted-set", "1.2.0", "O(M log N), M members", "Removes members by score.", "key min max");
         table.add("zremrangebylex", 4, call -> remove(call, RangeKind.TEXT, KeyEvent.ZREMRANGEBYLEX))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST)
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .docs("sorted-set", "2.8.9", "O(M log N), M members", "Removes members by text.", "key min max");
     }
@@ -135,9 +136,14 @@ final class RangeCommands {
         Stretch stretch = find(call, 2, null, false);
         OpenSortedSet made = call.otherTrees().sortedSet();
         boolean ignored = call.open(made, 1, REPLACE);
+        made.maybeTakeLong(stretch.ranks.count());
         ScratchMemory memory = new ScratchMemory(call);
-        for (long rank = stretch.ranks.from(); rank < stretch.ranks.to(); rank++) {
-            made.put(memory.keep(stretch.set.at(rank).member()), stretch.set.score());
+        try (OpenSortedSet.Loader loader = made.load()) {
+            for (long rank = stretch.ranks.from(); rank < stretch.ranks.to(); rank++) {
+                byte[] member = memory.store(stretch.set.at(rank).member());
+                loader.add(member, 0, member.length, stretch.set.score());
+            }
+            loader.finish();
         }
         call.store(made, 1, KeyEvent.ZRANGESTORE);
     }

@@ -5,6 +5,7 @@ import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
+import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
@@ -53,7 +54,7 @@ public final class StreamCommands {
                 .keys(1, 1, 1)
                 .docs("stream", "5.0.0", "O(log N) for each entry", "Deletes entries.", "key id [id ...]");
         table.add("xtrim", -4, StreamCommands::xtrim)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST)
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .docs("stream", "5.0.0", "O(log N + M), M entries", "Removes the oldest entries.",
                         "key <MAXLEN|MINID> [=|~] threshold [LIMIT count]");

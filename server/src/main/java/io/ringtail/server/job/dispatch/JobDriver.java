@@ -42,6 +42,9 @@ final class JobDriver {
     private static final String RING_CHANGES =
             "CLUSTERDOWN the cluster is letting nodes in and its partitions change owners, try again";
 
+    /** How long a leader is waited for that may be running a command in the background. A silent link ends sooner. */
+    private static final long LONG_COMMAND_MILLIS = 3_600_000;
+
     private final Execution execution;
     private final Runner runner;
     private final JobRoutes routes;
@@ -73,7 +76,7 @@ final class JobDriver {
             case CALLBACK -> job.parts() == null ? State.WAITING : State.IN_PARTS;
             case LATER ->
                 job.findings().retries() ? State.POSTPONED : runner.fail(job, job.command(), reply, RING_CHANGES);
-            case FETCH, LOCK, PARTS, ORDER, LONG_WORK ->
+            case FETCH, LOCK, PARTS, ORDER, LONG_WORK, BACKGROUND ->
                 throw new IllegalStateException(job.command().fullName() + ": " + reason);
         };
     }
@@ -108,8 +111,11 @@ final class JobDriver {
         }
     }
 
-    /** Notes what the scripts of a job need. Returns false if the job has to be postponed. */
+    /** Notes what the scripts and the long commands of a job need. Returns false if the job has to be postponed. */
     private boolean describeScripts(Job job) {
+        if (job.has(CommandFlag.MAY_TAKE_LONG)) {
+            job.findings().mayTakeMillis(LONG_COMMAND_MILLIS);
+        }
         if (!job.hasScripts()) {
             return true;
         }
@@ -213,7 +219,7 @@ final class JobDriver {
             case LOCK -> placement.writes() ? placeAtReplica(job, followers) : begin(job, followers);
             case ORDER -> begin(job, followers);
             case PARTS -> inParts(job, followers);
-            case WORKER, CALLBACK, LATER, LONG_WORK, BUSY, SUSPENDED -> await(reason, job, reply);
+            case WORKER, CALLBACK, LATER, LONG_WORK, BACKGROUND, BUSY, SUSPENDED -> await(reason, job, reply);
         };
     }
 

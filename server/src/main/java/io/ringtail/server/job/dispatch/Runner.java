@@ -22,7 +22,7 @@ import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.SharedSection;
 import io.ringtail.server.job.run.Statistics;
 import io.ringtail.server.job.run.TrackedReads;
-import io.ringtail.server.job.script.LongRead;
+import io.ringtail.server.job.script.BackgroundCommand;
 import io.ringtail.server.job.script.ScriptRuns;
 import io.ringtail.server.job.transaction.StepRunner;
 import io.ringtail.server.job.transaction.TransactionRun;
@@ -140,13 +140,13 @@ final class Runner implements StepRunner {
                 && !isLocked
                 && command.has(CommandFlag.READS_FIRST)
                 && !execution.mayBlock()
+                && !job.findings().has(Need.BACKGROUND)
                 && job.tracker() == null
                 && !isListenedTo();
         if (!isPlain) {
             return attemptExclusive(job, writes || isLocked, reply, followers);
         }
-        writePlainly(job, command);
-        return true;
+        return writePlainly(job, command);
     }
 
     private void begin(Job job, ReplyWriter reply) {
@@ -178,13 +178,20 @@ final class Runner implements StepRunner {
     }
 
     /** What is left of {@link #attemptExclusive} for most writes of an event loop: small enough to be inlined. */
-    private void writePlainly(Job job, Command command) {
+    private boolean writePlainly(Job job, Command command) {
         section.beginJob();
         try {
             execution.admit(true);
             command.handler().run(call);
             execution.commit();
             job.wrote();
+            return true;
+        } catch (Restart e) {
+            if (e.reason() != Restart.Reason.BACKGROUND) {
+                throw e;
+            }
+            job.findings().add(Need.BACKGROUND);
+            return false;
         } finally {
             if (section.endJob()) {
                 job.wrote();
@@ -200,7 +207,7 @@ final class Runner implements StepRunner {
             Preparation.prepare(call, command, queued);
         }
         boolean maySuspend = transaction == null
-                ? command.has(CommandFlag.SCRIPT) || job.findings().has(Need.LOCKED_WALK)
+                ? command.has(CommandFlag.SCRIPT) || job.findings().isLong()
                 : transaction.hasScripts();
         Tracker tracker = job.tracker();
         if (tracker != null) {
@@ -255,7 +262,7 @@ final class Runner implements StepRunner {
         if (transaction != null) {
             transaction.stage();
         } else if (job.findings().has(Need.LOCKED_WALK)) {
-            LongRead.step(context, job, job.command());
+            BackgroundCommand.step(context, job, job.command());
         } else {
             scripts.handle(job, job.command());
         }

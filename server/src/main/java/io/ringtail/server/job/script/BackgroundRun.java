@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Work that runs on a script thread while its job is {@linkplain Suspension suspended}: a long script, or a
- * {@link LongRead}. {@code SCRIPT KILL} and the end of the job abort it.
+ * {@link BackgroundCommand}. {@code SCRIPT KILL} and the end of the job abort it.
  *
  * <p>Belongs to the thread that has the suspension, except for the methods of {@link ScriptThreads.Running}.
  */
@@ -26,7 +26,8 @@ final class BackgroundRun implements ScriptThreads.Running {
     enum Kind {
         SCRIPT,
         FUNCTION,
-        READ
+        READ,
+        WRITE
     }
 
     interface Work {
@@ -114,7 +115,8 @@ final class BackgroundRun implements ScriptThreads.Running {
 
     private void abandon() {
         isAbandoned = true;
-        abort(kind == Kind.READ ? "ERR the transaction was given up" : "ERR the script was given up");
+        boolean isScript = kind == Kind.SCRIPT || kind == Kind.FUNCTION;
+        abort(isScript ? "ERR the script was given up" : "ERR the transaction was given up");
         handedBack.release();
         if (!isStarted) {
             threads.leave(this);
@@ -190,6 +192,11 @@ final class BackgroundRun implements ScriptThreads.Running {
     @Override
     public boolean isFunction() {
         return kind == Kind.FUNCTION;
+    }
+
+    @Override
+    public boolean countsAsScript() {
+        return kind != Kind.WRITE;
     }
 
     @Override

@@ -40,6 +40,9 @@ final class LongScript extends ScriptCalls {
     /** To the command that was handed over; null if it is too long for the loop. */
     private byte @Nullable [] answer;
 
+    /** Whether the loop has left the command that was handed over to the background. */
+    private boolean isForBackground;
+
     private @Nullable String error;
 
     LongScript(ScriptContext here, Job job, Command command, Invocation invocation, Suspension suspension) {
@@ -70,7 +73,8 @@ final class LongScript extends ScriptCalls {
         try {
             return stage(here, asked.command, asked.called, asked.protocolVersion);
         } catch (Restart e) {
-            if (e.reason() != Restart.Reason.WORKER) {
+            isForBackground = e.reason() == Restart.Reason.BACKGROUND;
+            if (e.reason() != Restart.Reason.WORKER && !isForBackground) {
                 throw e;
             }
             return null;
@@ -99,10 +103,14 @@ final class LongScript extends ScriptCalls {
     byte[] carryOut(Command command, Request called, int protocolVersion) {
         boolean writes = command.has(CommandFlag.WRITE);
         if (suspension.isDistributed() && (writes || command.usesNamedKeysOnly())) {
+            isForBackground = false;
             handedOver = new HandedOver(command, called, protocolVersion);
             background.handOver();
             if (answer != null) {
                 return answer;
+            }
+            if (isForBackground) {
+                return runInBackground(there(), command, called, protocolVersion);
             }
             if (writes) {
                 throw new ScriptAbort("ERR " + command.fullName() + " takes too long for a script of a cluster");
@@ -112,10 +120,26 @@ final class LongScript extends ScriptCalls {
             try {
                 return attempt(there(), command, called, protocolVersion);
             } catch (Restart e) {
+                if (e.reason() == Restart.Reason.BACKGROUND) {
+                    return runInBackground(there(), command, called, protocolVersion);
+                }
                 if (e.reason() != Restart.Reason.LONG_WORK) {
                     throw e;
                 }
             }
+        }
+    }
+
+    private byte[] runInBackground(ScriptContext here, Command command, Request called, int protocolVersion) {
+        here.call.startClock();
+        try {
+            background.attach(here.call.execution());
+            here.call.elements().bulk().enterBackground();
+            byte[] reply = stage(here, command, called, protocolVersion);
+            here.call.elements().bulk().endCommand();
+            return reply;
+        } finally {
+            here.call.execution().detach();
         }
     }
 

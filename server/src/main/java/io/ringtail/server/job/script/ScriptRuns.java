@@ -2,18 +2,21 @@ package io.ringtail.server.job.script;
 
 import io.ringtail.cluster.fetch.ScriptFindings;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.lua.ScriptException;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.Message;
 import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.ScriptAbort;
 import io.ringtail.server.script.QuickBudget;
 import io.ringtail.server.script.Scripts;
+import java.util.List;
 
 /**
  * Runs the scripts of one thread: each first as a {@link QuickScript}, and if that gives up as a
@@ -46,7 +49,7 @@ public final class ScriptRuns {
         runsInAttempt = 0;
     }
 
-    /** One of these jobs has scripts. */
+    /** One of these jobs has scripts, or a command for the background. */
     public void beginJob(Job job) {
         call.execution().guardKeys();
         beganNanos = call.clockNanos();
@@ -74,8 +77,26 @@ public final class ScriptRuns {
     public void handle(Job job, Command command) {
         if (command.has(CommandFlag.SCRIPT)) {
             run(job, command);
-        } else {
+        } else if (BackgroundCommand.hasLeft(job) || !runHere(command)) {
+            BackgroundCommand.step(context, job, command);
+        }
+    }
+
+    /** Returns false, with nothing done, if the command has to run in the background. */
+    private boolean runHere(Command command) {
+        int mark = call.reply().mark();
+        int published = call.messages().count();
+        try {
             call.run(command);
+            return true;
+        } catch (Restart e) {
+            if (e.reason() != Restart.Reason.BACKGROUND) {
+                throw e;
+            }
+            call.execution().rollBack(Savepoint.COMMAND);
+            List<Message> ignored = call.messages().takeFrom(published);
+            call.reply().rollback(mark);
+            return false;
         }
     }
 
@@ -118,11 +139,11 @@ public final class ScriptRuns {
             quick.ended(here, error);
         } catch (Restart e) {
             ScriptFindings found = job.client().findings().scripts();
-            if (e.reason() == Restart.Reason.WORKER
-                    || (e.reason() == Restart.Reason.FETCH && found.countFetch() > FETCHES_MAX)) {
+            boolean isLong = e.reason() == Restart.Reason.WORKER || e.reason() == Restart.Reason.BACKGROUND;
+            if (isLong || (e.reason() == Restart.Reason.FETCH && found.countFetch() > FETCHES_MAX)) {
                 found.takesLong();
             }
-            throw e.reason() == Restart.Reason.WORKER ? Restart.Reason.LONG_WORK.restart() : e;
+            throw isLong ? Restart.Reason.LONG_WORK.restart() : e;
         } finally {
             announce(quick);
         }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Savepoint;
@@ -23,7 +24,7 @@ import io.ringtail.server.job.run.MonitorFeed;
 import io.ringtail.server.job.run.Preparation;
 import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.ScriptAbort;
-import io.ringtail.server.job.script.LongRead;
+import io.ringtail.server.job.script.BackgroundCommand;
 import io.ringtail.server.job.script.ScriptRuns;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.WatchedKey;
@@ -64,7 +65,9 @@ public final class TransactionRun {
     private static final class Progress {
         final List<Step> steps = new ArrayList<>();
         boolean defers;
+        /** Or another command that runs on a script thread. */
         boolean hasScripts;
+
         boolean needsWorker;
         /** The index of the last command that may write, if another one comes before it; otherwise -1. */
         int lastOfSeveralWrites = -1;
@@ -109,6 +112,7 @@ public final class TransactionRun {
         progress = suspension == null
                 ? plan(queued, isDistributed)
                 : suspension.part(Progress.class, () -> plan(queued, isDistributed));
+        progress.hasScripts |= client.findings().has(Need.BACKGROUND);
         steps = progress.steps;
         defers = progress.defers || client.findings().isLong();
         if (progress.needsWorker && !call.execution().mayBlock()) {
@@ -187,7 +191,7 @@ public final class TransactionRun {
         try {
             call.begin(command, request, out, database);
             if (QueuedTransaction.isLongRead(command) && call.execution().isDistributed()) {
-                LongRead.step(context, job, command);
+                BackgroundCommand.step(context, job, command);
             } else {
                 scripts.handle(job, command);
             }

@@ -1,0 +1,107 @@
+package io.ringtail.cluster.collection;
+
+import io.ringtail.cluster.view.BulkWrites;
+import io.ringtail.cluster.view.Overlay;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Context;
+import io.ringtail.engine.record.ElementChanges;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import java.util.Arrays;
+
+/**
+ * Stores a new set or hash in place of whatever a key holds. A small one is gathered, and is an ordinary change. The
+ * elements of a large one are written as they come, in the {@linkplain BulkWrites background}, and the header last.
+ *
+ * <p>Made for one command; confined to its thread.
+ */
+public final class ElementLoader {
+    private static final Context NOTHING = new Context();
+
+    private final CollectionView elements;
+    private final Overlay overlay;
+    private final Key key;
+    private final ElementChanges gathered = new ElementChanges();
+    private final Record header = new Record();
+    private final Context seen = new Context();
+    private final Key elementKey = new Key();
+    private final Record element = new Record();
+    private long count;
+
+    /** The version of the elements; 0 while they are gathered. */
+    private long hlc;
+
+    /** When the first element expires; 0 is never. */
+    private long firstEndMillis;
+
+    /** @param key not to be changed until {@link #finish} */
+    public ElementLoader(CollectionView elements, Key key, CollectionType type) {
+        this.elements = elements;
+        this.overlay = elements.overlay;
+        this.key = key;
+        gathered.begin(type);
+    }
+
+    public long count() {
+        return count;
+    }
+
+    /** About what the elements take of the heap. */
+    public long heldBytes() {
+        return gathered.bytes() + 100L * gathered.count();
+    }
+
+    /** Adds an element with a new name. Those of a large collection come in the order of their hashes. */
+    public void add(byte[] name, int nameOffset, int nameSize, byte[] value, int offset, int size, long endMillis) {
+        count++;
+        if (hlc != 0) {
+            write(name, nameOffset, nameSize, value, offset, size, endMillis);
+            return;
+        }
+        byte[] both = Arrays.copyOfRange(name, nameOffset, nameOffset + nameSize + size);
+        System.arraycopy(value, offset, both, nameSize, size);
+        gathered.put(both, 0, nameSize, both, nameSize, size, endMillis, false);
+        if (count > BulkWrites.LONG_COUNT || gathered.bytes() + count * key.size() > BulkWrites.LONG_BYTES) {
+            overlay.bulk.takeLong();
+            if (overlay.bulk.isInBackground()) {
+                beginWriting();
+            }
+        }
+    }
+
+    private void beginWriting() {
+        overlay.commit().checkState(key);
+        overlay.read(key, header, ValuePart.ALL);
+        seen.of(header);
+        Record held = overlay.commit().heldBeside(key);
+        if (held != null) {
+            header.merge(held);
+        }
+        hlc = CollectionWriter.tick(elements.node.clock, overlay.section().nowMillis(), header.detach().maxHlc());
+        for (int i = 0; i < gathered.count(); i++) {
+            byte[] name = gathered.name(i);
+            byte[] value = gathered.value(i);
+            write(name, 0, name.length, value, 0, value.length, gathered.endMillis(i));
+        }
+    }
+
+    private void write(byte[] name, int nameOffset, int nameSize, byte[] value, int offset, int size, long endMillis) {
+        firstEndMillis = CollectionWriter.earlier(firstEndMillis, endMillis);
+        MemberKeys.set(elementKey, key, gathered.type().id(), name, nameOffset, nameSize);
+        element.clear().addSibling(hlc, elements.node.store.actor(), NOTHING, value, offset, size, endMillis);
+        overlay.bulk.write(elementKey, element, false);
+    }
+
+    /** Makes the collection the key's value. At least one element has been added. */
+    public void finish() {
+        if (hlc == 0) {
+            elements.change(key, null, gathered, true);
+            return;
+        }
+        long nowMillis = overlay.section().nowMillis();
+        header.changeOutside(hlc, elements.node.store.actor(), gathered, seen, true, nowMillis, false, count, firstEndMillis);
+        overlay.write(key, header, true);
+    }
+}

@@ -1,0 +1,152 @@
+package io.ringtail.cluster.view;
+
+import io.ringtail.engine.Spill;
+import io.ringtail.engine.Spills;
+import io.ringtail.engine.io.ChunkFile;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of an {@link Overlay} for commands that read or write many elements.
+ *
+ * <p>Such a command runs <i>in the background</i>: on a script thread, outside of the exclusive section, while its
+ * {@link Suspension} keeps other writers from its keys. Its new elements and pages go to a {@link Spill}, so the heap
+ * holds none of them. Confined to its thread.
+ */
+public final class BulkWrites {
+    /** A command on more elements than this, or on more bytes, would hold up an event loop for several milliseconds. */
+    public static final int LONG_COUNT = 4096;
+
+    public static final int LONG_BYTES = 1 << 20;
+
+    /** What is staged on the heap before a spill pays. */
+    private static final int STAGED_BYTES_MAX = 512 << 10;
+
+    private final Overlay overlay;
+    private final Spills spills;
+    private boolean isInBackground;
+
+    BulkWrites(Overlay overlay, Spills spills) {
+        this.overlay = overlay;
+        this.spills = spills;
+    }
+
+    /**
+     * Has the command start again in the background, unless it is there. It goes on here only if it has committed a
+     * part, or if its changes will not be {@linkplain Commit#takesSpill committed as one}.
+     */
+    public void takeLong() {
+        if (!isInBackground && !overlay.hasCommitted() && overlay.commit().takesSpill()) {
+            throw Restart.Reason.BACKGROUND.restart();
+        }
+    }
+
+    public boolean isInBackground() {
+        return isInBackground;
+    }
+
+    /** Follows {@link Overlay#attach}, and lasts until the overlay is detached. */
+    public void enterBackground() {
+        isInBackground = true;
+    }
+
+    void leaveBackground() {
+        isInBackground = false;
+    }
+
+    /** The command in the background has ended well. Its spill is ready for a commit that does not wait. */
+    public void endCommand() {
+        Spill spill = spill();
+        if (spill != null) {
+            spill.endCommand();
+            if (overlay.isAlone()) {
+                spill.sync();
+            }
+        }
+    }
+
+    /** Makes files for sorting; null unless the command is in the background. */
+    public @Nullable Supplier<ChunkFile> scratch() {
+        return isInBackground ? spills::createScratch : null;
+    }
+
+    // ---- writing
+
+    /** Writes a new page, or an element of a collection that begins. Elements come in the order of their hashes. */
+    public void write(Key key, Record record, boolean isWhole) {
+        Spill spill = spillFor(0);
+        if (spill == null) {
+            overlay.write(key, record, isWhole);
+        } else {
+            overlay.checkAlive();
+            spill.add(key, record);
+        }
+    }
+
+    /** Returns false if the tombstones have to be staged. */
+    boolean bury(FreedPages pages) {
+        Spill spill = spillFor((long) FreedPages.ID_BYTES * pages.ids().size());
+        if (spill != null) {
+            Key key = new Key();
+            Record tombstone = pages.tombstone();
+            for (int i = 0; i < pages.ids().size(); i++) {
+                spill.addTombstone(pages.key(i, key), tombstone);
+            }
+        }
+        return spill != null;
+    }
+
+    private @Nullable Spill spillFor(long moreBytes) {
+        Suspension suspension = overlay.suspension();
+        if (!isInBackground || suspension == null) {
+            return null;
+        }
+        if (suspension.spill() == null && overlay.changes().bytes(true) + moreBytes > STAGED_BYTES_MAX) {
+            suspension.keep(spills.create());
+        }
+        return suspension.spill();
+    }
+
+    // ---- reading back
+
+    private @Nullable Spill spill() {
+        Suspension suspension = overlay.suspension();
+        return suspension == null ? null : suspension.spill();
+    }
+
+    /** The spill, if it has records of the collection that a key is a member of. */
+    public @Nullable Spill spillOf(Key member) {
+        Spill spill = spill();
+        if (spill == null || !member.hasSubkey() || !spill.hasCollectionOf(member)) {
+            return null;
+        }
+        if (!isInBackground) {
+            throw Restart.Reason.BACKGROUND.restart();
+        }
+        return spill;
+    }
+
+    /** Null if the spill has no record of the key. */
+    public @Nullable Record find(Key member) {
+        Spill spill = spillOf(member);
+        return spill == null ? null : spill.find(member);
+    }
+
+    // ---- committing
+
+    /** Hands the spill to who commits it, and closes it afterwards. Null if the job has none. */
+    public @Nullable Spill takeSpill() {
+        Suspension suspension = overlay.suspension();
+        return suspension == null ? null : suspension.takeSpill();
+    }
+
+    /** On a node alone, before the headers: who reads a new header has to find that its elements are awaited. */
+    public void commitAlone() {
+        Spill spill = takeSpill();
+        if (spill != null) {
+            spills.commit(spill);
+        }
+    }
+}
