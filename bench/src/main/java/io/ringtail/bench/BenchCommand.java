@@ -13,6 +13,7 @@ import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SiblingsBenchCommand;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.bench.load.TlsBenchCommand;
+import io.ringtail.bench.mixes.LargeCommand;
 import io.ringtail.bench.mixes.LatencyCommand;
 import io.ringtail.bench.mixes.MixesCommand;
 import io.ringtail.bench.mixes.TrainCommand;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Spec;
         name = "bench",
         mixinStandardHelpOptions = true,
         subcommands = {
-            MixesCommand.class, LatencyCommand.class,
+            MixesCommand.class, LatencyCommand.class, LargeCommand.class,
             ClusterBenchCommand.class, LoadCommand.class, EngineComparison.class, MicroCommand.class,
             GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, MigrationBenchCommand.class,
             TypeSizesCommand.class, SiblingsBenchCommand.class, TlsBenchCommand.class, ValuesBenchCommand.class,

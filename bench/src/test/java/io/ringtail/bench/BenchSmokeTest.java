@@ -76,6 +76,13 @@ class BenchSmokeTest {
     }
 
     @Test
+    void aLargeCommandIsTimedBesideAnotherClient() {
+        Run run = bench("large", "--elements", "5000", "--only", "rename-set-far", "--peers", "none");
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).containsPattern("(?m)^rename-set-far +Ringtail( +[0-9][0-9,.]*){3}");
+    }
+
+    @Test
     void scriptsAndMessagesAreMeasured() {
         Run run = bench(
                 "scripts", "--unpinned", "--rounds", "1", "--seconds", "0.002", "--warmup-seconds", "0", "--keys",

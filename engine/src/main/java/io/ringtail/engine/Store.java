@@ -115,7 +115,7 @@ public final class Store implements Closeable {
     private final Flusher flusher;
     private final Compactor compactor;
     private final ValueCopies valueCopies = new ValueCopies(this);
-    private final SlotChanges changes = new SlotChanges();
+    private final SlotChanges changes = new SlotChanges(writeLock);
     private final CommitLog log;
     private final Notes notes;
     private final Spills spills;

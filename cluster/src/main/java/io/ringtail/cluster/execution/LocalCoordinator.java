@@ -151,7 +151,7 @@ public final class LocalCoordinator {
         return store;
     }
 
-    KeyspaceCensus census() {
+    public KeyspaceCensus census() {
         return census;
     }
 

@@ -88,9 +88,12 @@ final class QuorumSource implements Source {
     }
 
     @Override
-    public long countKeys(int database) {
-        ClusterWalk walk = scan(database, 0, -1);
-        walk.expectMany();
-        return walk.countRest();
+    public long countKeys(int database, int firstSlot, int endSlot) {
+        node.checkMayWait();
+        return new ClusterCount(peers, database, context.client().readLevel(), timeoutMillis, (from, through) -> {
+            ClusterWalk walk = scan(database, from, through);
+            walk.expectMany();
+            return walk.countRest();
+        }).of(firstSlot, endSlot);
     }
 }

@@ -64,6 +64,9 @@ public final class ProtocolVersion {
     /** From which on an entry may name chunks in place of its changes. */
     public static final int CHUNKS = 12;
 
+    /** From which on a scan may ask for the counts of slots in place of their keys. */
+    public static final int SLOT_COUNTS = 12;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

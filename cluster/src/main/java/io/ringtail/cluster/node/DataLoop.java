@@ -90,7 +90,8 @@ public final class DataLoop implements TransportListener, PeerRequests {
         reachability = id -> transport.isResponsive(id) && !node.liveness().isDown(id);
         HintSink hints = node.hintSink();
         ReplicaData data = new ReplicaData(
-                node.store(), node.settledTimes(), node.leadership().unapplied, node.options().flaws());
+                node.store(), node.settledTimes(), node.leadership().unapplied, node.local().census()::writeCounts,
+                node.options().flaws());
         quorums = new Quorums(
                 node.selfId(), calls, loop, node, reachability, data, node.clock(), hints, options, beginTurn);
         replica = new Replica(data, node, node.clock(), hints, options.memory(), loop, beginTurn);

@@ -14,6 +14,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,6 +197,13 @@ public final class Quorums {
      */
     public void walk(ReplicaScan.Request request, @Nullable ConsistencyLevel level, WalkListener listener) {
         walks.page(request, level, listener);
+    }
+
+    /** As {@link #walk}, for the counts of the slots {@code [firstSlot, endSlot)}. The listener gets them, or an error. */
+    public void count(
+            int database, int firstSlot, int endSlot, @Nullable ConsistencyLevel level,
+            BiConsumer<@Nullable CountedSlots, @Nullable String> listener) {
+        walks.count(database, firstSlot, endSlot, level, listener);
     }
 
     /** Throws when too few members can be reached for {@link #clear}. */

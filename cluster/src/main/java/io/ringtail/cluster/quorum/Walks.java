@@ -9,6 +9,7 @@ import io.ringtail.cluster.replica.ReplicaScan;
 import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
+import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,16 +45,35 @@ final class Walks {
 
     /** Asks for the page that begins a walk, or goes on with it. */
     void page(ReplicaScan.Request request, @Nullable ConsistencyLevel level, WalkListener listener) {
-        Attempt attempt = new Attempt(request, level, listener);
+        Reader<WalkPage> reader = (stretch, pages) -> new WalkPage(request.database(), request.after(), stretch, pages);
+        begin(new Attempt<>(request, level, reader, listener::page));
+    }
+
+    /** Asks for the counts of the slots {@code [firstSlot, endSlot)}, or of the first ones. */
+    void count(
+            int database, int firstSlot, int endSlot, @Nullable ConsistencyLevel level,
+            BiConsumer<@Nullable CountedSlots, @Nullable String> listener) {
+        ReplicaScan.Request request = new ReplicaScan.Request(
+                database, HashSlot.firstToken(firstSlot), HashSlot.lastToken(endSlot - 1), new byte[0], 0, 1);
+        begin(new Attempt<>(request, level, (stretch, answers) -> CountedSlots.of(firstSlot, stretch, answers), listener));
+    }
+
+    private void begin(Attempt<?> attempt) {
         // Never from within this call: a page that fails at once would else be told before the caller has it.
         node.loop().execute(attempt::begin);
     }
 
+    /** Makes one result of the answers of a stretch's members. */
+    private interface Reader<T> {
+        T read(WalkPlan.Stretch stretch, List<byte[]> answers);
+    }
+
     /** One page being asked for. */
-    private final class Attempt implements WalkPlan.Candidates {
+    private final class Attempt<T> implements WalkPlan.Candidates {
         private final ReplicaScan.Request wanted;
         private final @Nullable ConsistencyLevel level;
-        private final WalkListener listener;
+        private final Reader<T> reader;
+        private final BiConsumer<@Nullable T, @Nullable String> listener;
         private final long deadlineNanos;
         private final Set<Long> failed = new HashSet<>();
         private final Set<Long> withAmnesia = new HashSet<>();
@@ -68,7 +89,10 @@ final class Walks {
         private @Nullable String reason;
         private boolean ended;
 
-        Attempt(ReplicaScan.Request wanted, @Nullable ConsistencyLevel level, WalkListener listener) {
+        Attempt(
+                ReplicaScan.Request wanted, @Nullable ConsistencyLevel level, Reader<T> reader,
+                BiConsumer<@Nullable T, @Nullable String> listener) {
+            this.reader = reader;
             this.wanted = wanted;
             this.level = level;
             this.listener = listener;
@@ -285,9 +309,9 @@ final class Walks {
                 }
                 pages.add(answer);
             }
-            WalkPage page;
+            T page;
             try {
-                page = new WalkPage(wanted.database(), wanted.after(), asked, pages);
+                page = reader.read(asked, pages);
             } catch (MalformedMessageException e) {
                 end(null, "NOREPLICAS the keys cannot be walked, what a replica has sent is not understood: " + e.getMessage());
                 return;
@@ -295,10 +319,10 @@ final class Walks {
             end(page, null);
         }
 
-        private void end(@Nullable WalkPage page, @Nullable String failure) {
+        private void end(@Nullable T page, @Nullable String failure) {
             ended = true;
             answers.clear();
-            listener.page(page, failure);
+            listener.accept(page, failure);
         }
     }
 }

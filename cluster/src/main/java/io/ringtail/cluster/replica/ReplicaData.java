@@ -8,6 +8,7 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.memtable.Memtable;
+import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -43,13 +44,15 @@ public final class ReplicaData implements AutoCloseable {
     private final Store store;
     private final SettledTimes times;
     private final UnappliedKeys unapplied;
+    private final SlotCounts counts;
     private final StoreSession session;
     private final Set<Flaw> flaws;
     private final Record held = new Record();
     private final Key digested = new Key();
     private final HeldValues values = new HeldValues();
 
-    public ReplicaData(Store store, SettledTimes times, UnappliedKeys unapplied, Set<Flaw> flaws) {
+    public ReplicaData(Store store, SettledTimes times, UnappliedKeys unapplied, SlotCounts counts, Set<Flaw> flaws) {
+        this.counts = counts;
         this.unapplied = unapplied;
         this.store = store;
         this.times = times;
@@ -277,7 +280,12 @@ public final class ReplicaData implements AutoCloseable {
 
     /** Appends a page of what is held in a stretch of the ring; for any thread that may wait. */
     public void page(ReplicaScan.Request request, boolean tellsHeader, MessageWriter out) {
-        ReplicaScan.page(store, times, request, tellsHeader, out);
+        if (request.entriesMax() > 0) {
+            ReplicaScan.page(store, times, request, tellsHeader, out);
+        } else {
+            int endSlot = HashSlot.ofToken(request.throughToken()) + 1;
+            counts.write(request.database(), HashSlot.ofToken(request.fromToken()), endSlot, out);
+        }
     }
 
     /** What became of a write that was settled by waiting; {@link Acceptance#COLD} says that the disk failed. */

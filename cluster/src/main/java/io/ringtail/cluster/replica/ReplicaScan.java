@@ -47,6 +47,7 @@ public final class ReplicaScan {
      * What is asked for. Immutable (the array is not to be written to).
      *
      * @param after an internal key: only what follows it is wanted; empty for everything
+     * @param entriesMax 0 asks for {@link SlotCounts} in place of a page
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Request(
@@ -69,7 +70,7 @@ public final class ReplicaScan {
             byte[] after = in.readBytes(MAX_KEY_BYTES);
             int entriesMax = in.readInt();
             int bytesMax = in.readInt();
-            if (entriesMax < 1 || bytesMax < 1 || (after.length > 0 && after.length <= Key.PREFIX_SIZE)) {
+            if (entriesMax < 0 || bytesMax < 1 || (after.length > 0 && after.length <= Key.PREFIX_SIZE)) {
                 throw new MalformedMessageException("a scan for " + entriesMax + " entries of " + bytesMax
                         + " bytes behind a key of " + after.length);
             }

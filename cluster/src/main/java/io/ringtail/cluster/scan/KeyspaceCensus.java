@@ -1,6 +1,7 @@
 package io.ringtail.cluster.scan;
 
 import io.ringtail.cluster.clock.WallClock;
+import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.HashSlot;
@@ -8,15 +9,17 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
-import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the keys of each database by scanning them.
  *
- * <p>A write does not read the old value, so nobody can keep a count. A scan passes some million keys a second. The
- * count of each hash slot is kept until the slot changes.
+ * <p>A write does not read the old value, so nobody can keep a count. A scan passes some million keys a second. Its
+ * results are kept in {@link SlotCells}, so the next count scans only the neighbors of the keys that were written.
  *
  * <p>One per coordinator. Safe for concurrent use, by threads that may block.
  */
@@ -27,7 +30,8 @@ public final class KeyspaceCensus {
     /** Slots that are looked at for a key before all that have changed are scanned. */
     private static final int SLOTS_TRIED = 16;
 
-    private static final int[] NONE = {};
+    /** Keys that are scanned in one hold of the lock, and for one answer to another node. */
+    private static final int KEYS_AT_ONCE = 1 << 17;
 
     /**
      * What all slots come to. Immutable (the arrays are not to be written to).
@@ -40,15 +44,18 @@ public final class KeyspaceCensus {
 
     private final Store store;
     private final WallClock clock;
-    /** Of each slot, and each database that has keys in it: the database, its keys, and those of them that end. */
-    private final SlotResults<int[]> slots;
+
+    /** Guards the cells. It is fair, so that a long count lets the others in. The write lock is never taken under it. */
+    private final ReentrantLock lock = new ReentrantLock(true);
+
+    /** Null before the first count: until then writes note nothing for it. */
+    private volatile @Nullable SlotCells cells;
 
     private volatile @Nullable Census last;
 
     public KeyspaceCensus(Store store, WallClock clock) {
         this.clock = clock;
         this.store = store;
-        this.slots = new SlotResults<>(store.changes());
     }
 
     /**
@@ -58,23 +65,15 @@ public final class KeyspaceCensus {
      *     counting costs
      */
     public Census take(boolean exact) {
-        long nowMillis = clock.millis();
         long startNanos = System.nanoTime();
         Census known = last;
         if (!exact && known != null && startNanos - known.takenNanos < STALE_FACTOR * known.tookNanos) {
             return known;
         }
-        try (StoreSession session = store.session()) {
-            int ignored = slots.refresh(nowMillis, scan(session, nowMillis), new Counting());
-        }
         long[] keys = new long[Key.MAX_DATABASES];
         long[] expiring = new long[Key.MAX_DATABASES];
-        for (int slot = 0; slot < HashSlot.COUNT; slot++) {
-            int[] counts = countsOf(slot);
-            for (int i = 0; i < counts.length; i += 3) {
-                keys[counts[i]] += counts[i + 1];
-                expiring[counts[i]] += counts[i + 2];
-            }
+        for (int slot = 0; slot < HashSlot.COUNT; ) {
+            slot = countSome(slot, HashSlot.COUNT, sum -> sum.addTo(keys, expiring));
         }
         long endNanos = System.nanoTime();
         Census taken = new Census(keys, expiring, endNanos, endNanos - startNanos);
@@ -82,14 +81,61 @@ public final class KeyspaceCensus {
         return taken;
     }
 
-    /** See {@link SlotResults#slotsScanned}. */
-    public long slotsScanned() {
-        return slots.slotsScanned();
+    /** The live keys of a database in the slots {@code [firstSlot, endSlot)}. */
+    public long count(int database, int firstSlot, int endSlot) {
+        long[] keys = {0};
+        for (int slot = firstSlot; slot < endSlot; ) {
+            slot = countSome(slot, endSlot, sum -> keys[0] += sum.keys(database));
+        }
+        return keys[0];
     }
 
-    private int[] countsOf(int slot) {
-        int[] counts = slots.of(slot);
-        return counts == null ? NONE : counts;
+    /** See {@link io.ringtail.cluster.replica.SlotCounts}. */
+    public void writeCounts(int database, int firstSlot, int endSlot, MessageWriter out) {
+        int countAt = out.size();
+        out.writeInt(0);
+        int reached = countSome(firstSlot, endSlot, sum -> {
+            out.writeVarint(Math.toIntExact(sum.keys(database)));
+            if (sum.keys(database) > 0) {
+                out.writeLong(sum.digest(database));
+            }
+        });
+        out.setInt(countAt, reached - firstSlot);
+    }
+
+    /** Tells of one slot after the other, at least of the first. Returns the slot that comes next. */
+    private int countSome(int firstSlot, int endSlot, Consumer<Cell> taker) {
+        if (cells == null) {
+            store.changes().keepTokens();
+        }
+        lock.lock();
+        try (StoreSession session = store.session()) {
+            SlotCells all = cells == null ? new SlotCells(store.changes()) : cells;
+            cells = all;
+            long nowMillis = clock.millis();
+            int reached = all.refresh(firstSlot, endSlot, KEYS_AT_ONCE, nowMillis, scan(session, nowMillis));
+            for (int slot = firstSlot; slot < reached; slot++) {
+                taker.accept(all.sumOf(slot));
+            }
+            return reached;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** How many keys have been scanned for counts so far, each as often as it was. */
+    public long keysScanned() {
+        return ask(SlotCells::keysScanned);
+    }
+
+    private long ask(ToLongFunction<SlotCells> question) {
+        lock.lock();
+        try {
+            SlotCells all = cells;
+            return all == null ? 0 : question.applyAsLong(all);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -97,45 +143,38 @@ public final class KeyspaceCensus {
      * it does not pass millions of deleted keys.
      */
     public @Nullable Key someKey(int database) {
-        long nowMillis = clock.millis();
-        try (StoreSession session = store.session()) {
-            SlotResults.Scan scan = scan(session, nowMillis);
-            Key found = tryFilledSlots(database, nowMillis, scan, SLOTS_TRIED);
-            if (found == null) {
-                int ignored = slots.refresh(nowMillis, scan, new Counting());
-                found = tryFilledSlots(database, nowMillis, scan, HashSlot.COUNT);
-            }
-            return found;
-        }
+        Key found = tryFilledSlots(database, SLOTS_TRIED);
+        return found != null || count(database, 0, HashSlot.COUNT) == 0 ? found : tryFilledSlots(database, HashSlot.COUNT);
     }
 
     /** Scans slots that are known to have keys of a database, from a random one on, until a key is met. */
-    private @Nullable Key tryFilledSlots(int database, long nowMillis, SlotResults.Scan scan, int most) {
+    private @Nullable Key tryFilledSlots(int database, int most) {
         int first = ThreadLocalRandom.current().nextInt(HashSlot.COUNT);
-        int tried = 0;
-        for (int i = 0; i < HashSlot.COUNT && tried < most; i++) {
+        Key chosen = null;
+        for (int i = 0, tried = 0; i < HashSlot.COUNT && tried < most && chosen == null; i++) {
             int slot = (first + i) % HashSlot.COUNT;
-            if (hasKeys(slot, database)) {
+            if (ask(all -> all.sumOf(slot).keys(database)) > 0) {
                 tried++;
-                Counting counting = new Counting();
-                counting.chooseOf(database);
-                slots.scan(slot, slot + 1, nowMillis, scan, counting);
-                if (counting.chosen != null) {
-                    return counting.chosen;
+                chosen = chooseIn(slot, database);
+            }
+        }
+        return chosen;
+    }
+
+    private @Nullable Key chooseIn(int slot, int database) {
+        Key chosen = null;
+        int candidates = 0;
+        try (StoreSession session = store.session();
+                RecordCursor cursor =
+                        scan(session, clock.millis()).keys(HashSlot.firstToken(slot), HashSlot.lastToken(slot))) {
+            while (cursor.next()) {
+                Key key = cursor.key();
+                if (key.database() == database && ThreadLocalRandom.current().nextInt(++candidates) == 0) {
+                    chosen = new Key().setEncoded(key.bytes(), 0, key.size());
                 }
             }
         }
-        return null;
-    }
-
-    private boolean hasKeys(int slot, int database) {
-        int[] counts = countsOf(slot);
-        for (int i = 0; i < counts.length; i += 3) {
-            if (counts[i] == database) {
-                return true;
-            }
-        }
-        return false;
+        return chosen;
     }
 
     private static SlotResults.Scan scan(StoreSession session, long nowMillis) {
@@ -151,47 +190,6 @@ public final class KeyspaceCensus {
         try (MemberCursor members = new MemberCursor(
                 session.scanVersionsBehind(behind, key.token(), key.token()), key, header, 0, nowMillis)) {
             return members.next();
-        }
-    }
-
-    /** Counts the keys of a slot, and chooses one of a database at random if it is asked to. */
-    private static final class Counting implements SlotResults.Gatherer<int[]> {
-        private int[] counts = NONE;
-        private int size;
-        private int databaseOfChosen = -1;
-        private int candidates;
-        private @Nullable Key chosen;
-
-        void chooseOf(int database) {
-            databaseOfChosen = database;
-        }
-
-        @Override
-        public void take(RecordCursor at) {
-            Key key = at.key();
-            int database = key.database();
-            int i = 0;
-            while (i < size && counts[i] != database) {
-                i += 3;
-            }
-            if (i == size) {
-                counts = Arrays.copyOf(counts, size + 3);
-                counts[i] = database;
-                size += 3;
-            }
-            counts[i + 1]++;
-            counts[i + 2] += at.record().expireAtMillis() != 0 ? 1 : 0;
-            if (database == databaseOfChosen && ThreadLocalRandom.current().nextInt(++candidates) == 0) {
-                chosen = new Key().setEncoded(key.bytes(), 0, key.size());
-            }
-        }
-
-        @Override
-        public int[] result() {
-            int[] counted = counts;
-            counts = NONE;
-            size = 0;
-            return counted;
         }
     }
 }

@@ -6,7 +6,6 @@ import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ShownElements;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +47,6 @@ public final class SlotResults<T> {
 
     private final SlotChanges changes;
     private final AtomicReferenceArray<@Nullable Result<T>> results = new AtomicReferenceArray<>(HashSlot.COUNT);
-    private final AtomicLong slotsScanned = new AtomicLong();
 
     public SlotResults(SlotChanges changes) {
         this.changes = changes;
@@ -58,11 +56,6 @@ public final class SlotResults<T> {
     public @Nullable T of(int slot) {
         Result<T> result = results.get(slot);
         return result == null ? null : result.value;
-    }
-
-    /** How many slots have been scanned so far, each as often as it was. */
-    long slotsScanned() {
-        return slotsScanned.get();
     }
 
     /** Whether the slot would be scanned again. */
@@ -91,8 +84,7 @@ public final class SlotResults<T> {
     }
 
     /** Scans slots, the last exclusive, as one stretch. */
-    void scan(int first, int end, long nowMillis, Scan scan, Gatherer<T> gatherer) {
-        slotsScanned.addAndGet(end - first);
+    private void scan(int first, int end, long nowMillis, Scan scan, Gatherer<T> gatherer) {
         long before = changes.count();
         int slot = first;
         long endMillis = Long.MAX_VALUE;
@@ -113,7 +105,7 @@ public final class SlotResults<T> {
     }
 
     /** A live key stays until then unless it is written. A hash also goes with its last field. */
-    private static long mayGoMillis(Record live, long nowMillis) {
+    static long mayGoMillis(Record live, long nowMillis) {
         long first = live.expireAtMillis() == 0 ? Long.MAX_VALUE : live.expireAtMillis();
         if (live.collectionType() != CollectionType.HASH || !live.hasEnds()) {
             return first;

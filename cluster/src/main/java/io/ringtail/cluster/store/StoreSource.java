@@ -82,7 +82,7 @@ public final class StoreSource implements Source {
     }
 
     @Override
-    public long countKeys(int database) {
-        return census.take(true).keys()[database];
+    public long countKeys(int database, int firstSlot, int endSlot) {
+        return census.count(database, firstSlot, endSlot);
     }
 }

@@ -6,6 +6,7 @@ import io.ringtail.cluster.scan.KeyFilter;
 import io.ringtail.cluster.scan.KeyspaceCensus;
 import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.engine.record.Context;
+import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
@@ -374,10 +375,15 @@ public final class DataView {
     }
 
     public long countKeys(int database) {
+        return countKeys(database, 0, HashSlot.COUNT);
+    }
+
+    /** Of the hash slots {@code [firstSlot, endSlot)}. */
+    public long countKeys(int database, int firstSlot, int endSlot) {
         overlay.showAll();
         return overlay.changes().count() == 0
-                ? overlay.source().countKeys(database)
-                : scan(database, 0, -1).countRest();
+                ? overlay.source().countKeys(database, firstSlot, endSlot)
+                : scan(database, HashSlot.firstToken(firstSlot), HashSlot.lastToken(endSlot - 1)).countRest();
     }
 
     /** Finds a live key of a database where most keys are deleted or expired; null if there is none. */

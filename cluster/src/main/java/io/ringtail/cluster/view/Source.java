@@ -2,6 +2,7 @@ package io.ringtail.cluster.view;
 
 import io.ringtail.cluster.scan.KeyFilter;
 import io.ringtail.cluster.scan.PausingCursor;
+import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
@@ -53,8 +54,9 @@ public interface Source {
     /** See {@link DataView#scan}. */
     PausingCursor scan(int database, long fromToken, long throughToken);
 
-    default long countKeys(int database) {
-        return scan(database, 0, -1).countRest();
+    /** Of the hash slots {@code [firstSlot, endSlot)}. */
+    default long countKeys(int database, int firstSlot, int endSlot) {
+        return scan(database, HashSlot.firstToken(firstSlot), HashSlot.lastToken(endSlot - 1)).countRest();
     }
 
     default void eachKey(int database, KeyFilter filter, Consumer<Key> taker) {

@@ -95,14 +95,37 @@ class LocalCoordinatorTest {
             set("key" + i, new byte[1], i == 7 ? SOON : 0);
         }
         assertThat(execution.view().countKeys(0)).isEqualTo(3000);
-        long walked = coordinator.census().slotsScanned();
+        long walked = coordinator.census().keysScanned();
         set("one more", new byte[1], 0);
         set("key5", new byte[2], 0);
         assertThat(execution.view().countKeys(0)).isEqualTo(3001);
-        assertThat(coordinator.census().slotsScanned() - walked).isLessThanOrEqualTo(2);
+        assertThat(coordinator.census().keysScanned() - walked).isBetween(2L, 10L);
         nowMillis = SOON;
         assertThat(execution.view().countKeys(0)).isEqualTo(3000);
-        assertThat(coordinator.census().slotsScanned() - walked).isLessThanOrEqualTo(3);
+        assertThat(coordinator.census().keysScanned() - walked).isBetween(2L, 15L);
+    }
+
+    @Test
+    void aWriteToACrowdedSlotCostsTheNextCountItsNeighborsAlone() {
+        for (int i = 0; i < 20_000; i++) {
+            set("{one}" + i, new byte[1], i % 5000 == 0 ? SOON : 0);
+        }
+        assertThat(execution.view().countKeys(0)).isEqualTo(20_000);
+        long walked = coordinator.census().keysScanned();
+        set("{one}more", new byte[1], 0);
+        nowMillis = SOON;
+        assertThat(execution.view().countKeys(0)).isEqualTo(20_000 + 1 - 4);
+        assertThat(coordinator.census().keysScanned() - walked).isBetween(100L, 1000L);
+    }
+
+    @Test
+    void aCountIsExactAfterMoreWritesThanTheStoreRemembers() {
+        assertThat(execution.view().countKeys(0)).isZero();
+        set("first", new byte[1], 0);
+        for (int i = 0; i < 300_000; i++) {
+            set("key" + i % 10, new byte[1], 0);
+        }
+        assertThat(execution.view().countKeys(0)).isEqualTo(11);
     }
 
     @Test
@@ -113,13 +136,13 @@ class LocalCoordinatorTest {
         set("alive", new byte[1], 0);
         nowMillis = SOON;
         assertThat(execution.view().someKey(0)).isNotNull();
-        long walked = coordinator.census().slotsScanned();
+        long walked = coordinator.census().keysScanned();
         for (int i = 0; i < 10; i++) {
             Key found = execution.view().someKey(0);
             assertThat(found).isNotNull();
             assertThat(new String(found.userKey(), StandardCharsets.UTF_8)).isEqualTo("alive");
         }
-        assertThat(coordinator.census().slotsScanned() - walked).isEqualTo(10);
+        assertThat(coordinator.census().keysScanned() - walked).isZero();
         execution.enter();
         execution.view().delete(key("alive"));
         execution.commit();

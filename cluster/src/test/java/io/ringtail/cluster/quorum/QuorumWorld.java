@@ -372,7 +372,7 @@ public final class QuorumWorld implements AutoCloseable {
             Leadership leadership =
                     new Leadership(store, this, clock, QuorumOptions.DEFAULT, ProtocolVersion.NEWEST, 1);
             locks = leadership.locks;
-            data = new ReplicaData(store, times, leadership.unapplied, Set.of());
+            data = new ReplicaData(store, times, leadership.unapplied, (_, _, _, _) -> {}, Set.of());
             Reachability reachability = this::isReachable;
             quorums = new Quorums(
                     id, calls, this, this, reachability, data, clock, this, QuorumOptions.DEFAULT, this::beginTurn);

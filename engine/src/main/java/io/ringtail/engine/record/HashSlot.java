@@ -61,6 +61,11 @@ public final class HashSlot {
         return firstToken(slot + 1) - 1;
     }
 
+    /** The slot in which a token lies. */
+    public static int ofToken(long token) {
+        return (int) (token >>> TOKEN_BITS);
+    }
+
     /** The slot, 0 … 16383, of the user key in {@code key[offset, offset + size)}. */
     public static int of(byte[] key, int offset, int size) {
         int end = offset + size;

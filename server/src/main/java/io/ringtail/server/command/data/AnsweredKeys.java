@@ -2,6 +2,7 @@ package io.ringtail.server.command.data;
 
 import io.ringtail.cluster.ring.TokenRanges;
 import io.ringtail.cluster.scan.PausingCursor;
+import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.Call;
 import java.util.concurrent.ThreadLocalRandom;
@@ -11,8 +12,6 @@ import java.util.concurrent.ThreadLocalRandom;
  * keys of the slots that this node is master of. Stateless; on workers.
  */
 public final class AnsweredKeys {
-    private static final long LAST_TOKEN = -1L;
-
     private AnsweredKeys() {}
 
     /** Walks them, between two tokens; {@link io.ringtail.cluster.view.DataView#scan} otherwise. */
@@ -31,14 +30,14 @@ public final class AnsweredKeys {
     }
 
     static long count(Call call) {
-        if (call.execution().client().answeredTokens() == null) {
+        TokenRanges answered = call.execution().client().answeredTokens();
+        if (answered == null) {
             return call.data().countKeys(call.database());
         }
         long count = 0;
-        try (PausingCursor cursor = scan(call, call.database(), 0, LAST_TOKEN)) {
-            while (cursor.next()) {
-                count++;
-            }
+        for (int i = 0; i < answered.count(); i++) {
+            count += call.data().countKeys(
+                    call.database(), HashSlot.ofToken(answered.first(i)), HashSlot.ofToken(answered.last(i)) + 1);
         }
         return count;
     }

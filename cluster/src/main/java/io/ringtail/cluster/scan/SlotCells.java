@@ -1,0 +1,200 @@
+package io.ringtail.cluster.scan;
+
+import io.ringtail.engine.SlotChanges;
+import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.RecordCursor;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The {@link Cell}s of all hash slots. A cell is scanned again only if one of its keys has been written or may have
+ * expired. So a count costs by what has changed since the last one. Guarded by the lock of the {@link KeyspaceCensus}.
+ */
+final class SlotCells {
+    /** Slots that one cursor scans, if all their cells are due. */
+    private static final int STRETCH_MAX = 256;
+
+    private static final long PREFIX_MASK = -1L << Integer.SIZE;
+
+    /** A scan that can stop before a key. */
+    private static final class Keys implements AutoCloseable {
+        final RecordCursor cursor;
+        boolean isAtKey;
+
+        Keys(RecordCursor cursor) {
+            this.cursor = cursor;
+        }
+
+        boolean hasKeyThrough(long token) {
+            return isAtKey && Long.compareUnsigned(cursor.key().token(), token) <= 0;
+        }
+
+        @Override
+        public void close() {
+            cursor.close();
+        }
+    }
+
+    private final SlotChanges changes;
+    private final Cell[][] cells = new Cell[HashSlot.COUNT][];
+
+    /** Of the cells of each slot. */
+    private final Cell[] sums = new Cell[HashSlot.COUNT];
+
+    /** The changes of the store up to this count have invalidated their cells. */
+    private long seenChanges;
+
+    private long keysScanned;
+
+    /** @param changes {@linkplain SlotChanges#keepTokens keeps tokens} */
+    SlotCells(SlotChanges changes) {
+        this.changes = changes;
+        seenChanges = changes.count();
+        for (int slot = 0; slot < HashSlot.COUNT; slot++) {
+            sums[slot] = new Cell(HashSlot.firstToken(slot));
+            sums[slot].invalidate();
+            cells[slot] = new Cell[] {sums[slot]};
+        }
+    }
+
+    /** As of the slot's last refresh. */
+    Cell sumOf(int slot) {
+        return sums[slot];
+    }
+
+    long keysScanned() {
+        return keysScanned;
+    }
+
+    /**
+     * Brings the slots {@code [first, end)} up to date.
+     *
+     * @param keysMax after so many scanned keys it stops at the end of a slot
+     * @return the first slot that is not up to date
+     */
+    int refresh(int first, int end, long keysMax, long nowMillis, SlotResults.Scan scan) {
+        invalidateChanged();
+        long before = keysScanned;
+        int slot = first;
+        while (slot < end && keysScanned - before < keysMax) {
+            int stretchEnd = slot;
+            while (stretchEnd < end && stretchEnd - slot < STRETCH_MAX && areAllDue(stretchEnd, nowMillis)) {
+                stretchEnd++;
+            }
+            if (stretchEnd == slot) {
+                rescanDue(slot++, nowMillis, scan);
+                continue;
+            }
+            try (Keys keys = new Keys(scan.keys(HashSlot.firstToken(slot), HashSlot.lastToken(stretchEnd - 1)))) {
+                keys.isAtKey = keys.cursor.next();
+                for (; slot < stretchEnd && keysScanned - before < keysMax; slot++) {
+                    List<Cell> made = new ArrayList<>();
+                    count(keys, HashSlot.firstToken(slot), HashSlot.lastToken(slot), nowMillis, made);
+                    install(slot, made);
+                }
+            }
+        }
+        return slot;
+    }
+
+    private void invalidateChanged() {
+        long count = changes.count();
+        if (!changes.forEachToken(seenChanges, count, this::invalidate)) {
+            for (int slot = 0; slot < HashSlot.COUNT; slot++) {
+                if (changes.isChangedSince(seenChanges, slot)) {
+                    sums[slot].invalidate();
+                    List.of(cells[slot]).forEach(Cell::invalidate);
+                }
+            }
+        }
+        seenChanges = count;
+    }
+
+    private void invalidate(long token) {
+        int slot = HashSlot.ofToken(token);
+        Cell[] all = cells[slot];
+        int low = 0;
+        for (int high = all.length - 1; low < high; ) {
+            int middle = (low + high + 1) >>> 1;
+            if (Long.compareUnsigned(all[middle].firstToken, token) <= 0) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        all[low].invalidate();
+        sums[slot].invalidate();
+    }
+
+    private boolean areAllDue(int slot, long nowMillis) {
+        if (sums[slot].endMillis > nowMillis) {
+            return false;
+        }
+        for (Cell cell : cells[slot]) {
+            if (cell.endMillis > nowMillis) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void rescanDue(int slot, long nowMillis, SlotResults.Scan scan) {
+        if (sums[slot].endMillis > nowMillis) {
+            return;
+        }
+        Cell[] old = cells[slot];
+        List<Cell> made = new ArrayList<>();
+        for (int from = 0; from < old.length; ) {
+            int to = from;
+            while (to < old.length && old[to].endMillis <= nowMillis) {
+                to++;
+            }
+            if (to == from) {
+                made.add(old[from++]);
+                continue;
+            }
+            long lastToken = to == old.length ? HashSlot.lastToken(slot) : old[to].firstToken - 1;
+            try (Keys keys = new Keys(scan.keys(old[from].firstToken, lastToken))) {
+                keys.isAtKey = keys.cursor.next();
+                count(keys, old[from].firstToken, lastToken, nowMillis, made);
+            }
+            from = to;
+        }
+        install(slot, made);
+    }
+
+    /** Cuts a range into cells. A small rest joins the cell before it, so that one more key makes no new cell. */
+    private void count(Keys keys, long firstToken, long lastToken, long nowMillis, List<Cell> into) {
+        int firstIndex = into.size();
+        Cell cell = new Cell(firstToken);
+        into.add(cell);
+        long lastPrefix = firstToken;
+        int count = 0;
+        for (; keys.hasKeyThrough(lastToken); keys.isAtKey = keys.cursor.next()) {
+            long prefix = keys.cursor.key().token() & PREFIX_MASK;
+            if (count >= Cell.KEYS && prefix != lastPrefix) {
+                cell = new Cell(prefix);
+                into.add(cell);
+                count = 0;
+            }
+            lastPrefix = prefix;
+            count++;
+            keysScanned++;
+            cell.add(keys.cursor.key(), keys.cursor.record().expireAtMillis() != 0,
+                    SlotResults.mayGoMillis(keys.cursor.record(), nowMillis));
+        }
+        if (count < Cell.KEYS / 2 && into.size() - firstIndex > 1) {
+            into.removeLast();
+            into.getLast().add(cell);
+        }
+    }
+
+    private void install(int slot, List<Cell> made) {
+        Cell sum = made.size() == 1 ? made.getFirst() : new Cell(HashSlot.firstToken(slot));
+        if (made.size() > 1) {
+            made.forEach(sum::add);
+        }
+        cells[slot] = made.toArray(Cell[]::new);
+        sums[slot] = sum;
+    }
+}
