@@ -40,6 +40,7 @@ public final class Quorums {
     private final HintSink hints;
     private final ReplicaData data;
     private final long maxPendingBytes;
+    private final int entryChangesMax;
     private final MemoryBudget memory;
 
     /**
@@ -61,6 +62,7 @@ public final class Quorums {
         this.hints = hints;
         this.data = data;
         this.maxPendingBytes = options.maxPendingBytes();
+        this.entryChangesMax = options.entryChangesMax();
         this.memory = options.memory();
         this.nearness = new Nearness(selfId, loop, latency);
         this.neighbours = new Neighbours(selfId, reachability, nearness, outboxes);
@@ -227,6 +229,10 @@ public final class Quorums {
     /** What is under way for clients may occupy. */
     public MemoryBudget memory() {
         return memory;
+    }
+
+    public int entryChangesMax() {
+        return entryChangesMax;
     }
 
     /** How many replicas have accepted a write to the key when it is acknowledged. */

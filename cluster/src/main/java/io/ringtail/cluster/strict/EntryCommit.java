@@ -55,9 +55,6 @@ public final class EntryCommit implements ChangeSink {
     private static final byte[] NO_NAME = {};
     private static final int ENTRY_BYTES_MAX = 16 << 20;
 
-    /** A replica takes an entry in one turn of its event loop. */
-    private static final int ENTRY_CHANGES_MAX = 8192;
-
     private final RunContext context;
     private final Peers peers;
     private final Leaders leaders;
@@ -145,7 +142,8 @@ public final class EntryCommit implements ChangeSink {
         client.wroteElsewhere();
         Spill spill = overlay.bulk.takeSpill();
         boolean isLarge = changes.encodedBytes() > entryBytesMax();
-        if (spill != null || ((isLarge || changes.count() > ENTRY_CHANGES_MAX) && changes.count() > 1 && takesChunks())) {
+        boolean areMany = changes.count() > (isLarge ? 1 : quorums.entryChangesMax());
+        if (spill != null || (areMany && takesChunks())) {
             commitInChunks(overlay, ending, new Chunks(quorums.memory(), spill));
             return;
         }

@@ -9,6 +9,7 @@ import io.ringtail.cluster.hint.HintStore;
 import io.ringtail.cluster.membership.MembershipListener;
 import io.ringtail.cluster.membership.MembershipSettings;
 import io.ringtail.cluster.membership.Seed;
+import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
@@ -84,6 +85,9 @@ final class RunningNode implements SimulatedNode {
     private static final int PARTITIONS = 16;
     /** So few that sets become more than one record. */
     private static final int HELD_ELEMENTS_MAX = 3;
+
+    /** So few that some of the clients' commands go in chunks. */
+    private static final int ENTRY_CHANGES_MAX = 4;
     private static final int MEMTABLE_BYTES = 64 << 10;
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int TIMEOUT_MILLIS = 1_500;
@@ -138,7 +142,8 @@ final class RunningNode implements SimulatedNode {
         reader = store.session();
         controlTransport = machine.world().network().open(controlLoop, 0, store.nodeId(), new NodeDialect(this::node));
         RepairOptions repair = setup.mending().repairs() ? REPAIR : NO_REPAIR;
-        QuorumOptions quorums = new QuorumOptions(TIMEOUT_MILLIS, TIMEOUT_MILLIS, NodeClients.PENDING_BYTES_MAX, setup.flaws());
+        QuorumOptions quorums = new QuorumOptions(TIMEOUT_MILLIS, TIMEOUT_MILLIS, NodeClients.PENDING_BYTES_MAX,
+                MemoryBudget.UNLIMITED, ENTRY_CHANGES_MAX, setup.flaws());
         node = new ClusterNode(
                 new NodeOptions(
                         quorums,
