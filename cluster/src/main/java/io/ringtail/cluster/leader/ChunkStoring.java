@@ -3,7 +3,9 @@ package io.ringtail.cluster.leader;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.quorum.ReadListener;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.record.Record;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +47,9 @@ final class ChunkStoring {
     }
 
     private void fetch(int index) {
-        try {
-            at.quorums.read(records.key(index), ConsistencyLevel.QUORUM, (found, failure) -> {
+        ReadListener listener = new ReadListener() {
+            @Override
+            public void read(Record found, @Nullable String failure) {
                 // A chunk is deleted only when all chunks of its committed entry are stored.
                 byte[] chunk = failure == null && found.isLive(0) ? found.value() : null;
                 at.later(0, () -> {
@@ -58,7 +61,16 @@ final class ChunkStoring {
                         store(index, chunk);
                     }
                 });
-            });
+            }
+
+            /** The chunk has the token of a key that waits for this very entry. */
+            @Override
+            public boolean passesEntries() {
+                return true;
+            }
+        };
+        try {
+            at.quorums.read(records.key(index), ConsistencyLevel.QUORUM, listener);
         } catch (QuorumException e) {
             at.later(0, () -> fail(Failure.of(e)));
         }

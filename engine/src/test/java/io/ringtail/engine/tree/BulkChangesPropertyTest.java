@@ -68,10 +68,13 @@ final class BulkChangesPropertyTest {
                 }
                 assertEqualsModel(tree);
             }
+            // So many that they are cut off, and that no removal waits in the root.
+            for (int i = 0; i < 300; i++) {
+                put(tree, "last" + i);
+            }
             cut(tree, 0, model.size());
             assertThat(reopened(tree).count()).isZero();
             assertThat(pages.stored.size()).as("pages of an empty tree; seed %d", seed).isZero();
-            pages.stored.clear();
         }
     }
 
@@ -80,13 +83,17 @@ final class BulkChangesPropertyTest {
             String key = Integer.toString(random.nextInt(1000));
             String next = model.ceilingKey(key);
             if (next == null || random.nextBoolean()) {
-                tree.put(bytes(key), bytes("single"));
-                model.put(key, "single");
+                put(tree, key);
             } else {
                 assertThat(tree.remove(bytes(next))).as("seed %d", seed).isTrue();
                 model.remove(next);
             }
         }
+    }
+
+    private void put(PagedTree tree, String key) {
+        tree.put(bytes(key), bytes("single"));
+        model.put(key, "single");
     }
 
     private void cut(PagedTree tree, int from, int to) {
