@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts entries for a {@link TreeBuilder}: an external merge sort. Sorted runs of a few megabytes go to a file. Made
+ * Sorts entries by their keys, as for a {@link TreeBuilder}: an external merge sort. Sorted runs of a few megabytes go to a file. Made
  * for one load; confined to its thread.
  */
 public final class EntrySorter implements AutoCloseable {
@@ -66,7 +66,14 @@ public final class EntrySorter implements AutoCloseable {
         }
     }
 
+    /** Takes the sorted entries. The arrays are valid during the call. */
+    @FunctionalInterface
+    public interface Taker {
+        void add(byte[] key, int keyOffset, int keySize, byte[] value, int offset, int size);
+    }
+
     private final @Nullable Supplier<ChunkFile> scratch;
+    private final Comparator<Entry> order;
     private final List<Entry> entries = new ArrayList<>();
     private final List<StoredRun> runs = new ArrayList<>();
     private long bytes;
@@ -74,10 +81,18 @@ public final class EntrySorter implements AutoCloseable {
 
     /** @param scratch null if the thread may not wait for a disk; then all entries stay in memory */
     public EntrySorter(@Nullable Supplier<ChunkFile> scratch) {
-        this.scratch = scratch;
+        this(scratch, Entry.ORDER);
     }
 
-    /** Adds an entry whose key no other has. */
+    private EntrySorter(@Nullable Supplier<ChunkFile> scratch, Comparator<Entry> order) {
+        this.scratch = scratch;
+        this.order = order;
+    }
+
+    public static EntrySorter descending(@Nullable Supplier<ChunkFile> scratch) {
+        return new EntrySorter(scratch, Entry.ORDER.reversed());
+    }
+
     public void add(EntryBytes key, EntryBytes value) {
         byte[] both = Arrays.copyOf(key.array(), key.size() + value.size());
         System.arraycopy(value.array(), 0, both, key.size(), value.size());
@@ -90,7 +105,7 @@ public final class EntrySorter implements AutoCloseable {
     }
 
     private void storeRun(ChunkFile into) {
-        entries.sort(Entry.ORDER);
+        entries.sort(order);
         List<Integer> chunks = new ArrayList<>();
         EntryBytes chunk = new EntryBytes(2 * CHUNK_BYTES);
         try {
@@ -110,15 +125,14 @@ public final class EntrySorter implements AutoCloseable {
         bytes = 0;
     }
 
-    /** Adds all entries to a builder, in their order. */
-    public void drainTo(TreeBuilder builder) {
+    public void drainTo(Taker taker) {
         if (file == null) {
-            entries.sort(Entry.ORDER);
-            entries.forEach(entry -> add(entry, builder));
+            entries.sort(order);
+            entries.forEach(entry -> add(entry, taker));
             return;
         }
         storeRun(file);
-        PriorityQueue<StoredRun> least = new PriorityQueue<>((a, b) -> Entry.ORDER.compare(a.entry, b.entry));
+        PriorityQueue<StoredRun> least = new PriorityQueue<>((a, b) -> order.compare(a.entry, b.entry));
         try {
             for (StoredRun run : runs) {
                 if (run.next()) {
@@ -126,7 +140,7 @@ public final class EntrySorter implements AutoCloseable {
                 }
             }
             for (StoredRun run = least.poll(); run != null; run = least.poll()) {
-                add(run.entry, builder);
+                add(run.entry, taker);
                 if (run.next()) {
                     least.add(run);
                 }
@@ -136,7 +150,7 @@ public final class EntrySorter implements AutoCloseable {
         }
     }
 
-    private static void add(Entry entry, TreeBuilder to) {
+    private static void add(Entry entry, Taker to) {
         to.add(entry.bytes, 0, entry.keySize, entry.bytes, entry.keySize, entry.bytes.length - entry.keySize);
     }
 

@@ -44,7 +44,7 @@ final class BulkChangesPropertyTest {
             sorter.add(bytes(key), bytes(model.get(key)));
         }
         TreeBuilder builder = new TreeBuilder(tree);
-        sorter.drainTo(builder);
+        sorter.drainTo(builder::add);
         builder.finish();
     }
 

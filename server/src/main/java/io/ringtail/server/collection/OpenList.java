@@ -8,6 +8,7 @@ import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.engine.tree.MergeRule;
 import io.ringtail.engine.tree.Tree;
+import io.ringtail.engine.tree.TreeBuilder;
 import java.util.Arrays;
 
 /**
@@ -95,6 +96,28 @@ public final class OpenList extends OpenTree {
     /** Fills this list, which was opened to be replaced, with the elements {@code [from, to)} of another. */
     public void copy(OpenList other, long from, long to) {
         copyEntries(other, from, to);
+    }
+
+    /** Fills a list that was opened to be replaced, from left to right. Confined to the command's thread. */
+    public final class Loader {
+        private final TreeBuilder builder = builder();
+        private long digit;
+
+        public void add(byte[] value, int offset, int size) {
+            position.clear();
+            digit += STEP;
+            EntryBytes key = withDigit(digit);
+            builder.add(key.array(), 0, key.size(), value, offset, size);
+        }
+
+        public void finish() {
+            tree.summary(GREATEST, digit);
+            builder.finish();
+        }
+    }
+
+    public Loader load() {
+        return new Loader();
     }
 
     /** Inserts an element so that it has the given index. */

@@ -156,7 +156,7 @@ public final class OpenSortedSet extends OpenTree {
 
         public void finish() {
             TreeBuilder builder = builder();
-            sorter.drainTo(builder);
+            sorter.drainTo(builder::add);
             builder.finish();
         }
 

@@ -22,10 +22,12 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.GeoCoordinate;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.StreamEntryID;
 import redis.clients.jedis.Transaction;
+import redis.clients.jedis.args.GeoUnit;
 import redis.clients.jedis.params.SortingParams;
 import redis.clients.jedis.params.XAddParams;
 import redis.clients.jedis.params.ZParams;
@@ -183,8 +185,43 @@ final class LongCommandsTest {
             client.rpush("list", "last");
             assertThat(client.lrange("list", 0, -2)).isEqualTo(all.subList(5095, 5105));
             assertThat(client.ttl("list")).isPositive();
+        }
+
+        @Test
+        void whatIsSortedIsStored() {
             assertThat(client.sort("even", new SortingParams().alpha(), "sorted")).isEqualTo(COUNT / 2);
             assertSame(client.lrange("sorted", 0, -1), names(i -> i % 2 == 0));
+            client.sort("sorted", new SortingParams().nosort().desc().limit(1, 5000), "sorted");
+            assertSame(client.lrange("sorted", 0, -1), names(i -> i % 2 == 0).reversed().subList(1, 5001));
+
+            List<String> numbers = IntStream.range(0, 6000).mapToObj(i -> Integer.toString(i / 2 - 1000)).toList();
+            client.rpush("numbers", numbers.toArray(String[]::new));
+            assertThat(client.sort("numbers", new SortingParams().desc().limit(3, -1), "sorted")).isEqualTo(5997);
+            client.rpush("sorted", "last");
+            assertSame(client.lrange("sorted", 0, -2), numbers.reversed().subList(3, 6000));
+            assertThatThrownBy(() -> client.sort("sorted", "numbers")).hasMessageContaining("double");
+            assertThat(client.sort("numbers", new SortingParams().limit(7000, 1), "numbers")).isZero();
+            assertThat(client.exists("numbers")).isFalse();
+        }
+
+        @Test
+        void placesAreStoredInPlaceOfTheirSource() {
+            client.geoadd("places", IntStream.range(0, 9000).boxed()
+                    .collect(toMap(Cases::name, i -> new GeoCoordinate(i < 6000 ? 10 : 50, i / 1e5))));
+            assertThat(client.geosearchStore("places", "places", new GeoCoordinate(10, 0), 100, GeoUnit.KM)).isEqualTo(6000);
+            assertSame(Set.copyOf(client.zrange("places", 0, -1)), Set.copyOf(names(i -> i < 6000)));
+        }
+
+        @Test
+        void hundredsOfSetsAreJoined() {
+            String[] keys = IntStream.range(0, 301).mapToObj(i -> "{day}" + i).toArray(String[]::new);
+            try (Pipeline adding = client.pipelined()) {
+                IntStream.range(0, 300).forEach(i -> adding.sadd(keys[i], name(0), name(i)));
+                adding.sadd(keys[300], names(i -> i % 4 == 0).toArray(String[]::new));
+            }
+            assertThat(client.sunionstore("{day}any", keys)).isEqualTo(COUNT / 4 + 225);
+            assertMembers("{day}any", i -> i < 300 || i % 4 == 0);
+            assertThat(client.sinter(keys)).containsExactly(name(0));
         }
 
         @Test

@@ -6,6 +6,7 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.resident.SortedElements;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ abstract sealed class MemberStream implements AutoCloseable {
     /** @param header of a set; neither it nor the key may change before the stream is closed */
     static MemberStream of(CollectionView elements, Key key, Record header) {
         SortedElements packed = elements.packed(key, header);
-        return packed != null ? new Packed(packed) : new Walked(elements, key, header);
+        return packed != null ? new Packed(packed) : new Walked(elements, key, header, 0);
     }
 
     /** Moves to the next member; false behind the last. */
@@ -104,6 +105,52 @@ abstract sealed class MemberStream implements AutoCloseable {
         }
     }
 
+    /** A set that is walked a few members at a time, and has no cursor in between: for joins of very many sets. */
+    static final class Batched extends MemberStream {
+        private static final int BATCH_BYTES = 4096;
+        private static final int MEMBER_OVERHEAD = 64;
+
+        private final CollectionView elements;
+        private final Key key;
+        private final Record header;
+        private final ArrayDeque<byte[]> batch = new ArrayDeque<>();
+        private boolean hasBegun;
+        private boolean isLastBatch;
+
+        Batched(CollectionView elements, Key key, Record header) {
+            this.elements = elements;
+            this.key = key;
+            this.header = header;
+        }
+
+        @Override
+        boolean next() {
+            if (batch.isEmpty() && !isLastBatch) {
+                fill();
+            }
+            if (batch.isEmpty()) {
+                return false;
+            }
+            array = batch.remove();
+            size = array.length;
+            hash = MemberKeys.hash(array, 0, size);
+            hasBegun = true;
+            return true;
+        }
+
+        private void fill() {
+            try (Walked walk = new Walked(elements, key, header, hash)) {
+                for (int bytes = 0; bytes < BATCH_BYTES && !isLastBatch; ) {
+                    isLastBatch = !walk.next();
+                    if (!isLastBatch && (!hasBegun || walk.compareTo(this) > 0)) {
+                        batch.add(Arrays.copyOfRange(walk.array, walk.offset, walk.offset + walk.size));
+                        bytes += MEMBER_OVERHEAD + walk.size;
+                    }
+                }
+            }
+        }
+    }
+
     /** A set being walked. One that looks for a member far ahead begins again there. */
     static final class Walked extends MemberStream {
         private static final int STEPS_BEFORE_LEAP = 64;
@@ -113,7 +160,8 @@ abstract sealed class MemberStream implements AutoCloseable {
         private final Record header;
         private @Nullable RecordCursor cursor;
 
-        Walked(CollectionView elements, Key key, Record header) {
+        Walked(CollectionView elements, Key key, Record header, long fromHash) {
+            this.hash = fromHash;
             this.elements = elements;
             this.key = key;
             this.header = header;
@@ -123,7 +171,7 @@ abstract sealed class MemberStream implements AutoCloseable {
         boolean next() {
             RecordCursor at = cursor;
             if (at == null) {
-                at = elements.members(key, header, 0);
+                at = elements.members(key, header, hash);
                 cursor = at;
             }
             if (!at.next()) {

@@ -1,5 +1,9 @@
 package io.ringtail.server.command.data;
 
+import java.util.Arrays;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What several sets come to, member by member, in the order that all of them have: their intersection, union or
  * difference. Closes their streams. Made for one command; confined to its thread.
@@ -34,25 +38,30 @@ abstract sealed class SetJoin implements AutoCloseable {
     boolean next() {
         if (!started) {
             started = true;
-            for (int i = 0; i < sets.length; i++) {
-                at[i] = sets[i].next();
-            }
+            begin();
         } else {
             pass(current);
         }
-        int found = find();
-        if (found < 0) {
+        MemberStream found = find();
+        if (found == null) {
             return false;
         }
-        current = sets[found];
+        current = found;
         return true;
+    }
+
+    /** Moves each set to its first member. */
+    void begin() {
+        for (int i = 0; i < sets.length; i++) {
+            at[i] = sets[i].next();
+        }
     }
 
     /** Moves on the sets that stand at the member given out last. */
     abstract void pass(MemberStream last);
 
-    /** Which set stands at the next member of what they come to; -1 when there is none. */
-    abstract int find();
+    /** Which set stands at the next member of what they come to; null when there is none. */
+    abstract @Nullable MemberStream find();
 
     byte[] array() {
         return current.array;
@@ -85,33 +94,35 @@ abstract sealed class SetJoin implements AutoCloseable {
     }
 
     private static final class Union extends SetJoin {
+        /** The sets that stand at a member, but for the one that has given out the last. */
+        private final PriorityQueue<MemberStream> waiting = new PriorityQueue<>(MemberStream::compareTo);
+
         Union(MemberStream[] sets) {
             super(sets);
         }
 
         @Override
-        void pass(MemberStream last) {
-            // The one it was found in goes last: the others are compared with it.
-            int foundIn = -1;
-            for (int i = 0; i < sets.length; i++) {
-                if (sets[i] == last) {
-                    foundIn = i;
-                } else if (at[i] && sets[i].compareTo(last) == 0) {
-                    at[i] = sets[i].next();
-                }
+        void begin() {
+            Arrays.stream(sets).forEach(this::advance);
+        }
+
+        private void advance(MemberStream set) {
+            if (set.next()) {
+                waiting.add(set);
             }
-            at[foundIn] = last.next();
         }
 
         @Override
-        int find() {
-            int least = -1;
-            for (int i = 0; i < sets.length; i++) {
-                if (at[i] && (least < 0 || sets[i].compareTo(sets[least]) < 0)) {
-                    least = i;
-                }
+        void pass(MemberStream last) {
+            while (!waiting.isEmpty() && waiting.element().compareTo(last) == 0) {
+                advance(waiting.remove());
             }
-            return least;
+            advance(last);
+        }
+
+        @Override
+        @Nullable MemberStream find() {
+            return waiting.poll();
         }
     }
 
@@ -126,28 +137,28 @@ abstract sealed class SetJoin implements AutoCloseable {
         }
 
         @Override
-        int find() {
+        @Nullable MemberStream find() {
             int agreed = 0;
             // The cursor that is behind moves on to the position of the one ahead, until all are at the same member.
             for (int i = 0, ahead = 0; at[ahead]; i = (i + 1) % sets.length) {
                 int order = at[i] ? sets[i].compareTo(sets[ahead]) : -1;
                 if (!at[i]) {
-                    return -1;
+                    return null;
                 }
                 if (order < 0) {
                     at[i] = sets[i].seek(sets[ahead]);
                     if (!at[i]) {
-                        return -1;
+                        return null;
                     }
                     order = sets[i].compareTo(sets[ahead]);
                 }
                 agreed = order > 0 ? 1 : agreed + 1;
                 ahead = order > 0 ? i : ahead;
                 if (agreed >= sets.length) {
-                    return ahead;
+                    return sets[ahead];
                 }
             }
-            return -1;
+            return null;
         }
     }
 
@@ -162,7 +173,7 @@ abstract sealed class SetJoin implements AutoCloseable {
         }
 
         @Override
-        int find() {
+        @Nullable MemberStream find() {
             while (at[0]) {
                 boolean isElsewhere = false;
                 for (int i = 1; i < sets.length && !isElsewhere; i++) {
@@ -172,11 +183,11 @@ abstract sealed class SetJoin implements AutoCloseable {
                     isElsewhere = at[i] && sets[i].compareTo(sets[0]) == 0;
                 }
                 if (!isElsewhere) {
-                    return 0;
+                    return sets[0];
                 }
                 at[0] = sets[0].next();
             }
-            return -1;
+            return null;
         }
     }
 }

@@ -12,6 +12,7 @@ import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenCollection;
+import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
@@ -45,8 +46,8 @@ final class SetWalkCommands {
     /** Members that one command takes at random when it may take one twice. */
     private static final int MAX_REPEATED = 1 << 24;
 
-    /** Sets that one command joins: each has a page of its own in memory, and every member is looked for in each. */
-    private static final int MAX_SETS = 256;
+    /** So many sets of one command keep a cursor open, with a page of up to a megabyte. */
+    private static final int OPEN_SETS_MAX = 256;
 
     /** Bytes of all members that one command gathers to store some of them, and what each takes besides. */
     private static final long MAX_GATHERED_BYTES = 256 << 20;
@@ -136,16 +137,17 @@ final class SetWalkCommands {
      * walked.
      */
     private static MemberStream[] streams(Call call, int first, int count) {
-        if (count > MAX_SETS) {
-            throw new CommandFailure("ERR at most " + MAX_SETS + " sets are joined at a time");
-        }
         MemberStream[] streams = new MemberStream[count];
         for (int i = 0; i < count; i++) {
             Key key = call.key(first + i, new Key());
             Record header = new Record();
-            streams[i] = readSet(call, key, header)
-                    ? MemberStream.of(call.elements(), key, header.detach())
-                    : MemberStream.NONE;
+            if (!readSet(call, key, header)) {
+                streams[i] = MemberStream.NONE;
+            } else if (i < OPEN_SETS_MAX) {
+                streams[i] = MemberStream.of(call.elements(), key, header.detach());
+            } else {
+                streams[i] = new MemberStream.Batched(call.elements(), key, header.detach());
+            }
         }
         return streams;
     }
@@ -155,9 +157,6 @@ final class SetWalkCommands {
         int count = call.count() - 2;
         if (call.elements().bulk().isInBackground()) {
             return streams(call, 2, count);
-        }
-        if (count > MAX_SETS) {
-            throw new CommandFailure("ERR at most " + MAX_SETS + " sets are joined at a time");
         }
         Key[] keys = new Key[count];
         Record[] headers = new Record[count];
@@ -177,6 +176,9 @@ final class SetWalkCommands {
             List<byte[]> members = call.elements().gather(keys[i], headers[i], 0, Integer.MAX_VALUE, false);
             for (byte[] member : members) {
                 bytes += MEMBER_OVERHEAD + member.length;
+            }
+            if (bytes > BulkWrites.LONG_BYTES) {
+                call.elements().bulk().takeLong();
             }
             if (bytes > MAX_GATHERED_BYTES) {
                 throw new CommandFailure("ERR the sets are too large for this command: their members are more than "

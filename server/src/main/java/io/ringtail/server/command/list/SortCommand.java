@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +105,44 @@ final class SortCommand {
     }
 
     private void run() {
-        List<byte[]> elements = chosen();
+        boolean exists = call.data().read(call.key(1), call.record(), ValuePart.NONE);
+        boolean isSet = exists && call.record().collectionType() == CollectionType.SET;
+        if (isSet && !sorts && (destination > 0 || call.inScript())) {
+            // A set has no order of its own, and what is stored must not depend on chance.
+            sorts = true;
+            byText = true;
+            weights = KeyPattern.ITSELF;
+        }
+        if (exists && mayLeave() && call.elements().bulk().isInBackground()) {
+            storeAnyNumber();
+            return;
+        }
+        List<byte[]> elements = new ArrayList<>();
+        if (exists) {
+            forEachElement(element -> elements.add(memory.keep(element)));
+        }
+        answer(sorts ? limited(sorted(elements)) : isSet ? limited(elements) : elements);
+    }
+
+    /** In the background a command has the locks of the keys that it names, and of no others. */
+    private boolean mayLeave() {
+        return destination > 0 && answered.isEmpty() && !weights.namesKeys();
+    }
+
+    private void storeAnyNumber() {
+        OpenList stored = call.otherTrees().list();
+        try (ExternalSort sort = new ExternalSort(call.elements().bulk().scratch(), sorts && descends)) {
+            long[] place = {0};
+            forEachElement(element -> sort.add(element, sorts ? numberOf(element) : place[0]++));
+            boolean ignored = call.open(stored, destination, REPLACE);
+            OpenList.Loader loader = stored.load();
+            sort.drainTo(loader, sorts ? skipped : 0, sorts ? most : -1);
+            loader.finish();
+        }
+        call.store(stored, destination, KeyEvent.SORTSTORE);
+    }
+
+    private void answer(List<byte[]> elements) {
         List<List<byte @Nullable []>> columns = new ArrayList<>();
         for (KeyPattern pattern : answered.isEmpty() ? List.of(KeyPattern.ITSELF) : answered) {
             columns.add(pattern.lookUp(call, elements, memory));
@@ -132,46 +170,36 @@ final class SortCommand {
         }
     }
 
-    /** The elements that are answered, in their order. */
-    private List<byte[]> chosen() {
-        if (!call.data().read(call.key(1), call.record(), ValuePart.NONE)) {
-            return List.of();
-        }
+    /** Of the key whose header {@link Call#record} is. Of a tree that is not sorted, only those that are answered. */
+    private void forEachElement(Consumer<byte[]> taker) {
         CollectionType type = call.record().collectionType();
-        // In the background a command has the locks of the keys that it names, and of no others.
-        boolean mayLeave = destination > 0 && answered.isEmpty() && !weights.namesKeys();
         if (type == CollectionType.SET) {
-            if (mayLeave) {
+            if (mayLeave()) {
                 call.elements().maybeTakeLong(call.record());
             }
-            return chosenOfSet();
+            boolean ignored = call.open(call.collection(), call.key(1), CollectionType.SET);
+            call.collection().forEach((name, offset, size, _, _, _) ->
+                    taker.accept(Arrays.copyOfRange(name, offset, offset + size)));
+            return;
         }
         OpenList list = call.trees().list();
         OpenSortedSet set = call.trees().sortedSet();
         OpenTree source = type == CollectionType.LIST ? list : set;
         boolean ignored = call.open(source, 1, READ);
         Ranks ranks = sorts ? new Ranks(0, source.size()) : new Ranks(0, source.size()).limit(skipped, most, descends);
-        source.maybeTakeLong(mayLeave ? ranks.count() : 0);
-        List<byte[]> elements = new ArrayList<>();
+        source.maybeTakeLong(mayLeave() ? ranks.count() : 0);
         for (long i = 0; i < ranks.count(); i++) {
             long rank = ranks.at(i, descends && !sorts);
-            elements.add(memory.keep(type == CollectionType.LIST ? list.at(rank).value() : set.at(rank).member()));
+            taker.accept(type == CollectionType.LIST ? list.at(rank).value() : set.at(rank).member());
         }
-        return sorts ? limited(sorted(elements)) : elements;
     }
 
-    private List<byte[]> chosenOfSet() {
-        List<byte[]> members = new ArrayList<>();
-        boolean ignored = call.open(call.collection(), call.key(1), CollectionType.SET);
-        call.collection().forEach((name, offset, size, _, _, _) ->
-                members.add(memory.keep(Arrays.copyOfRange(name, offset, offset + size))));
-        if (!sorts && (destination > 0 || call.inScript())) {
-            // A set has no order of its own, and what is stored must not depend on chance.
-            sorts = true;
-            byText = true;
-            weights = KeyPattern.ITSELF;
+    private double numberOf(byte @Nullable [] text) {
+        double number = byText || text == null ? 0 : Doubles.parseLeniently(text, 0, text.length);
+        if (Double.isNaN(number)) {
+            throw NO_NUMBER;
         }
-        return limited(sorts ? sorted(members) : members);
+        return number + 0.0;
     }
 
     private List<byte[]> limited(List<byte[]> all) {
@@ -183,12 +211,7 @@ final class SortCommand {
         List<byte @Nullable []> texts = weights.lookUp(call, elements, memory);
         List<Weighed> all = new ArrayList<>(elements.size());
         for (int i = 0; i < elements.size(); i++) {
-            byte[] text = texts.get(i);
-            double number = byText || text == null ? 0 : Doubles.parseLeniently(text, 0, text.length);
-            if (Double.isNaN(number)) {
-                throw NO_NUMBER;
-            }
-            all.add(new Weighed(elements.get(i), text, number + 0.0));
+            all.add(new Weighed(elements.get(i), texts.get(i), numberOf(texts.get(i))));
         }
         Comparator<Weighed> order = byText
                 ? (a, b) -> Arrays.compareUnsigned(a.text, b.text)

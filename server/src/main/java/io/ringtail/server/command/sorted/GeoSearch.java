@@ -22,7 +22,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** One search for the places in an area. Made for the command; confined to its thread. */
@@ -65,7 +67,7 @@ final class GeoSearch {
                                 + " radius <M|KM|FT|MI>|BYBOX width height <M|KM|FT|MI>> [COUNT count [ANY]]"
                                 + " [ASC|DESC] [STOREDIST]");
         table.add("georadius", -6, call -> new GeoSearch(call, 1).radius(false, true))
-                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY)
+                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .keyFinder((request, keys) -> keys(request, 6, keys))
                 .docs("geo", "3.2.0", "O(log N + M), M places nearby", "Finds or stores the places around a point.",
@@ -78,7 +80,7 @@ final class GeoSearch {
                         "key longitude latitude radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH]"
                                 + " [COUNT count [ANY]] [ASC|DESC]");
         table.add("georadiusbymember", -5, call -> new GeoSearch(call, 1).radius(true, true))
-                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY)
+                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .keyFinder((request, keys) -> keys(request, 5, keys))
                 .docs("geo", "3.2.0", "O(log N + M), M places nearby", "Finds or stores the places around a place.",
@@ -224,43 +226,55 @@ final class GeoSearch {
         if (takesAny && most == 0) {
             throw new CommandException("ERR the ANY argument requires COUNT argument");
         }
-        List<Found> all = find(new GeoArea(center, byBox, east * unitMeters, north * unitMeters));
-        if (order != null || (most > 0 && !takesAny)) {
-            all.sort(order != null ? order : Comparator.comparingDouble(Found::distance));
-        }
-        List<Found> chosen = most == 0 || most > all.size() ? all : all.subList(0, (int) most);
         if (destination == 0) {
+            List<Found> chosen = chosen();
             call.reply().arrayHeader(chosen.size());
             chosen.forEach(this::reply);
             return;
         }
-        boolean ignored = call.open(set, destination, REPLACE);
-        try (OpenSortedSet.Loader loader = set.load()) {
-            for (Found found : chosen) {
-                loader.add(found.member, 0, found.member.length, storesDistance ? found.distance : found.score);
+        OpenSortedSet made = call.otherTrees().sortedSet();
+        try (OpenSortedSet.Loader loader = made.load()) {
+            Consumer<Found> adding = found ->
+                    loader.add(found.member, 0, found.member.length, storesDistance ? found.distance : found.score);
+            if (most == 0 || takesAny) {
+                ScratchMemory memory = new ScratchMemory(call);
+                find(memory::store, adding);
+            } else {
+                chosen().forEach(adding);
             }
+            boolean ignored = call.open(made, destination, REPLACE);
             loader.finish();
         }
-        call.store(set, destination, stored);
+        call.store(made, destination, stored);
     }
 
-    private List<Found> find(GeoArea area) {
-        ScratchMemory memory = new ScratchMemory(call);
+    private List<Found> chosen() {
         List<Found> all = new ArrayList<>();
+        find(new ScratchMemory(call)::keep, all::add);
+        if (order != null || (most > 0 && !takesAny)) {
+            all.sort(order != null ? order : Comparator.comparingDouble(Found::distance));
+        }
+        return most == 0 || most > all.size() ? all : all.subList(0, (int) most);
+    }
+
+    /** @param counting counts the memory of a member */
+    private void find(UnaryOperator<byte[]> counting, Consumer<Found> taker) {
+        GeoArea area = new GeoArea(center, byBox, east * unitMeters, north * unitMeters);
+        long count = 0;
         for (GeoArea.Cell cell : area.cells()) {
             long end = set.countBelow(cell.to(), false);
             for (long rank = set.countBelow(cell.from(), false); rank < end; rank++) {
                 GeoPoint point = GeoPoint.ofScore(set.at(rank).score());
                 if (area.contains(point)) {
-                    set.maybeTakeLong(destination == 0 ? 0 : all.size());
-                    all.add(new Found(memory.keep(set.member()), set.score(), center.metersTo(point) / unitMeters));
+                    set.maybeTakeLong(destination == 0 ? 0 : count);
+                    taker.accept(new Found(counting.apply(set.member()), set.score(), center.metersTo(point) / unitMeters));
+                    count++;
                 }
-                if (takesAny && all.size() == most) {
-                    return all;
+                if (takesAny && count == most) {
+                    return;
                 }
             }
         }
-        return all;
     }
 
     private void reply(Found found) {
