@@ -40,6 +40,7 @@ public final class Spill implements AutoCloseable {
     final ChunkFile file;
 
     private final List<Extent> extents = new ArrayList<>();
+    private final List<Integer> tombstoneChunks = new ArrayList<>();
 
     /** Those of the commands that have ended. A command that stores into one of its sources reads the old elements. */
     private List<Extent> readable = List.of();
@@ -114,6 +115,8 @@ public final class Spill implements AutoCloseable {
             int chunk = file.append(open, openSize);
             if (openSample != null) {
                 extents.add(new Extent(chunk, openSample, openFirst, openLast));
+            } else {
+                tombstoneChunks.add(chunk);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -145,9 +148,15 @@ public final class Spill implements AutoCloseable {
         return file.count();
     }
 
-    /** See {@link SpillCursor}. Safe for concurrent use. */
+    /** So many of the first chunks have elements and pages. The others have tombstones. */
+    public int addingChunkCount() {
+        return extents.size();
+    }
+
+    /** See {@link SpillCursor}. Safe for concurrent use once the last command has ended. */
     public byte[] chunk(int index) throws IOException {
-        return file.read(index);
+        return file.read(
+                index < extents.size() ? extents.get(index).chunk : tombstoneChunks.get(index - extents.size()));
     }
 
     // ---- reading back

@@ -87,7 +87,9 @@ public final class Spills {
     void recover() throws IOException {
         byte[] note = store.notes().all().getOrDefault(SpillNote.ID, new byte[0]);
         Map<Long, Set<Long>> committed = SpillNote.decode(note).stream()
-                .collect(Collectors.groupingBy(SpillNote.Item::spillNumber, TreeMap::new,
+                .collect(Collectors.groupingBy(
+                        SpillNote.Item::spillNumber,
+                        TreeMap::new,
                         Collectors.mapping(SpillNote.Item::token, Collectors.toSet())));
         Set<Path> named = committed.keySet().stream().map(this::path).collect(Collectors.toSet());
         for (Path file : files.exists(directory) ? files.list(directory) : List.<Path>of()) {
@@ -98,7 +100,8 @@ public final class Spills {
         for (Map.Entry<Long, Set<Long>> each : committed.entrySet()) {
             nextNumber.set(each.getKey() + 1);
             try {
-                merges.add(new Merge(each.getKey(), ChunkFile.open(files, path(each.getKey()), this::later), each.getValue()));
+                merges.add(new Merge(
+                        each.getKey(), ChunkFile.open(files, path(each.getKey()), this::later), each.getValue()));
             } catch (IOException e) {
                 tellLoss(e);
             }
@@ -256,7 +259,10 @@ public final class Spills {
         } catch (IOException e) {
             store.listener().backgroundFailure("logging of a long command's changes, which the log keeps for later", e);
         } catch (UncheckedIOException e) {
-            store.listener().backgroundFailure("removal of a spill, which is left to the next start", e.getCause());
+            store.listener()
+                    .backgroundFailure(
+                            "removal of a spill, which is left to the next start",
+                            Objects.requireNonNull(e.getCause()));
         }
         return true;
     }

@@ -17,7 +17,8 @@ final class ForgottenWritesTest {
     private final SimulatedFileSystem disk = new SimulatedFileSystem();
 
     private Store open(SyncPolicy policy) throws IOException {
-        StoreOptions options = StoreOptions.of(Path.of("/store")).withoutThreads().withFileSystem(disk);
+        StoreOptions options =
+                StoreOptions.of(Path.of("/store")).withoutThreads().withFileSystem(disk);
         return Store.open(options.withSyncPolicy(policy), StoreListener.NONE);
     }
 

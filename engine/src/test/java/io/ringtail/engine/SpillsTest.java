@@ -40,8 +40,11 @@ final class SpillsTest {
     private final List<String> failures = new ArrayList<>();
 
     private Store open(long memtableBytes) throws IOException {
-        StoreOptions options = StoreOptions.of(STORE).withoutThreads().withFileSystem(disk)
-                .withSyncPolicy(SyncPolicy.NO).withSizes(memtableBytes, 0, 1 << 20, 1 << 20);
+        StoreOptions options = StoreOptions.of(STORE)
+                .withoutThreads()
+                .withFileSystem(disk)
+                .withSyncPolicy(SyncPolicy.NO)
+                .withSizes(memtableBytes, 0, 1 << 20, 1 << 20);
         return Store.open(options, new StoreListener() {
             @Override
             public void backgroundFailure(String what, IOException cause) {
@@ -107,7 +110,8 @@ final class SpillsTest {
         disk.powerCut(new SplittableRandom(steps));
 
         try (Store store = open(256 << 10)) {
-            assertThat(store.spills().isMerging(COLLECTION.token()) || storedElements(store) == ELEMENTS.size()).isTrue();
+            assertThat(store.spills().isMerging(COLLECTION.token()) || storedElements(store) == ELEMENTS.size())
+                    .isTrue();
             settle(store);
             assertThat(store.spills().isMerging(COLLECTION.token())).isFalse();
             assertThat(storedElements(store)).isEqualTo(ELEMENTS.size());

@@ -114,7 +114,8 @@ public final class Simulation {
     private EnumSet<Fault.Kind> kinds() {
         EnumSet<Fault.Kind> kinds = EnumSet.noneOf(Fault.Kind.class);
         options.faults().stream().filter(kind -> hasDatacenters || !kind.isOfDatacenter()).forEach(kinds::add);
-        boolean hasOneCopy = nodes == 1 || workload.keyspaces().stream().anyMatch(each -> each.replicationFactor() == 1);
+        boolean hasOneCopy =
+                nodes == 1 || workload.keyspaces().stream().anyMatch(each -> each.replicationFactor() == 1);
         if (syncPolicy != SyncPolicy.ALWAYS && (hasOneCopy || deployment.isMixed())) {
             // Nobody has what a single replica forgets, and older versions count a replica that has forgotten.
             kinds.removeAll(Set.of(Fault.Kind.POWER_LOSS, Fault.Kind.DATACENTER_DEATH));

@@ -93,7 +93,7 @@ class AmnesiaTest {
             stage.holdUpElections(true);
             stage.cut(A, C, true);
             stage.cut(B, A, true);
-            var unused = stage.send(A, "MSET " + keys.get(0) + " 1 " + keys.get(1) + " 1");
+            var _ = stage.send(A, "MSET " + keys.get(0) + " 1 " + keys.get(1) + " 1");
             stage.pass(30);
             stage.breakLinks(A, C);
             assertThat(stage.ask(B, "GET " + keys.get(0))).isEqualTo("1");
@@ -132,11 +132,13 @@ class AmnesiaTest {
 
     @Test
     void powerCutsInRandomRunsFindAReplicaThatCountsAtOnce() {
-        SimulationOptions options = SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(Flaw.AMNESIA_IGNORED))
+        SimulationOptions options = SimulationOptions.DEFAULT
+                .withNodes(3)
+                .withFlaws(Set.of(Flaw.AMNESIA_IGNORED))
                 .withFaults(Set.of(Fault.Kind.POWER_LOSS, Fault.Kind.CRASH, Fault.Kind.CUT_ONE_WAY))
                 .withWorkloads(Set.of(StrictWorkload.Kind.FAMILIES));
-        SimulationResult bad =
-                SeedRange.firstBad(1, 600, seed -> Simulation.runStrict(seed, options, new RunningNodeFactory()), _ -> {});
+        SimulationResult bad = SeedRange.firstBad(
+                1, 600, seed -> Simulation.runStrict(seed, options, new RunningNodeFactory()), _ -> {});
         assertThat(bad).isNotNull();
         assertThat(bad.violations()).extracting(Violation::checker).contains("Linearizability");
     }

@@ -25,9 +25,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code ringtail bench large}: how long single commands on large collections take, and how long a client of another key
- * waits meanwhile. Each case gets a new server, which has run it once on a tenth of the elements. Confined to the main
- * thread, beside which one thread is the other client.
+ * {@code ringtail bench large}: how long single commands on large collections take, and how long a client of another
+ * key waits meanwhile. Each case gets a new server, which has run it once on a tenth of the elements. Confined to the
+ * main thread, beside which one thread is the other client.
  */
 @Command(
         name = "large",
@@ -79,7 +79,11 @@ public final class LargeCommand implements Callable<Integer> {
             new Case("rename-set", Filling.SET, _ -> "RENAME {a}from {a}to", "SCARD {a}to", all -> all),
             new Case("rename-set-far", Filling.SET, _ -> "RENAME {a}from to", "SCARD to", all -> all),
             new Case("rename-zset", Filling.SORTED, _ -> "RENAME {a}from {a}to", "ZCARD {a}to", all -> all),
-            new Case("zremrange", Filling.SORTED, all -> "ZREMRANGEBYSCORE {a}from 0 (" + all / 2, "ZCARD {a}from",
+            new Case(
+                    "zremrange",
+                    Filling.SORTED,
+                    all -> "ZREMRANGEBYSCORE {a}from 0 (" + all / 2,
+                    "ZCARD {a}from",
                     all -> all - all / 2),
             new Case("ltrim", Filling.LIST, _ -> "LTRIM {a}from 0 9", "LLEN {a}from", _ -> 10),
             new Case("dbsize-again", Filling.STRINGS, _ -> "DBSIZE", "EXISTS other", _ -> 1));
@@ -112,12 +116,17 @@ public final class LargeCommand implements Callable<Integer> {
         }
         TextTable table = new TextTable().row("case", "system", "reply, ms", "readable, ms", "others wait, ms");
         for (Case each : CASES) {
-            for (Contestant contestant : only == null || only.contains(each.name) ? contestants : List.<Contestant>of()) {
+            for (Contestant contestant :
+                    only == null || only.contains(each.name) ? contestants : List.<Contestant>of()) {
                 try (SystemUnderTest system = contestant.starter().start(NO_MIX)) {
                     Result ignored = measure(system, each, elements / 10);
                     Result result = measure(system, each, elements);
-                    table.row(each.name, contestant.name(), TextTable.number(result.replyMillis),
-                            TextTable.number(result.readableMillis), TextTable.number(result.longestWaitMillis));
+                    table.row(
+                            each.name,
+                            contestant.name(),
+                            TextTable.number(result.replyMillis),
+                            TextTable.number(result.readableMillis),
+                            TextTable.number(result.longestWaitMillis));
                 }
             }
         }
@@ -144,7 +153,8 @@ public final class LargeCommand implements Callable<Integer> {
             system.awaitCompiled();
             AtomicBoolean isOver = new AtomicBoolean();
             CompletableFuture<Long> longestWait = CompletableFuture.supplyAsync(
-                    () -> longestWaitNanos(other, isOver), task -> Thread.ofPlatform().name("other-client").start(task));
+                    () -> longestWaitNanos(other, isOver),
+                    task -> Thread.ofPlatform().name("other-client").start(task));
             try {
                 long startNanos = System.nanoTime();
                 ask(client, measured.command.apply(count));
@@ -155,7 +165,8 @@ public final class LargeCommand implements Callable<Integer> {
                 if (!(found instanceof Reply.Int number && number.value() == measured.expected.apply(count))) {
                     throw new IOException(measured.check + " answers " + found + " after " + measured.name);
                 }
-                return new Result((replyNanos - startNanos) / 1e6, (readableNanos - startNanos) / 1e6, longestWait.join() / 1e6);
+                return new Result(
+                        (replyNanos - startNanos) / 1e6, (readableNanos - startNanos) / 1e6, longestWait.join() / 1e6);
             } catch (CompletionException e) {
                 throw new IOException("the other client has failed during " + measured.name, e.getCause());
             } finally {

@@ -58,7 +58,11 @@ public final class CatchUp {
 
     /** For any thread: how many partitions this node stores and may have forgotten writes of. */
     public int partitionsBehind(Ring ring) {
-        return ring.hasOnly(selfId) ? 0 : (int) amnesia.partitions(ring).filter(each -> ring.stores(selfId, each)).count();
+        return ring.hasOnly(selfId)
+                ? 0
+                : (int) amnesia.partitions(ring)
+                        .filter(each -> ring.stores(selfId, each))
+                        .count();
     }
 
     void start(RangeRepair.Surroundings around, LongPredicate isReachable, IntPredicate isReelected) {
@@ -88,25 +92,31 @@ public final class CatchUp {
             return;
         }
         new RepairRound(means.around, means.isReachable, ring, RepairJobs.joined(jobs), 0, report -> {
-            if (report.isWhole()) {
-                // The other replicas have the same ring, so this node was given nothing of the other partitions.
-                amnesia.partitions(ring).filter(each -> !ring.stores(selfId, each)).forEach(ready::add);
-                syncAndEnd(means, ring, ready);
-            } else {
-                retry(means);
-            }
-        }).next();
+                    if (report.isWhole()) {
+                        // The other replicas have the same ring, so this node was given nothing of the other
+                        // partitions.
+                        amnesia.partitions(ring)
+                                .filter(each -> !ring.stores(selfId, each))
+                                .forEach(ready::add);
+                        syncAndEnd(means, ring, ready);
+                    } else {
+                        retry(means);
+                    }
+                })
+                .next();
     }
 
     /** Null if the partition cannot catch up now, or need not. */
     private @Nullable List<RepairJobs.Job> jobsIfReady(Means means, Ring ring, int partition) {
-        if (!amnesia.covers(partition) || !ring.stores(selfId, partition) || ring.receives(selfId, partition)
+        if (!amnesia.covers(partition)
+                || !ring.stores(selfId, partition)
+                || ring.receives(selfId, partition)
                 || !means.isReelected.test(partition)) {
             return null;
         }
         List<RepairJobs.Job> jobs = new ArrayList<>(RepairJobs.of(ring, selfId, partition));
-        jobs.removeIf(job ->
-                !means.isReachable.test(job.memberId()) && ring.topology().transition().isLeaving(job.memberId()));
+        jobs.removeIf(job -> !means.isReachable.test(job.memberId())
+                && ring.topology().transition().isLeaving(job.memberId()));
         return jobs.stream().allMatch(job -> means.isReachable.test(job.memberId())) ? jobs : null;
     }
 

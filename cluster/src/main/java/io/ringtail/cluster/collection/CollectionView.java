@@ -58,21 +58,11 @@ public final class CollectionView implements ElementTracker {
         this.growth = new Growth(node, section, overlay);
     }
 
-    public BulkWrites bulk() {
-        return overlay.bulk;
-    }
-
     /** Sends a command to the background that is about to walk a set or a hash, if that may be long. */
     public void maybeTakeLong(Record header) {
-        if (mayBeLong(header, section.nowMillis())) {
+        if (BulkWrites.mayBeLong(header, section.nowMillis())) {
             overlay.bulk.takeLong();
         }
-    }
-
-    /** Whether a header is of a set or a hash with many elements, or with an unknown number. */
-    public static boolean mayBeLong(Record header, long nowMillis) {
-        long outside = header.hasElementsOutside() ? new ShownElements().of(header, nowMillis).outside() : 0;
-        return outside < 0 || outside > BulkWrites.LONG_COUNT;
     }
 
     // ---- scanning

@@ -79,7 +79,10 @@ public final class ElementLoader {
         if (held != null) {
             header.merge(held);
         }
-        hlc = CollectionWriter.tick(elements.node.clock, overlay.section().nowMillis(), header.detach().maxHlc());
+        hlc = CollectionWriter.tick(
+                elements.node.clock,
+                overlay.section().nowMillis(),
+                header.detach().maxHlc());
         for (int i = 0; i < gathered.count(); i++) {
             byte[] name = gathered.name(i);
             byte[] value = gathered.value(i);
@@ -101,7 +104,8 @@ public final class ElementLoader {
             return;
         }
         long nowMillis = overlay.section().nowMillis();
-        header.changeOutside(hlc, elements.node.store.actor(), gathered, seen, true, nowMillis, false, count, firstEndMillis);
+        header.changeOutside(
+                hlc, elements.node.store.actor(), gathered, seen, true, nowMillis, false, count, firstEndMillis);
         overlay.write(key, header, true);
     }
 }

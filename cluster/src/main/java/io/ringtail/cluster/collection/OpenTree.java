@@ -195,7 +195,7 @@ public abstract class OpenTree {
     }
 
     protected final EntrySorter newSorter() {
-        return new EntrySorter(overlay.bulk.scratch());
+        return overlay.bulk.newSorter(false);
     }
 
     /** Whether the command's changes take effect at once, and no other node changes the collection meanwhile. */

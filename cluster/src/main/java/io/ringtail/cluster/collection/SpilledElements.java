@@ -43,7 +43,9 @@ final class SpilledElements implements RecordCursor {
             byte[] name = stagedNames.first();
             MemberKeys.set(stagedKey, collection, type, name, 0, name.length);
             Key other = isAhead ? spilled.key() : null;
-            order = other == null ? -1 : Key.compare(stagedKey.bytes(), 0, stagedKey.size(), other.bytes(), 0, other.size());
+            order = other == null
+                    ? -1
+                    : Key.compare(stagedKey.bytes(), 0, stagedKey.size(), other.bytes(), 0, other.size());
         }
         isAtStaged = order <= 0;
         if (isAtStaged) {

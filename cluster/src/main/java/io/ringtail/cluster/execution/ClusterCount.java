@@ -30,7 +30,9 @@ record ClusterCount(
                 return keys + walk(slot, endSlot);
             }
             BitSet disputed = counted.get().disputed();
-            for (int from = disputed.nextSetBit(0); from >= 0; from = disputed.nextSetBit(disputed.nextClearBit(from))) {
+            for (int from = disputed.nextSetBit(0);
+                    from >= 0;
+                    from = disputed.nextSetBit(disputed.nextClearBit(from))) {
                 keys += walk(from, disputed.nextClearBit(from));
             }
             keys += counted.get().keys();
@@ -48,8 +50,13 @@ record ClusterCount(
         CompletableFuture<Optional<CountedSlots>> answer = new CompletableFuture<>();
         peers.loop().execute(() -> {
             if (peers.versions().hasReached(ProtocolVersion.SLOT_COUNTS)) {
-                peers.quorums().count(database, firstSlot, endSlot, level, (counted, _) ->
-                        answer.complete(Optional.ofNullable(counted)));
+                peers.quorums()
+                        .count(
+                                database,
+                                firstSlot,
+                                endSlot,
+                                level,
+                                (counted, _) -> answer.complete(Optional.ofNullable(counted)));
             } else {
                 answer.complete(Optional.empty());
             }

@@ -400,7 +400,10 @@ public final class Execution implements AutoCloseable {
         overlay.guard(isDistributed && borrowed != null ? borrowed : suspension);
     }
 
-    /** A script's thread has run a command, also one in the background. Threads that wait for the exclusive section go first. */
+    /**
+     * A script's thread has run a command, also one in the background. Threads that wait for the exclusive section go
+     * first.
+     */
     public void detach() {
         if (overlay.bulk.isInBackground()) {
             boolean ignored = overlay.end();

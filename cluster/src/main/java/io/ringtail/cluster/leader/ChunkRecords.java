@@ -47,9 +47,14 @@ public final class ChunkRecords {
 
     /** @param hlc and {@code actor} are a version that nothing else has */
     static ChunkRecords of(Key changed, long hlc, long actor, int count, Collection<Long> tokens) {
-        byte[] subkey = ByteBuffer.allocate(SUBKEY_SIZE).put(SUBKEY_TAG).putLong(hlc).putLong(actor).array();
+        byte[] subkey = ByteBuffer.allocate(SUBKEY_SIZE)
+                .put(SUBKEY_TAG)
+                .putLong(hlc)
+                .putLong(actor)
+                .array();
         Key first = new Key().set(DATABASE, changed.userKey()).setSubkey(subkey, 0, SUBKEY_SIZE);
-        return new ChunkRecords(first, count, tokens.stream().mapToLong(Long::longValue).toArray());
+        return new ChunkRecords(
+                first, count, tokens.stream().mapToLong(Long::longValue).toArray());
     }
 
     static ChunkRecords read(MessageReader in) {
@@ -87,12 +92,20 @@ public final class ChunkRecords {
      * @param ended is told in a later turn why that has failed, or null
      */
     void write(
-            Leaders at, int from, int to, WriteKind kind, LongFunction<Record> recordAt,
+            Leaders at,
+            int from,
+            int to,
+            WriteKind kind,
+            LongFunction<Record> recordAt,
             Consumer<@Nullable Failure> ended) {
         WriteGroup group = new WriteGroup().ofCommitted().writes(kind);
         group.began();
-        group.whenDone(() -> at.later(0, () ->
-                ended.accept(group.failures().isEmpty() ? null : group.failures().getFirst().failure())));
+        group.whenDone(() -> at.later(
+                0,
+                () -> ended.accept(
+                        group.failures().isEmpty()
+                                ? null
+                                : group.failures().getFirst().failure())));
         try {
             at.node.locked(() -> {
                 Record record = recordAt.apply(at.node.clock.tick());

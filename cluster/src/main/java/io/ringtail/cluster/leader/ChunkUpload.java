@@ -13,8 +13,8 @@ import java.util.function.Consumer;
  */
 public final class ChunkUpload {
     /**
-     * The chunks of a node that dies before its proposal go after this time. Those of an open entry stay, because nothing
-     * that has expired is dropped while a replica holds an older entry.
+     * The chunks of a node that dies before its proposal go after this time. Those of an open entry stay, because
+     * nothing that has expired is dropped while a replica holds an older entry.
      */
     private static final long KEPT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
@@ -44,17 +44,22 @@ public final class ChunkUpload {
             stored.run();
             return;
         }
-        chunks.read(at, index, chunk -> records.write(at, index, index + 1, kind, hlc -> recordOf(chunk, hlc), failure -> {
-            if (failure == null) {
-                upload(index + 1, stored, failed);
-            } else {
-                failed.accept(failure);
-            }
-        }), failed);
+        chunks.read(
+                at,
+                index,
+                chunk -> records.write(at, index, index + 1, kind, hlc -> recordOf(chunk, hlc), failure -> {
+                    if (failure == null) {
+                        upload(index + 1, stored, failed);
+                    } else {
+                        failed.accept(failure);
+                    }
+                }),
+                failed);
     }
 
     private Record recordOf(byte[] chunk, long hlc) {
-        return new Record().setValue(hlc, at.node.actor, at.node.clock.nowMillis() + KEPT_MILLIS, chunk, 0, chunk.length);
+        return new Record()
+                .setValue(hlc, at.node.actor, at.node.clock.nowMillis() + KEPT_MILLIS, chunk, 0, chunk.length);
     }
 
     /** Makes the chunks the changes of an entry. */

@@ -18,8 +18,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one job that are too many for an entry, in pieces: first those that were staged on the heap, then those
- * of its spill. {@link ChunkUpload} stores them at the replicas before the entry that names them is proposed.
+ * The changes of one job that are too many for an entry, in pieces. {@link ChunkUpload} stores them at the replicas
+ * before the entry that names them is proposed.
+ *
+ * <p>The spill's new records come first, then what was staged on the heap, then the spill's tombstones. So a root has
+ * its pages also for who does not wait for the entry: a backup, or a read at a low level.
  *
  * <p>Confined to the job's loop, which closes it when the entry has ended.
  */
@@ -99,12 +102,13 @@ public final class Chunks implements AutoCloseable {
     /** Gets a chunk, or else tells why not. Both happen in a later turn of the loop. */
     void read(Leaders at, int index, Consumer<byte[]> taker, Consumer<Failure> failed) {
         Spill file = spill;
-        if (index < staged.size() || file == null) {
-            at.later(0, () -> taker.accept(staged.get(index)));
+        int stagedIndex = index - (file == null ? 0 : file.addingChunkCount());
+        if (file == null || (stagedIndex >= 0 && stagedIndex < staged.size())) {
+            at.later(0, () -> taker.accept(staged.get(stagedIndex)));
             return;
         }
         Loop loop = at.loop;
-        int number = index - staged.size();
+        int number = stagedIndex < 0 ? index : index - staged.size();
         boolean isTaken = loop.offload(() -> {
             try {
                 byte[] chunk = file.chunk(number);

@@ -159,7 +159,8 @@ final class Poll implements Calls.Callback {
         if (tally.trusted >= seat.council().majority()) {
             won.add(seat.shard());
             wonByAll.remove(seat.shard());
-        } else if (tally.voters.size() >= seat.council().majority() && at.awaited(seat).allMatch(tally.voters::contains)) {
+        } else if (tally.voters.size() >= seat.council().majority()
+                && at.awaited(seat).allMatch(tally.voters::contains)) {
             won.add(seat.shard());
             wonByAll.add(seat.shard());
         }

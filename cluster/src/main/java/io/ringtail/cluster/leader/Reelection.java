@@ -30,8 +30,11 @@ final class Reelection {
         for (Shards.Seat seat : node.shards().seats) {
             Claim claim = node.routes.of(seat.shard());
             // While a replica is missing this node cannot catch up, and the next election may fail.
-            if (claim != null && amnesia.covers(seat.shard().partition()) && !seat.shard().isReelected()
-                    && seat.candidates().contains(node.selfId) && at.awaited(seat).allMatch(at::speaksWith)) {
+            if (claim != null
+                    && amnesia.covers(seat.shard().partition())
+                    && !seat.shard().isReelected()
+                    && seat.candidates().contains(node.selfId)
+                    && at.awaited(seat).allMatch(at::speaksWith)) {
                 terms.put(seat.shard(), claim.term());
             }
         }

@@ -23,6 +23,7 @@ import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.cluster.replica.Relay;
 import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.cluster.replica.SlotCounts;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
@@ -89,9 +90,10 @@ public final class DataLoop implements TransportListener, PeerRequests {
         calls = new Calls(transport, loop);
         reachability = id -> transport.isResponsive(id) && !node.liveness().isDown(id);
         HintSink hints = node.hintSink();
+        SlotCounts counts = (database, firstSlot, endSlot, taker) ->
+                node.local().census().countEach(database, firstSlot, endSlot, taker::slot);
         ReplicaData data = new ReplicaData(
-                node.store(), node.settledTimes(), node.leadership().unapplied, node.local().census()::writeCounts,
-                node.options().flaws());
+                node.store(), node.settledTimes(), node.leadership().unapplied, counts, node.options().flaws());
         quorums = new Quorums(
                 node.selfId(), calls, loop, node, reachability, data, node.clock(), hints, options, beginTurn);
         replica = new Replica(data, node, node.clock(), hints, options.memory(), loop, beginTurn);

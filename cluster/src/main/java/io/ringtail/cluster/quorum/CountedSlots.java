@@ -19,8 +19,9 @@ public record CountedSlots(int endSlot, long keys, BitSet disputed) {
 
     /** @param answers one of each of the stretch's members */
     static CountedSlots of(int firstSlot, WalkPlan.Stretch stretch, List<byte[]> answers) {
-        List<MessageReader> readers =
-                answers.stream().map(each -> new MessageReader().wrap(each, 0, each.length)).toList();
+        List<MessageReader> readers = answers.stream()
+                .map(each -> new MessageReader().wrap(each, 0, each.length))
+                .toList();
         int endSlot = HashSlot.ofToken(stretch.throughToken()) + 1;
         for (MessageReader reader : readers) {
             int told = reader.readInt();

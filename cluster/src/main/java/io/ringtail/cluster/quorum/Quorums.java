@@ -201,7 +201,9 @@ public final class Quorums {
         walks.page(request, level, listener);
     }
 
-    /** As {@link #walk}, for the counts of the slots {@code [firstSlot, endSlot)}. The listener gets them, or an error. */
+    /**
+     * As {@link #walk}, for the counts of the slots {@code [firstSlot, endSlot)}. The listener gets them, or an error.
+     */
     public void count(
             int database, int firstSlot, int endSlot, @Nullable ConsistencyLevel level,
             BiConsumer<@Nullable CountedSlots, @Nullable String> listener) {

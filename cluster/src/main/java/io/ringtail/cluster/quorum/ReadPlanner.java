@@ -30,7 +30,9 @@ final class ReadPlanner {
         boolean isStrict = isMajority && !(operation.listener != null && operation.listener.passesEntries());
         boolean hasSides = replicaSet.isJoint() && !keyspace.sloppy();
         operation.beginPlan(
-                ring.epoch(), isMajority, isStrict,
+                ring.epoch(),
+                isMajority,
+                isStrict,
                 hasSides ? new BothSides(ring, replicaSet, requirement, level) : null);
         if (!requirement.isAnywhere()) {
             planParts(operation, ring, keyspace, replicaSet, requirement);

@@ -177,8 +177,9 @@ final class WalkPlan {
                 needed = (int) Math.min(requirement.replicas(part), needed + forgetful);
             }
             if (needed > counts[part]) {
-                return new NoReplicas(needed + " of " + requirement.replicas(part) + " replicas are needed to walk the keys, "
-                        + counts[part] + " can be reached: " + ReadOperation.CATCHING_UP);
+                return new NoReplicas(needed + " of " + requirement.replicas(part)
+                        + " replicas are needed to walk the keys, " + counts[part] + " can be reached: "
+                        + ReadOperation.CATCHING_UP);
             }
             askNearest(reachable[part], counts[part], needed - asked[part]);
         }

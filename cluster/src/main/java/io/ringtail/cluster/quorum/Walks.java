@@ -55,7 +55,8 @@ final class Walks {
             BiConsumer<@Nullable CountedSlots, @Nullable String> listener) {
         ReplicaScan.Request request = new ReplicaScan.Request(
                 database, HashSlot.firstToken(firstSlot), HashSlot.lastToken(endSlot - 1), new byte[0], 0, 1);
-        begin(new Attempt<>(request, level, (stretch, answers) -> CountedSlots.of(firstSlot, stretch, answers), listener));
+        Reader<CountedSlots> reader = (stretch, answers) -> CountedSlots.of(firstSlot, stretch, answers);
+        begin(new Attempt<>(request, level, reader, listener));
     }
 
     private void begin(Attempt<?> attempt) {

@@ -179,7 +179,8 @@ public final class Ring {
     /** Whether a member is a replica of a partition, or becomes one, by any keyspace. */
     public boolean stores(long memberId, int partition) {
         int member = topology.indexOf(memberId);
-        return member >= 0 && topology.keyspaces().stream().anyMatch(each -> replicasOf(each, partition).contains(member));
+        return member >= 0
+                && topology.keyspaces().stream().anyMatch(each -> replicasOf(each, partition).contains(member));
     }
 
     /** Whether a partition is being handed over to a member, by any keyspace. */

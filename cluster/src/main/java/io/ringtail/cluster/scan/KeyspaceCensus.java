@@ -1,7 +1,6 @@
 package io.ringtail.cluster.scan;
 
 import io.ringtail.cluster.clock.WallClock;
-import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.HashSlot;
@@ -42,10 +41,18 @@ public final class KeyspaceCensus {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Census(long[] keys, long[] expiring, long takenNanos, long tookNanos) {}
 
+    @FunctionalInterface
+    public interface SlotTaker {
+        /** @param digest equal where the same keys are live */
+        void slot(long keys, long digest);
+    }
+
     private final Store store;
     private final WallClock clock;
 
-    /** Guards the cells. It is fair, so that a long count lets the others in. The write lock is never taken under it. */
+    /**
+     * Guards the cells. It is fair, so that a long count lets the others in. The write lock is never taken under it.
+     */
     private final ReentrantLock lock = new ReentrantLock(true);
 
     /** Null before the first count: until then writes note nothing for it. */
@@ -90,17 +97,9 @@ public final class KeyspaceCensus {
         return keys[0];
     }
 
-    /** See {@link io.ringtail.cluster.replica.SlotCounts}. */
-    public void writeCounts(int database, int firstSlot, int endSlot, MessageWriter out) {
-        int countAt = out.size();
-        out.writeInt(0);
-        int reached = countSome(firstSlot, endSlot, sum -> {
-            out.writeVarint(Math.toIntExact(sum.keys(database)));
-            if (sum.keys(database) > 0) {
-                out.writeLong(sum.digest(database));
-            }
-        });
-        out.setInt(countAt, reached - firstSlot);
+    /** Tells of the slots {@code [firstSlot, endSlot)}, or of the first ones if it has much to scan. */
+    public void countEach(int database, int firstSlot, int endSlot, SlotTaker taker) {
+        int ignored = countSome(firstSlot, endSlot, sum -> taker.slot(sum.keys(database), sum.digest(database)));
     }
 
     /** Tells of one slot after the other, at least of the first. Returns the slot that comes next. */
@@ -144,7 +143,9 @@ public final class KeyspaceCensus {
      */
     public @Nullable Key someKey(int database) {
         Key found = tryFilledSlots(database, SLOTS_TRIED);
-        return found != null || count(database, 0, HashSlot.COUNT) == 0 ? found : tryFilledSlots(database, HashSlot.COUNT);
+        return found != null || count(database, 0, HashSlot.COUNT) == 0
+                ? found
+                : tryFilledSlots(database, HashSlot.COUNT);
     }
 
     /** Scans slots that are known to have keys of a database, from a random one on, until a key is met. */

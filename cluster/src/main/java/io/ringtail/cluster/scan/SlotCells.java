@@ -180,7 +180,9 @@ final class SlotCells {
             lastPrefix = prefix;
             count++;
             keysScanned++;
-            cell.add(keys.cursor.key(), keys.cursor.record().expireAtMillis() != 0,
+            cell.add(
+                    keys.cursor.key(),
+                    keys.cursor.record().expireAtMillis() != 0,
                     SlotResults.mayGoMillis(keys.cursor.record(), nowMillis));
         }
         if (count < Cell.KEYS / 2 && into.size() - firstIndex > 1) {

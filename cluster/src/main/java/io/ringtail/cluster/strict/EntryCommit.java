@@ -187,7 +187,8 @@ public final class EntryCommit implements ChangeSink {
                     leaders, all, Objects.requireNonNullElse(chunksKey, new Key().set(0, NO_NAME)), client.writeKind());
             ending.chunks = all;
             upload.begin(
-                    () -> ending.propose(upload.nameIn(ending.fence(leaders.proposer.lastingDraft(leadership.shards(), level)))),
+                    () -> ending.propose(
+                            upload.nameIn(ending.fence(leaders.proposer.lastingDraft(leadership.shards(), level)))),
                     failure -> ending.ended(EntryListener.Fate.VOID, failure));
             overlay.noteCommitted();
             ending.takeLocks(client.locks);
@@ -202,7 +203,9 @@ public final class EntryCommit implements ChangeSink {
     }
 
     private Chunks chunksFor(Chunks open, Key key) {
-        if (chunksKey == null || (leadership.shards().isStrict(key, null, true) && !leadership.shards().isStrict(chunksKey, null, true))) {
+        if (chunksKey == null
+                || (leadership.shards().isStrict(key, null, true)
+                        && !leadership.shards().isStrict(chunksKey, null, true))) {
             chunksKey = new Key().set(key.database(), key.userKey());
         }
         return open;
@@ -274,7 +277,10 @@ public final class EntryCommit implements ChangeSink {
     /** Keeps a command's locks, and its reply, until its entry has ended and its messages have arrived. */
     private final class Ending implements EntryListener {
         final WriteGroup group;
-        @Nullable Chunks chunks;
+
+        @Nullable
+        Chunks chunks;
+
         private boolean hasWritten;
         private final int replyIndex;
         private final int commandCount;
@@ -306,9 +312,10 @@ public final class EntryCommit implements ChangeSink {
         }
 
         Draft draft(@Nullable ConsistencyLevel level) {
-            return fence(assumed == null
-                    ? leaders.proposer.draft(leadership.shards(), level)
-                    : leaders.proposer.lastingDraft(leadership.shards(), level));
+            return fence(
+                    assumed == null
+                            ? leaders.proposer.draft(leadership.shards(), level)
+                            : leaders.proposer.lastingDraft(leadership.shards(), level));
         }
 
         Draft fence(Draft entry) {

@@ -5,11 +5,15 @@ import io.ringtail.engine.Spills;
 import io.ringtail.engine.io.ChunkFile;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ShownElements;
+import io.ringtail.engine.tree.EntrySorter;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of an {@link Overlay} for commands that read or write many elements.
+ * The part of an overlay for commands that read or write many elements.
  *
  * <p>Such a command runs <i>in the background</i>: on a script thread, outside of the exclusive section, while its
  * {@link Suspension} keeps other writers from its keys. Its new elements and pages go to a {@link Spill}, so the heap
@@ -24,13 +28,29 @@ public final class BulkWrites {
     /** What is staged on the heap before a spill pays. */
     private static final int STAGED_BYTES_MAX = 512 << 10;
 
-    private final Overlay overlay;
+    private final RecordSink staging;
+    private final BooleanSupplier mayLeave;
     private final Spills spills;
+    private @Nullable Suspension suspension;
     private boolean isInBackground;
 
-    BulkWrites(Overlay overlay, Spills spills) {
-        this.overlay = overlay;
+    /**
+     * @param staging takes the records that go to no spill
+     * @param mayLeave whether the command can start again in the background
+     */
+    BulkWrites(RecordSink staging, BooleanSupplier mayLeave, Spills spills) {
+        this.staging = staging;
+        this.mayLeave = mayLeave;
         this.spills = spills;
+    }
+
+    void attach(Suspension of) {
+        suspension = of;
+    }
+
+    void detach() {
+        suspension = null;
+        isInBackground = false;
     }
 
     /**
@@ -38,22 +58,26 @@ public final class BulkWrites {
      * part, or if its changes will not be {@linkplain Commit#takesSpill committed as one}.
      */
     public void takeLong() {
-        if (!isInBackground && !overlay.hasCommitted() && overlay.commit().takesSpill()) {
+        if (!isInBackground && mayLeave.getAsBoolean()) {
             throw Restart.Reason.BACKGROUND.restart();
         }
+    }
+
+    /** Whether a header is of a set or a hash with many elements, or with an unknown number. */
+    public static boolean mayBeLong(Record header, long nowMillis) {
+        long outside = header.hasElementsOutside()
+                ? new ShownElements().of(header, nowMillis).outside()
+                : 0;
+        return outside < 0 || outside > LONG_COUNT;
     }
 
     public boolean isInBackground() {
         return isInBackground;
     }
 
-    /** Follows {@link Overlay#attach}, and lasts until the overlay is detached. */
+    /** Needs a suspension, and lasts until the overlay is detached from it. */
     public void enterBackground() {
         isInBackground = true;
-    }
-
-    void leaveBackground() {
-        isInBackground = false;
     }
 
     /** The command in the background has ended well. Its spill is ready for a commit that does not wait. */
@@ -61,15 +85,16 @@ public final class BulkWrites {
         Spill spill = spill();
         if (spill != null) {
             spill.endCommand();
-            if (overlay.isAlone()) {
+            if (!Objects.requireNonNull(suspension).isDistributed()) {
                 spill.sync();
             }
         }
     }
 
-    /** Makes files for sorting; null unless the command is in the background. */
-    public @Nullable Supplier<ChunkFile> scratch() {
-        return isInBackground ? spills::createScratch : null;
+    /** In the background it sorts in files. */
+    public EntrySorter newSorter(boolean descends) {
+        Supplier<ChunkFile> scratch = isInBackground ? spills::createScratch : null;
+        return descends ? EntrySorter.descending(scratch) : new EntrySorter(scratch);
     }
 
     // ---- writing
@@ -78,9 +103,9 @@ public final class BulkWrites {
     public void write(Key key, Record record, boolean isWhole) {
         Spill spill = spillFor(0);
         if (spill == null) {
-            overlay.write(key, record, isWhole);
+            staging.write(key, record, isWhole);
         } else {
-            overlay.checkAlive();
+            Objects.requireNonNull(suspension).checkAlive();
             spill.add(key, record);
         }
     }
@@ -99,11 +124,10 @@ public final class BulkWrites {
     }
 
     private @Nullable Spill spillFor(long moreBytes) {
-        Suspension suspension = overlay.suspension();
         if (!isInBackground || suspension == null) {
             return null;
         }
-        if (suspension.spill() == null && overlay.changes().bytes(true) + moreBytes > STAGED_BYTES_MAX) {
+        if (suspension.spill() == null && suspension.changes.bytes(true) + moreBytes > STAGED_BYTES_MAX) {
             suspension.keep(spills.create());
         }
         return suspension.spill();
@@ -112,7 +136,6 @@ public final class BulkWrites {
     // ---- reading back
 
     private @Nullable Spill spill() {
-        Suspension suspension = overlay.suspension();
         return suspension == null ? null : suspension.spill();
     }
 
@@ -138,7 +161,6 @@ public final class BulkWrites {
 
     /** Hands the spill to who commits it, and closes it afterwards. Null if the job has none. */
     public @Nullable Spill takeSpill() {
-        Suspension suspension = overlay.suspension();
         return suspension == null ? null : suspension.takeSpill();
     }
 

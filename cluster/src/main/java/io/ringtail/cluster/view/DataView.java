@@ -76,6 +76,10 @@ public final class DataView {
         return section.nowMillis();
     }
 
+    public BulkWrites bulk() {
+        return overlay.bulk;
+    }
+
     // ---- reading
 
     /** Reads what a key holds. False when a reader sees nothing there: {@code into} is what hides it, or empty. */
@@ -383,7 +387,8 @@ public final class DataView {
         overlay.showAll();
         return overlay.changes().count() == 0
                 ? overlay.source().countKeys(database, firstSlot, endSlot)
-                : scan(database, HashSlot.firstToken(firstSlot), HashSlot.lastToken(endSlot - 1)).countRest();
+                : scan(database, HashSlot.firstToken(firstSlot), HashSlot.lastToken(endSlot - 1))
+                        .countRest();
     }
 
     /** Finds a live key of a database where most keys are deleted or expired; null if there is none. */

@@ -61,7 +61,7 @@ public final class Overlay implements RecordSink {
     private boolean hasCommitted;
 
     public Overlay(CriticalSection section, ResidentSession residents, Spills spills, Source source, Commit commit) {
-        this.bulk = new BulkWrites(this, spills);
+        this.bulk = new BulkWrites(this, this::mayGoToBackground, spills);
         this.section = section;
         this.residents = residents;
         this.inPlace = new InPlaceChanges(residents);
@@ -138,6 +138,10 @@ public final class Overlay implements RecordSink {
         }
     }
 
+    private boolean mayGoToBackground() {
+        return !hasCommitted && commit.takesSpill();
+    }
+
     public boolean commitsAtOnce() {
         return commitsAtOnce;
     }
@@ -160,6 +164,7 @@ public final class Overlay implements RecordSink {
         saveDeferred();
         keep(Savepoint.JOB);
         suspension = of;
+        bulk.attach(of);
         changes = of.changes;
         section.freeze(of.nowMillis);
     }
@@ -174,7 +179,7 @@ public final class Overlay implements RecordSink {
             changes.rollBack(Savepoint.COMMAND);
             changes = own;
             suspension = null;
-            bulk.leaveBackground();
+            bulk.detach();
             section.freeze(0);
         }
     }
@@ -316,10 +321,6 @@ public final class Overlay implements RecordSink {
     }
 
     // ---- changes in place
-
-    @Nullable Suspension suspension() {
-        return suspension;
-    }
 
     public boolean isSuspended() {
         return suspension != null;

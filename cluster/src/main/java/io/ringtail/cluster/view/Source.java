@@ -56,7 +56,8 @@ public interface Source {
 
     /** Of the hash slots {@code [firstSlot, endSlot)}. */
     default long countKeys(int database, int firstSlot, int endSlot) {
-        return scan(database, HashSlot.firstToken(firstSlot), HashSlot.lastToken(endSlot - 1)).countRest();
+        return scan(database, HashSlot.firstToken(firstSlot), HashSlot.lastToken(endSlot - 1))
+                .countRest();
     }
 
     default void eachKey(int database, KeyFilter filter, Consumer<Key> taker) {

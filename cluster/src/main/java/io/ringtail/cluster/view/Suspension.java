@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command that keeps its staged changes while it lets go of the exclusive section: a long script, a command in the
- * background, or a transaction with one. Its clock stands still. On a node alone it has {@link Claims} on its keys, in a cluster their slots' locks.
+ * background, or a transaction with one. Its clock stands still. On a node alone it has {@link Claims} on its keys, in
+ * a cluster their slots' locks.
  *
  * <p>It belongs to one thread at a time: the client's, or, from {@link #leave} to {@link #comeBack}, that of its
  * script. The client's thread may {@link #end} it at any time.
@@ -119,7 +120,8 @@ public final class Suspension implements KeyGuard, Claims.Owner {
         closeSpill();
     }
 
-    @Nullable Spill spill() {
+    @Nullable
+    Spill spill() {
         return spill;
     }
 

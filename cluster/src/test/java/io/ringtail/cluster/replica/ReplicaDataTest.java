@@ -41,7 +41,8 @@ class ReplicaDataTest {
         };
         try (Store store = Store.open(options, listener);
                 ReplicaData data =
-                        new ReplicaData(store, new SettledTimes(0, Set.of()), new UnappliedKeys(1), (_, _, _, _) -> {}, Set.of())) {
+                        new ReplicaData(store, new SettledTimes(0, Set.of()), new UnappliedKeys(1),
+                                (_, _, _, _) -> {}, Set.of())) {
             Key key = new Key();
             Record record = new Record();
             data.lock();

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts entries by their keys, as for a {@link TreeBuilder}: an external merge sort. Sorted runs of a few megabytes go to a file. Made
- * for one load; confined to its thread.
+ * Sorts entries by their keys, as for a {@link TreeBuilder}: an external merge sort. Sorted runs of a few megabytes go
+ * to a file. Made for one load; confined to its thread.
  */
 public final class EntrySorter implements AutoCloseable {
     /** A young collection copies the run that is being filled, so it is small. */

@@ -37,7 +37,12 @@ public final class TreeBuilder {
         for (long rank = from; rank < to; rank++) {
             byte[] value = source.seek(rank).valueArray();
             builder.add(
-                    source.keyArray(), source.keyOffset(), source.keySize(), value, source.valueOffset(), source.valueSize());
+                    source.keyArray(),
+                    source.keyOffset(),
+                    source.keySize(),
+                    value,
+                    source.valueOffset(),
+                    source.valueSize());
         }
         builder.finish();
     }
@@ -70,9 +75,13 @@ public final class TreeBuilder {
         }
         if (size > shape.valueBytes()) {
             entry.clear().addInt(Run.head(Run.EXTERNAL, keySize, Long.BYTES)).add(key, keyOffset, keySize);
-            entry.addInt(draft.writeValue(Arrays.copyOfRange(value, offset, offset + size))).addInt(size);
+            entry.addInt(draft.writeValue(Arrays.copyOfRange(value, offset, offset + size)))
+                    .addInt(size);
         } else {
-            entry.clear().addInt(Run.head(0, keySize, size)).add(key, keyOffset, keySize).add(value, offset, size);
+            entry.clear()
+                    .addInt(Run.head(0, keySize, size))
+                    .add(key, keyOffset, keySize)
+                    .add(value, offset, size);
         }
         entry.addLong(draft.hlc).addInt(draft.writer);
         append(entry.array(), 0, entry.size(), keySize);

@@ -49,7 +49,9 @@ final class BulkChangesPropertyTest {
     }
 
     private void assertEqualsModel(PagedTree tree) {
-        assertThat(contents(tree).equals(model)).as("the entries are right; seed %d", seed).isTrue();
+        assertThat(contents(tree).equals(model))
+                .as("the entries are right; seed %d", seed)
+                .isTrue();
     }
 
     @Test
@@ -74,7 +76,9 @@ final class BulkChangesPropertyTest {
             }
             cut(tree, 0, model.size());
             assertThat(reopened(tree).count()).isZero();
-            assertThat(pages.stored.size()).as("pages of an empty tree; seed %d", seed).isZero();
+            assertThat(pages.stored.size())
+                    .as("pages of an empty tree; seed %d", seed)
+                    .isZero();
         }
     }
 

@@ -246,7 +246,8 @@ public final class OpenSortedSet extends OpenTree {
         int order = Double.compare(score(), score);
         return order != 0
                 ? order
-                : Arrays.compareUnsigned(memberArray(), memberOffset(), memberOffset() + memberSize(), member, 0, member.length);
+                : Arrays.compareUnsigned(
+                        memberArray(), memberOffset(), memberOffset() + memberSize(), member, 0, member.length);
     }
 
     /** Leaves the member's other key in {@link #found}. */

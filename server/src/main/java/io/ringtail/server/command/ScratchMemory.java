@@ -13,7 +13,7 @@ public final class ScratchMemory {
 
     public ScratchMemory(Call call) {
         limitBytes = call.limits().scratchSizeMax();
-        bulk = call.elements().bulk();
+        bulk = call.data().bulk();
     }
 
     /** {@link #keep} for an element of a new collection. In the background those go to a file, and are not counted. */

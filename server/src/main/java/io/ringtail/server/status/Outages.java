@@ -72,8 +72,9 @@ final class Outages {
             case REPLICAS -> "Too few replicas are reached. Start the nodes that are down, or mend the network.";
             case CLOCK -> "The node does not trust its clock. Set the clock, and run NTP on all nodes.";
             case REFUSALS -> "Too few replicas take writes. Their logs say whether the disk or the clock is at fault.";
-            case LEADER -> "No leader is elected. Look for nodes that are cut off, out of disk or have a wrong clock."
-                    + " After a power cut all replicas are needed: start them, or remove those that are lost.";
+            case LEADER ->
+                "No leader is elected. Look for nodes that are cut off, out of disk or have a wrong clock."
+                        + " After a power cut all replicas are needed: start them, or remove those that are lost.";
             // A later version may know more causes.
             case null -> "Look at the log of the node.";
         };

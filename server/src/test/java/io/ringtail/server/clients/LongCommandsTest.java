@@ -70,7 +70,8 @@ final class LongCommandsTest {
             client = connect(0);
             client.sadd("all", names(_ -> true).toArray(String[]::new));
             client.sadd("even", names(i -> i % 2 == 0).toArray(String[]::new));
-            client.zadd("ranked", IntStream.range(0, COUNT).boxed().collect(toMap(Cases::name, i -> (double) (i / 10))));
+            client.zadd("ranked", IntStream.range(0, COUNT).boxed().collect(toMap(Cases::name, i ->
+                    (double) (i / 10))));
         }
 
         @AfterAll
@@ -88,11 +89,16 @@ final class LongCommandsTest {
         }
 
         private static List<String> names(IntPredicate wanted) {
-            return IntStream.range(0, COUNT).filter(wanted).mapToObj(Cases::name).toList();
+            return IntStream.range(0, COUNT)
+                    .filter(wanted)
+                    .mapToObj(Cases::name)
+                    .toList();
         }
 
         private static void assertSame(Object found, Object expected) {
-            assertThat(found.equals(expected)).as("whether all elements are as expected").isTrue();
+            assertThat(found.equals(expected))
+                    .as("whether all elements are as expected")
+                    .isTrue();
         }
 
         private void assertMembers(String key, IntPredicate wanted) {
@@ -135,29 +141,43 @@ final class LongCommandsTest {
             try (Jedis other = connect(2)) {
                 other.select(1);
                 assertSame(other.hgetAll("hash"), fields);
-                assertThat(other.httl("hash", name(7), name(8))).satisfiesExactly(
-                        seconds -> assertThat(seconds).isPositive(), seconds -> assertThat(seconds).isEqualTo(-1));
+                assertThat(other.httl("hash", name(7), name(8)))
+                        .satisfiesExactly(
+                                seconds -> assertThat(seconds).isPositive(),
+                                seconds -> assertThat(seconds).isEqualTo(-1));
             }
         }
 
         @Test
         void sortedAndPlainSetsAreJoinedInSlices() {
-            assertThat(client.zunionstore("joined", new ZParams().weights(2, 1), "ranked", "even")).isEqualTo(COUNT);
-            assertScores("joined", IntStream.range(0, COUNT).boxed()
-                    .collect(toMap(Cases::name, i -> 2.0 * (i / 10) + (i % 2 == 0 ? 1 : 0))));
+            assertThat(client.zunionstore("joined", new ZParams().weights(2, 1), "ranked", "even"))
+                    .isEqualTo(COUNT);
+            assertScores(
+                    "joined",
+                    IntStream.range(0, COUNT)
+                            .boxed()
+                            .collect(toMap(Cases::name, i -> 2.0 * (i / 10) + (i % 2 == 0 ? 1 : 0))));
             assertThat(client.zinterstore("joined", "ranked", "all")).isEqualTo(COUNT);
             assertThat(client.zdiffstore("joined", "joined", "even")).isEqualTo(COUNT / 2);
-            assertScores("joined", IntStream.range(0, COUNT).filter(i -> i % 2 == 1).boxed()
-                    .collect(toMap(Cases::name, i -> i / 10 + 1.0)));
+            assertScores(
+                    "joined",
+                    IntStream.range(0, COUNT)
+                            .filter(i -> i % 2 == 1)
+                            .boxed()
+                            .collect(toMap(Cases::name, i -> i / 10 + 1.0)));
         }
 
         /** By rank and by name: each member has an entry for both. */
         private void assertScores(String key, Map<String, Double> expected) {
-            List<Tuple> sorted = expected.entrySet().stream().map(each -> new Tuple(each.getKey(), each.getValue()))
-                    .sorted().toList();
+            List<Tuple> sorted = expected.entrySet().stream()
+                    .map(each -> new Tuple(each.getKey(), each.getValue()))
+                    .sorted()
+                    .toList();
             assertSame(client.zrangeWithScores(key, 0, -1), sorted);
             List<String> all = names(_ -> true);
-            assertSame(client.zmscore(key, all.toArray(String[]::new)), all.stream().map(expected::get).toList());
+            assertSame(
+                    client.zmscore(key, all.toArray(String[]::new)),
+                    all.stream().map(expected::get).toList());
         }
 
         @Test
@@ -165,17 +185,22 @@ final class LongCommandsTest {
             client.copy("ranked", "cut", false);
             client.expire("cut", 10_000);
             assertThat(client.zremrangeByRank("cut", 1005, 15_004)).isEqualTo(14_000);
-            Map<String, Double> left = IntStream.range(0, COUNT).filter(i -> i < 1005 || i > 15_004).boxed()
+            Map<String, Double> left = IntStream.range(0, COUNT)
+                    .filter(i -> i < 1005 || i > 15_004)
+                    .boxed()
                     .collect(toMap(Cases::name, i -> (double) (i / 10)));
             assertScores("cut", left);
             assertThat(client.ttl("cut")).isPositive();
-            assertThat(client.zrangestore("part", "cut", ZRangeParams.zrangeParams(0, -1))).isEqualTo(6000);
+            assertThat(client.zrangestore("part", "cut", ZRangeParams.zrangeParams(0, -1)))
+                    .isEqualTo(6000);
             assertScores("part", left);
         }
 
         @Test
         void aListIsTrimmedAtBothEnds() {
-            List<String> all = IntStream.range(0, COUNT).mapToObj(i -> name(i).repeat(i % 100 == 0 ? 200 : 1)).toList();
+            List<String> all = IntStream.range(0, COUNT)
+                    .mapToObj(i -> name(i).repeat(i % 100 == 0 ? 200 : 1))
+                    .toList();
             client.rpush("long", all.toArray(String[]::new));
             client.expire("long", 10_000);
             client.rename("long", "list");
@@ -189,26 +214,37 @@ final class LongCommandsTest {
 
         @Test
         void whatIsSortedIsStored() {
-            assertThat(client.sort("even", new SortingParams().alpha(), "sorted")).isEqualTo(COUNT / 2);
+            assertThat(client.sort("even", new SortingParams().alpha(), "sorted"))
+                    .isEqualTo(COUNT / 2);
             assertSame(client.lrange("sorted", 0, -1), names(i -> i % 2 == 0));
             client.sort("sorted", new SortingParams().nosort().desc().limit(1, 5000), "sorted");
-            assertSame(client.lrange("sorted", 0, -1), names(i -> i % 2 == 0).reversed().subList(1, 5001));
+            assertSame(
+                    client.lrange("sorted", 0, -1),
+                    names(i -> i % 2 == 0).reversed().subList(1, 5001));
 
-            List<String> numbers = IntStream.range(0, 6000).mapToObj(i -> Integer.toString(i / 2 - 1000)).toList();
+            List<String> numbers = IntStream.range(0, 6000)
+                    .mapToObj(i -> Integer.toString(i / 2 - 1000))
+                    .toList();
             client.rpush("numbers", numbers.toArray(String[]::new));
-            assertThat(client.sort("numbers", new SortingParams().desc().limit(3, -1), "sorted")).isEqualTo(5997);
+            assertThat(client.sort("numbers", new SortingParams().desc().limit(3, -1), "sorted"))
+                    .isEqualTo(5997);
             client.rpush("sorted", "last");
             assertSame(client.lrange("sorted", 0, -2), numbers.reversed().subList(3, 6000));
             assertThatThrownBy(() -> client.sort("sorted", "numbers")).hasMessageContaining("double");
-            assertThat(client.sort("numbers", new SortingParams().limit(7000, 1), "numbers")).isZero();
+            assertThat(client.sort("numbers", new SortingParams().limit(7000, 1), "numbers"))
+                    .isZero();
             assertThat(client.exists("numbers")).isFalse();
         }
 
         @Test
         void placesAreStoredInPlaceOfTheirSource() {
-            client.geoadd("places", IntStream.range(0, 9000).boxed()
-                    .collect(toMap(Cases::name, i -> new GeoCoordinate(i < 6000 ? 10 : 50, i / 1e5))));
-            assertThat(client.geosearchStore("places", "places", new GeoCoordinate(10, 0), 100, GeoUnit.KM)).isEqualTo(6000);
+            client.geoadd(
+                    "places",
+                    IntStream.range(0, 9000)
+                            .boxed()
+                            .collect(toMap(Cases::name, i -> new GeoCoordinate(i < 6000 ? 10 : 50, i / 1e5))));
+            assertThat(client.geosearchStore("places", "places", new GeoCoordinate(10, 0), 100, GeoUnit.KM))
+                    .isEqualTo(6000);
             assertSame(Set.copyOf(client.zrange("places", 0, -1)), Set.copyOf(names(i -> i < 6000)));
         }
 
@@ -227,11 +263,13 @@ final class LongCommandsTest {
         @Test
         void aStreamIsTrimmedAndKeepsItsGroups() {
             Pipeline adding = client.pipelined();
-            IntStream.rangeClosed(1, 6000).forEach(i -> adding.xadd("stream", XAddParams.xAddParams().id(i), Map.of("n", "v")));
+            IntStream.rangeClosed(1, 6000)
+                    .forEach(i -> adding.xadd("stream", XAddParams.xAddParams().id(i), Map.of("n", "v")));
             adding.close();
             client.xgroupCreate("stream", "group", new StreamEntryID(), false);
             assertThat(client.xtrim("stream", 2, false)).isEqualTo(5998);
-            assertThat(client.xrange("stream", "-", "+")).extracting(entry -> entry.getID().getTime())
+            assertThat(client.xrange("stream", "-", "+"))
+                    .extracting(entry -> entry.getID().getTime())
                     .containsExactly(5999L, 6000L);
             assertThat(client.xinfoGroups("stream")).hasSize(1);
         }
@@ -248,8 +286,9 @@ final class LongCommandsTest {
             all.zunionstore("top", "ranked");
             all.zremrangeByRank("top", 0, -4);
             all.zrange("top", 0, 0);
-            assertThat(all.exec()).containsExactly(
-                    300L, COUNT / 2L, 1L, 1L, "OK", true, (long) COUNT, COUNT - 3L, List.of(name(COUNT - 3)));
+            assertThat(all.exec())
+                    .containsExactly(
+                            300L, COUNT / 2L, 1L, 1L, "OK", true, (long) COUNT, COUNT - 3L, List.of(name(COUNT - 3)));
             assertMembers("final", i -> i == 3 || (i > 0 && i % 2 == 0));
             assertThat(client.zcard("top")).isEqualTo(3);
         }
@@ -257,10 +296,10 @@ final class LongCommandsTest {
         @Test
         void aScriptDoesTheSame() {
             Object counts = client.eval("""
-                    redis.call('SUNIONSTORE', KEYS[1], KEYS[2])
-                    redis.call('RENAME', KEYS[1], KEYS[3])
-                    return {redis.call('EXISTS', KEYS[1]), #redis.call('SMEMBERS', KEYS[3])}
-                    """, List.of("scripted", "even", "renamed"), List.of());
+                redis.call('SUNIONSTORE', KEYS[1], KEYS[2])
+                redis.call('RENAME', KEYS[1], KEYS[3])
+                return {redis.call('EXISTS', KEYS[1]), #redis.call('SMEMBERS', KEYS[3])}
+                """, List.of("scripted", "even", "renamed"), List.of());
             assertThat(counts).isEqualTo(List.of(0L, COUNT / 2L));
             assertMembers("renamed", i -> i % 2 == 0);
         }
@@ -291,9 +330,12 @@ final class LongCommandsTest {
                 seen.add(client.smismember("swapped", asked));
             }
             writing.join();
-            assertThat(seen).isSubsetOf(IntStream.of(0, 1)
-                    .mapToObj(rest -> IntStream.range(0, asked.length).mapToObj(i -> i % 2 == rest).toList())
-                    .collect(toSet()));
+            assertThat(seen)
+                    .isSubsetOf(IntStream.of(0, 1)
+                            .mapToObj(rest -> IntStream.range(0, asked.length)
+                                    .mapToObj(i -> i % 2 == rest)
+                                    .toList())
+                            .collect(toSet()));
             assertMembers("swapped", i -> i % 2 == 1);
         }
     }

@@ -16,6 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.params.LCSParams;
+import redis.clients.jedis.params.RestoreParams;
 import redis.clients.jedis.params.SortingParams;
 import redis.clients.jedis.params.ZParams;
 
@@ -102,6 +104,35 @@ final class OneMomentTest {
                 Map<String, String> all = reader.hgetAll("hash");
                 assertThat(busy.stream().map(all::get).distinct()).hasSize(1);
             });
+        }
+
+        @Test
+        void dumpOfAHash() {
+            List<String> busy = longNames().subList(0, 16);
+            try (Jedis client = connect(0)) {
+                client.hset("dumped", valuesOf(longNames(), 0));
+            }
+            race(2, (writer, turn) -> writer.hset("dumped", valuesOf(busy, turn)), reader -> {
+                reader.restore(
+                        "restored",
+                        0,
+                        reader.dump("dumped"),
+                        RestoreParams.restoreParams().replace());
+                assertThat(Set.copyOf(reader.hmget("restored", busy.toArray(String[]::new))))
+                        .hasSize(1);
+            });
+        }
+
+        @Test
+        void keysOfAChangeThatIsTooLargeForAnEntry() {
+            String[] keys = IntStream.range(0, 9000).mapToObj(i -> "{many}" + i).toArray(String[]::new);
+            race(
+                    3,
+                    (writer, turn) -> writer.mset(Stream.of(keys)
+                            .flatMap(key -> Stream.of(key, "" + turn))
+                            .toArray(String[]::new)),
+                    reader -> assertThat(Set.copyOf(reader.mget(keys[0], keys[4500], keys[8999])))
+                            .hasSize(1));
         }
 
         @Test

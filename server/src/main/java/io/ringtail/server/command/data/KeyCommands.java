@@ -225,7 +225,7 @@ final class KeyCommands {
         OpenTree tree = WholeTrees.open(call, from);
         if (tree != null) {
             tree.maybeTakeLong(tree.size());
-            OpenTree source = call.elements().bulk().isInBackground() ? tree : WholeTrees.checkCopied(call, tree);
+            OpenTree source = call.data().bulk().isInBackground() ? tree : WholeTrees.checkCopied(call, tree);
             Consumer<OpenTrees> filler = made -> made.of(tree.type()).copy(source);
             WholeTrees.write(call, to, tree.type(), filler, record.expireAtMillis());
         } else if (record.showsCollection()) {

@@ -155,7 +155,7 @@ final class SetWalkCommands {
     /** The sets that are joined to be stored. Only in the background are they read while the result is written. */
     private static MemberStream[] sources(Call call) {
         int count = call.count() - 2;
-        if (call.elements().bulk().isInBackground()) {
+        if (call.data().bulk().isInBackground()) {
             return streams(call, 2, count);
         }
         Key[] keys = new Key[count];
@@ -178,7 +178,7 @@ final class SetWalkCommands {
                 bytes += MEMBER_OVERHEAD + member.length;
             }
             if (bytes > BulkWrites.LONG_BYTES) {
-                call.elements().bulk().takeLong();
+                call.data().bulk().takeLong();
             }
             if (bytes > MAX_GATHERED_BYTES) {
                 throw new CommandFailure("ERR the sets are too large for this command: their members are more than "

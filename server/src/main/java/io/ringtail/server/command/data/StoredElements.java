@@ -63,7 +63,7 @@ final class StoredElements {
 
     /** @param endMillis of the key; 0 is never */
     void finish(long endMillis) {
-        if (!call.elements().bulk().isInBackground()) {
+        if (!call.data().bulk().isInBackground()) {
             NamedElements.checkBytes(key, loader.count());
         }
         loader.finish();

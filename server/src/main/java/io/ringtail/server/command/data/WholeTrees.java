@@ -36,7 +36,7 @@ final class WholeTrees {
     /** For a copy outside of the background, which is staged in memory. */
     static OpenTree checkCopied(Call call, OpenTree collection) {
         if (collection.isLarge() && collection.estimateBytes() > BulkWrites.LONG_BYTES) {
-            call.elements().bulk().takeLong();
+            call.data().bulk().takeLong();
         }
         return checkSize(call, collection);
     }

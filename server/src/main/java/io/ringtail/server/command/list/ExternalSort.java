@@ -1,14 +1,14 @@
 package io.ringtail.server.command.list;
 
-import io.ringtail.engine.io.ChunkFile;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.engine.tree.EntrySorter;
 import io.ringtail.server.collection.OpenList;
 import io.ringtail.server.command.Ranks;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/** Sorts the elements of a {@code SORT … STORE} in files. Made for one command in the background; confined to its thread. */
+/**
+ * Sorts the elements of a {@code SORT … STORE} in files. Made for one command in the background; confined to its
+ * thread.
+ */
 final class ExternalSort implements AutoCloseable {
     private static final EntryBytes NO_VALUE = new EntryBytes();
 
@@ -16,8 +16,8 @@ final class ExternalSort implements AutoCloseable {
     private final EntryBytes key = new EntryBytes();
     private long count;
 
-    ExternalSort(@Nullable Supplier<ChunkFile> scratch, boolean descends) {
-        sorter = descends ? EntrySorter.descending(scratch) : new EntrySorter(scratch);
+    ExternalSort(EntrySorter sorter) {
+        this.sorter = sorter;
     }
 
     /** Elements are sorted by their numbers, and then by their bytes. */

@@ -113,7 +113,7 @@ final class SortCommand {
             byText = true;
             weights = KeyPattern.ITSELF;
         }
-        if (exists && mayLeave() && call.elements().bulk().isInBackground()) {
+        if (exists && mayLeave() && call.data().bulk().isInBackground()) {
             storeAnyNumber();
             return;
         }
@@ -131,7 +131,7 @@ final class SortCommand {
 
     private void storeAnyNumber() {
         OpenList stored = call.otherTrees().list();
-        try (ExternalSort sort = new ExternalSort(call.elements().bulk().scratch(), sorts && descends)) {
+        try (ExternalSort sort = new ExternalSort(call.data().bulk().newSorter(sorts && descends))) {
             long[] place = {0};
             forEachElement(element -> sort.add(element, sorts ? numberOf(element) : place[0]++));
             boolean ignored = call.open(stored, destination, REPLACE);

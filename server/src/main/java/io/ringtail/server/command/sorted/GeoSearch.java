@@ -267,7 +267,8 @@ final class GeoSearch {
                 GeoPoint point = GeoPoint.ofScore(set.at(rank).score());
                 if (area.contains(point)) {
                     set.maybeTakeLong(destination == 0 ? 0 : count);
-                    taker.accept(new Found(counting.apply(set.member()), set.score(), center.metersTo(point) / unitMeters));
+                    double distance = center.metersTo(point) / unitMeters;
+                    taker.accept(new Found(counting.apply(set.member()), set.score(), distance));
                     count++;
                 }
                 if (takesAny && count == most) {

@@ -266,7 +266,7 @@ final class JoinCommand {
     }
 
     private ToDoubleFunction<byte[]> lookUpInPlain(Input input, Slice slice) {
-        if (call.elements().bulk().isInBackground() && input.size <= SCANNED_TIMES_MAX * inputs.getFirst().size) {
+        if (call.data().bulk().isInBackground() && input.size <= SCANNED_TIMES_MAX * inputs.getFirst().size) {
             Set<ByteBuffer> common = new HashSet<>();
             forEachOfPlain(input, slice, member -> {
                 if (scores.containsKey(ByteBuffer.wrap(member))) {
@@ -311,7 +311,7 @@ final class JoinCommand {
         long members = join == Join.UNION ? inputs.stream().mapToLong(Input::size).sum() : inputs.getFirst().size;
         OpenSortedSet made = call.otherTrees().sortedSet();
         made.maybeTakeLong(members);
-        long slices = call.elements().bulk().isInBackground() ? 1 + members / SLICE_MEMBERS : 1;
+        long slices = call.data().bulk().isInBackground() ? 1 + members / SLICE_MEMBERS : 1;
         try (OpenSortedSet.Loader loader = made.load()) {
             for (long i = 0; i < slices; i++) {
                 join(Slice.of(i, slices));

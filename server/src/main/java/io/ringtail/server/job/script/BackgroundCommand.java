@@ -57,9 +57,10 @@ public final class BackgroundCommand {
             call.messages(messages);
             try {
                 run.attach(execution);
-                call.elements().bulk().enterBackground();
-                call.begin(command, run.request(), reply, call.caller().database()).run(command);
-                call.elements().bulk().endCommand();
+                call.data().bulk().enterBackground();
+                call.begin(command, run.request(), reply, call.caller().database())
+                        .run(command);
+                call.data().bulk().endCommand();
                 execution.keep(Savepoint.COMMAND);
             } finally {
                 execution.detach();

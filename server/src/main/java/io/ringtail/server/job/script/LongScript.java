@@ -134,9 +134,9 @@ final class LongScript extends ScriptCalls {
         here.call.startClock();
         try {
             background.attach(here.call.execution());
-            here.call.elements().bulk().enterBackground();
+            here.call.data().bulk().enterBackground();
             byte[] reply = stage(here, command, called, protocolVersion);
-            here.call.elements().bulk().endCommand();
+            here.call.data().bulk().endCommand();
             return reply;
         } finally {
             here.call.execution().detach();
