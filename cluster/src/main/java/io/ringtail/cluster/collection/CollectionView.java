@@ -15,7 +15,6 @@ import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ShownElements;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.resident.SortedElements;
 import java.util.Iterator;

@@ -161,7 +161,7 @@ final class ClusterCommit implements Commit {
 
     @Override
     public boolean takesSpill() {
-        return isAtomic() && entries.takesChunks();
+        return isAtomic() && peers.takeChunks();
     }
 
     /** What has gone to replicas cannot be taken back, so nothing is committed early: too much is refused. */

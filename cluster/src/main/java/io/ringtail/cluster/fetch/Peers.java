@@ -1,6 +1,7 @@
 package io.ringtail.cluster.fetch;
 
 import io.ringtail.cluster.leader.Leaders;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.VersionGate;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.Reachability;
@@ -35,6 +36,11 @@ public record Peers(
     /** Whether writes of a key at a level go through its leader. */
     public boolean isLed(Key key, @Nullable ConsistencyLevel level) {
         return leaders.node.isActive() && leaders.node.shards().isStrict(key, level, true);
+    }
+
+    /** Whether all members know entries whose changes are in chunks. */
+    public boolean takeChunks() {
+        return versions.hasReached(ProtocolVersion.CHUNKS);
     }
 
     public boolean isReplicaOf(Ring ring, Key key) {

@@ -16,7 +16,6 @@ import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.leader.Shard;
 import io.ringtail.cluster.leader.Shards;
-import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.ReadGroup;
@@ -143,7 +142,7 @@ public final class EntryCommit implements ChangeSink {
         Spill spill = overlay.bulk.takeSpill();
         boolean isLarge = changes.encodedBytes() > entryBytesMax();
         boolean areMany = changes.count() > (isLarge ? 1 : quorums.entryChangesMax());
-        if (spill != null || (areMany && takesChunks())) {
+        if (spill != null || (areMany && peers.takeChunks())) {
             commitInChunks(overlay, ending, new Chunks(quorums.memory(), spill));
             return;
         }
@@ -169,10 +168,6 @@ public final class EntryCommit implements ChangeSink {
         } finally {
             ending.group.ended();
         }
-    }
-
-    public boolean takesChunks() {
-        return peers.versions().hasReached(ProtocolVersion.CHUNKS);
     }
 
     private void commitInChunks(Overlay overlay, Ending ending, Chunks all) {
