@@ -29,6 +29,8 @@ final class PageRecords implements PageStore {
 
     private static final int KEPT_BYTES_MAX = 64 << 10;
 
+    private static final int MISSED_COUNT = 4093;
+
     private final PageSource source;
     private final Overlay overlay;
     private final Cache<PageId, Page> cache;
@@ -41,6 +43,9 @@ final class PageRecords implements PageStore {
     private Record record = new Record();
     private RecordSink sink;
     private long readBytes;
+
+    /** The hashes of pages that a command in the background has read lately. */
+    private int[] missed = {};
 
     /** @param key and {@code header} are those of the collection that is open */
     PageRecords(CollectionView elements, CollectionType type, Key key, Record header) {
@@ -70,10 +75,21 @@ final class PageRecords implements PageStore {
         Page page = cache.getIfPresent(id);
         if (page == null && read(id)) {
             page = Page.decode(record.valueArray(), record.valueOffset(), record.valueSize());
-            cache.put(id, page);
+            if (!overlay.bulk.isInBackground() || isMissedAgain(id)) {
+                cache.put(id, page);
+            }
         }
         count(TreeShape.USUAL.pageBytes());
         return page;
+    }
+
+    /** A long walk reads each page once. It would fill the cache with new objects, which a young collection copies. */
+    private boolean isMissedAgain(PageId id) {
+        missed = missed.length == 0 ? new int[MISSED_COUNT] : missed;
+        int place = Math.floorMod(id.hashCode(), MISSED_COUNT);
+        boolean isAgain = missed[place] == id.hashCode();
+        missed[place] = id.hashCode();
+        return isAgain;
     }
 
     @Override

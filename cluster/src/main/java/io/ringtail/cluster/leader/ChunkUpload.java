@@ -33,10 +33,20 @@ public final class ChunkUpload {
 
     /** Calls one of the two in a later turn. After a failure nothing has changed. */
     public void begin(Runnable stored, Consumer<Failure> failed) {
-        upload(0, stored, cause -> {
+        upload(0, stored, cause ->
+                failed.accept(cause.isOutcomeUnknown() ? new Failure.Refused("too few replicas have answered") : cause));
+    }
+
+    public Chunks chunks() {
+        return chunks;
+    }
+
+    /** The job has ended. The replicas keep the chunks for the next leader unless the entry is void. */
+    public void end(boolean isVoid) {
+        chunks.close();
+        if (isVoid) {
             records.delete(at, 0);
-            failed.accept(cause.isOutcomeUnknown() ? new Failure.Refused("too few replicas have answered") : cause);
-        });
+        }
     }
 
     private void upload(int index, Runnable stored, Consumer<Failure> failed) {

@@ -90,6 +90,10 @@ public final class KeyspaceCensus {
 
     /** The live keys of a database in the slots {@code [firstSlot, endSlot)}. */
     public long count(int database, int firstSlot, int endSlot) {
+        if (endSlot - firstSlot == HashSlot.COUNT) {
+            // INFO shows this count from now on.
+            return take(true).keys[database];
+        }
         long[] keys = {0};
         for (int slot = firstSlot; slot < endSlot; ) {
             slot = countSome(slot, endSlot, sum -> keys[0] += sum.keys(database));

@@ -180,7 +180,7 @@ public final class EntryCommit implements ChangeSink {
             all.seal();
             ChunkUpload upload = new ChunkUpload(
                     leaders, all, Objects.requireNonNullElse(chunksKey, new Key().set(0, NO_NAME)), client.writeKind());
-            ending.chunks = all;
+            ending.upload = upload;
             upload.begin(
                     () -> ending.propose(
                             upload.nameIn(ending.fence(leaders.proposer.lastingDraft(leadership.shards(), level)))),
@@ -188,7 +188,7 @@ public final class EntryCommit implements ChangeSink {
             overlay.noteCommitted();
             ending.takeLocks(client.locks);
         } finally {
-            if (ending.chunks == null) {
+            if (ending.upload == null) {
                 all.close();
             }
             chunks = null;
@@ -273,8 +273,7 @@ public final class EntryCommit implements ChangeSink {
     private final class Ending implements EntryListener {
         final WriteGroup group;
 
-        @Nullable
-        Chunks chunks;
+        @Nullable ChunkUpload upload;
 
         private boolean hasWritten;
         private final int replyIndex;
@@ -337,7 +336,7 @@ public final class EntryCommit implements ChangeSink {
         /** No other node has heard of the entry, so the terms stay. */
         private void endUnconfirmed() {
             quorums.beginTurn();
-            closeChunks();
+            endUpload(true);
             if (publication != null) {
                 publication.voided();
             }
@@ -366,18 +365,18 @@ public final class EntryCommit implements ChangeSink {
 
         @Override
         public @Nullable Chunks chunks() {
-            return chunks;
+            return upload == null ? null : upload.chunks();
         }
 
-        private void closeChunks() {
-            if (chunks != null) {
-                chunks.close();
+        private void endUpload(boolean isVoid) {
+            if (upload != null) {
+                upload.end(isVoid);
             }
         }
 
         @Override
         public void ended(Fate fate, @Nullable Failure failure) {
-            closeChunks();
+            endUpload(fate == Fate.VOID);
             if (publication != null && fate == Fate.VOID && !hasWritten) {
                 publication.voided();
             }

@@ -130,6 +130,8 @@ class SettlementTest {
     private long setsComeBackWithAnAbsentNode(long seed, Set<Flaw> flaws) {
         FormedCluster cluster = form(seed, 3, Mending.REPAIR, flaws);
         cluster.fillAll(LARGE_SET, ConsistencyLevel.ALL);
+        // Until the chunks of these changes are deleted, which follows their replies.
+        cluster.runFor(1);
         cluster.crash(2);
         // Until nobody has a node carry commands out that is not there.
         cluster.runFor(5);
