@@ -33,8 +33,11 @@ public final class ChunkUpload {
 
     /** Calls one of the two in a later turn. After a failure nothing has changed. */
     public void begin(Runnable stored, Consumer<Failure> failed) {
-        upload(0, stored, cause ->
-                failed.accept(cause.isOutcomeUnknown() ? new Failure.Refused("too few replicas have answered") : cause));
+        upload(
+                0,
+                stored,
+                cause -> failed.accept(
+                        cause.isOutcomeUnknown() ? new Failure.Refused("too few replicas have answered") : cause));
     }
 
     public Chunks chunks() {

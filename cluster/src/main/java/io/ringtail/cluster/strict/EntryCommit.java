@@ -273,7 +273,8 @@ public final class EntryCommit implements ChangeSink {
     private final class Ending implements EntryListener {
         final WriteGroup group;
 
-        @Nullable ChunkUpload upload;
+        @Nullable
+        ChunkUpload upload;
 
         private boolean hasWritten;
         private final int replyIndex;
