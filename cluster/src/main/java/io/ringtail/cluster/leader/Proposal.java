@@ -269,7 +269,8 @@ final class Proposal {
                 accepted.add(memberId);
                 return;
             }
-            refusal = verdict;
+            // A deposed leader judges nothing else: the next one may commit what a full disk has refused here.
+            refusal = refusal == Verdict.DEPOSED ? refusal : verdict;
             hasMetFullDisk |= verdict == Verdict.UNWRITABLE;
             // The next round is not quick, and tells the kind.
             isWorthAnother |= verdict == Verdict.OTHER_EPOCH
@@ -302,7 +303,9 @@ final class Proposal {
                 isQuick = false;
                 at.later(RETRY_MILLIS, () -> node.locked(new Round()::acceptHere));
             } else if (isOver) {
-                if (hasMetFullDisk && !councils.stream().allMatch(node::othersHaveRoom)) {
+                if (hasMetFullDisk
+                        && refusal != Verdict.DEPOSED
+                        && !councils.stream().allMatch(node::othersHaveRoom)) {
                     listeners.forEach(EntryListener::lacksRoom);
                 }
                 giveUp(refusal);
