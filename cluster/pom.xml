@@ -16,5 +16,6 @@
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-engine</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
+    <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -13,6 +13,8 @@ import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SiblingsBenchCommand;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.bench.load.TlsBenchCommand;
+import io.ringtail.bench.mixes.CoresCommand;
+import io.ringtail.bench.mixes.DiskCommand;
 import io.ringtail.bench.mixes.LargeCommand;
 import io.ringtail.bench.mixes.LatencyCommand;
 import io.ringtail.bench.mixes.MixesCommand;
@@ -45,7 +47,7 @@ import picocli.CommandLine.Spec;
         name = "bench",
         mixinStandardHelpOptions = true,
         subcommands = {
-            MixesCommand.class, LatencyCommand.class, LargeCommand.class,
+            MixesCommand.class, LatencyCommand.class, LargeCommand.class, CoresCommand.class, DiskCommand.class,
             ClusterBenchCommand.class, LoadCommand.class, EngineComparison.class, MicroCommand.class,
             GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, MigrationBenchCommand.class,
             TypeSizesCommand.class, SiblingsBenchCommand.class, TlsBenchCommand.class, ValuesBenchCommand.class,

@@ -48,6 +48,15 @@ class BenchSmokeTest {
     }
 
     @Test
+    void loopsAreComparedWithOne() {
+        Run run = bench(
+                "cores", "--only", "transfers", "--loops", "3", "--fill", "0.01", "--seconds", "0.1",
+                "--warmup-seconds", "0", "--memory-limit", "64");
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).containsPattern("(?m)^transfers +3 +[1-9]");
+    }
+
+    @Test
     void latencyIsMeasuredAndPlotted(@TempDir Path directory) {
         Path plot = directory.resolve("plot.svg");
         Run run = bench(

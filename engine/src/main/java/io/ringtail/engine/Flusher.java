@@ -1,7 +1,9 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.compaction.CompactionResult;
+import io.ringtail.engine.compaction.CompactionRunner;
 import io.ringtail.engine.io.ThreadNice;
+import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
@@ -260,13 +262,31 @@ final class Flusher {
         }
     }
 
+    private record Full(Memtable memtable, BiPredicate<Key, Record> deletions) implements CompactionRunner.Flushed {
+        @Override
+        public long bytes() {
+            return memtable.usedBytes();
+        }
+
+        @Override
+        public RecordCursor cursor(long fromToken, long throughToken) {
+            return memtable.cursor(fromToken, throughToken);
+        }
+
+        @Override
+        public boolean isDeleted(Key key, Record record) {
+            return deletions.test(key, record);
+        }
+    }
+
     private void flush(MemtableHandle flushed, View view) throws IOException {
         long startNanos = nanos.getAsLong();
         List<CompactionResult.Output> outputs;
-        try (RecordCursor cursor = flushed.memtable.cursor(0, -1)) {
-            BiPredicate<Key, Record> isDeleted =
+        try {
+            BiPredicate<Key, Record> deletions =
                     store.flushesSparingly() ? view.deletedAfter(flushed) : (_, _) -> false;
-            outputs = store.tableWriter().flush(cursor, view.tables, store.horizon(view, flushed), isDeleted);
+            outputs = store.tableWriter()
+                    .flush(new Full(flushed.memtable, deletions), view.tables, store.horizon(view, flushed));
         } catch (UncheckedIOException e) {
             // A value that there is no memory for just now: tried again, as any other failure.
             throw e.getCause();

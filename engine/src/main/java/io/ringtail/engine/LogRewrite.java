@@ -2,7 +2,7 @@ package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
 import io.ringtail.engine.commitlog.LogPosition;
-import io.ringtail.engine.commitlog.RecordBatch;
+import io.ringtail.engine.commitlog.EntryBatch;
 import io.ringtail.engine.io.Courtesy;
 import io.ringtail.engine.io.ThreadNice;
 import io.ringtail.engine.record.RecordCursor;
@@ -70,7 +70,7 @@ final class LogRewrite {
 
     private boolean copyRecords() throws IOException {
         try (RecordCursor cursor = active.memtable.cursor(0, -1, new ValuePart().bytes(0, BATCH_BYTES - 1));
-                RecordBatch batch = new RecordBatch()) {
+                EntryBatch batch = new EntryBatch()) {
             Courtesy courtesy = ThreadNice.courtesy();
             while (cursor.next()) {
                 courtesy.worked(cursor.record().size());

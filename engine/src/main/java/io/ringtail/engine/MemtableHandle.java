@@ -3,6 +3,7 @@ package io.ringtail.engine;
 import io.ringtail.engine.commitlog.LogPosition;
 import io.ringtail.engine.memtable.Memtable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A memtable, the place in the log from which its content can be replayed, and how many views hold it.
@@ -12,11 +13,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class MemtableHandle {
     final Memtable memtable;
     final LogPosition logStart;
-    /** Whether the log has a change of a part of one of its values. Guarded by the write lock. */
+    /** Whether the log has a change of a part of one of its values. Set under any stripe, and read under all. */
     boolean isPatched;
 
-    /** Bytes of the pages that write-backs have put into it. Guarded by the write lock. */
-    long writtenBackBytes;
+    /** Bytes of the pages that write-backs have put into it. */
+    final AtomicLong writtenBackBytes = new AtomicLong();
+
+    /** Whether the next append is to replace it, although it has room. */
+    volatile boolean isDue;
 
     private final AtomicInteger references = new AtomicInteger();
 

@@ -1,12 +1,12 @@
 package io.ringtail.engine;
 
-import io.ringtail.engine.commitlog.CommitLog;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,21 +14,18 @@ import org.jspecify.annotations.Nullable;
  * are merged in the same hold of the write lock. Notes never reach a table: the live ones are logged again with each
  * new memtable, before the older log may go. So they should be few.
  *
- * <p>Guarded by the store's write lock.
+ * <p>Callers hold a stripe of the store's write lock, and always the same one for one note.
  */
 public final class Notes {
 
     private static final byte[] REMOVED = {};
 
     private final Map<Long, byte[]> live;
-    private final CommitLog log;
-    private @Nullable Record quoted;
-    private long quotedId;
-    private int quotedOffset;
+    private final StoreWriters writers;
 
-    Notes(Map<Long, byte[]> replayed, CommitLog log) {
-        this.live = replayed;
-        this.log = log;
+    Notes(Map<Long, byte[]> replayed, StoreWriters writers) {
+        this.live = new ConcurrentHashMap<>(replayed);
+        this.writers = writers;
     }
 
     /** The array is not empty, is not copied, and must not change. */
@@ -43,16 +40,16 @@ public final class Notes {
      */
     public void put(long id, byte[] note, byte @Nullable [] abridged) {
         if (abridged == null) {
-            log.addNote(id, note);
+            writers.current().log.addNote(id, note);
         } else {
-            log.addAbridgedNote(id, abridged);
+            writers.current().log.addAbridgedNote(id, abridged);
         }
         live.put(id, note);
     }
 
     public void remove(long id) {
         if (live.remove(id) != null) {
-            log.addNote(id, REMOVED);
+            writers.current().log.addNote(id, REMOVED);
         }
     }
 
@@ -69,28 +66,29 @@ public final class Notes {
      */
     public void quote(long id, int offset, Record record) {
         assert live.containsKey(id);
-        quoted = record;
-        quotedId = id;
-        quotedOffset = offset;
+        StoreWriter writer = writers.current();
+        writer.quoted = record;
+        writer.quotedId = id;
+        writer.quotedOffset = offset;
     }
 
     public void unquote() {
-        quoted = null;
+        writers.current().quoted = null;
     }
 
     /** Returns whether the record is the quoted one, and has been logged as a quote. */
-    boolean maybeLogQuote(Record record) {
-        if (record == quoted) {
-            log.addQuote(quotedId, quotedOffset, record.isCollection());
+    boolean maybeLogQuote(StoreWriter writer, Record record) {
+        if (record == writer.quoted) {
+            writer.log.addQuote(writer.quotedId, writer.quotedOffset, record.isCollection());
         }
-        return record == quoted;
+        return record == writer.quoted;
     }
 
     /** Whether the quoted header still has just the bytes that stand in its note, which a replay takes as a base. */
-    boolean isQuotedExactly(Key key, Record header) {
-        byte[] note = Objects.requireNonNull(live.get(quotedId));
+    boolean isQuotedExactly(StoreWriter writer, Key key, Record header) {
+        byte[] note = Objects.requireNonNull(live.get(writer.quotedId));
         int size = header.size();
-        int from = quotedOffset + varintSize(key.size()) + key.size() + varintSize(size);
+        int from = writer.quotedOffset + varintSize(key.size()) + key.size() + varintSize(size);
         // No record begins with all the bytes of another.
         return size <= note.length - from && Arrays.equals(note, from, from + size, header.encoded(), 0, size);
     }
@@ -100,6 +98,6 @@ public final class Notes {
     }
 
     void logAgain() {
-        live.forEach(log::addNote);
+        live.forEach(writers.current().log::addNote);
     }
 }

@@ -98,6 +98,11 @@ record ReservingFileSystem(FileSystem files, DiskReserve reserve) implements Fil
     }
 
     @Override
+    public void syncFiles(Path directory) throws IOException {
+        files.syncFiles(directory);
+    }
+
+    @Override
     public long usableBytes(Path directory) throws IOException {
         return files.usableBytes(directory);
     }

@@ -1,56 +1,86 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
-import java.lang.invoke.MethodHandles;
+import io.ringtail.engine.record.Stripes;
 import java.lang.invoke.VarHandle;
+import java.util.Arrays;
 import java.util.Objects;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Knows when each hash slot was changed last, so that the result of a walk over a slot can be kept until the slot
- * changes. Time is counted in changes of the store.
+ * changes. Time is counted in changes, by each stripe of the write lock for itself.
  *
- * <p>Written under the store's write lock, read by any thread. A walk that starts after {@link #count} was read sees
+ * <p>Written under the stripe of the key, read by any thread. A walk that starts after {@link #countAt} was read sees
  * all changes up to that count. For later changes {@link #isChangedSince} is true once the writer has released the
  * lock. Changes that a replay of the log makes are not counted.
  */
 public final class SlotChanges {
-    private static final VarHandle COUNT;
 
-    static {
-        try {
-            COUNT = MethodHandles.lookup().findVarHandle(SlotChanges.class, "count", long.class);
-        } catch (ReflectiveOperationException e) {
-            throw new ExceptionInInitializerError(e);
+    /** Of all stripes together. */
+    private static final int RECENT_COUNT = 1 << 18;
+
+    /** Longs from one count to the next, so that each has a cache line of its own. */
+    private static final int STRIDE = 16;
+
+    /** The counts of all stripes at about one moment. Immutable. */
+    public final class Counts {
+        private final long[] all = new long[stripeCount];
+
+        private Counts() {
+            Arrays.setAll(all, SlotChanges.this::countOf);
+        }
+
+        /** What {@link #countAt} would have said. */
+        public long at(int slot) {
+            return all[stripeOf(slot)];
         }
     }
 
-    private static final int RECENT_COUNT = 1 << 18;
-
-    private final ReentrantLock writeLock;
+    private final WriteLock writeLock;
+    private final int stripeCount;
+    private final int recentEach;
+    private final AtomicLongArray counts;
     private final long[] last = new long[HashSlot.COUNT];
-    /** When all of them were changed at once. */
-    private long lastOfAll;
 
-    private long count;
+    /** For each stripe: when all slots were changed at once. */
+    private final long[] lastOfAll;
 
-    /** The upper halves of the tokens of the last changes, by their count. Null until somebody wants them. */
+    /** For each stripe, the upper halves of the tokens of its last changes, by their count. Null until wanted. */
     private int @Nullable [] recent;
 
-    SlotChanges(ReentrantLock writeLock) {
+    SlotChanges(WriteLock writeLock) {
         this.writeLock = writeLock;
+        stripeCount = writeLock.isStriped() ? Stripes.COUNT : 1;
+        recentEach = RECENT_COUNT / stripeCount;
+        counts = new AtomicLongArray((stripeCount + 1) * STRIDE);
+        lastOfAll = new long[stripeCount];
+    }
+
+    private int stripeOf(int slot) {
+        return slot / Stripes.SLOTS_EACH & stripeCount - 1;
+    }
+
+    private long countOf(int stripe) {
+        return counts.getAcquire((stripe + 1) * STRIDE);
+    }
+
+    private int recentIndex(int stripe, long count) {
+        return stripe * recentEach + ((int) count & recentEach - 1);
     }
 
     void changed(Key key) {
-        long next = count + 1;
+        int stripe = stripeOf(key.slot());
+        long next = countOf(stripe) + 1;
         last[key.slot()] = next;
         if (recent != null) {
-            recent[(int) next & (RECENT_COUNT - 1)] = (int) (key.token() >>> Integer.SIZE);
+            recent[recentIndex(stripe, next)] = (int) (key.token() >>> Integer.SIZE);
         }
-        COUNT.setRelease(this, next);
+        counts.setRelease((stripe + 1) * STRIDE, next);
     }
 
     /** Brings closer what {@link #changed} will write for these keys. The result means nothing. */
@@ -62,9 +92,12 @@ public final class SlotChanges {
         return touched;
     }
 
+    /** The caller holds the whole lock. */
     void allChanged() {
-        lastOfAll = count + 1;
-        COUNT.setRelease(this, count + 1);
+        for (int stripe = 0; stripe < stripeCount; stripe++) {
+            lastOfAll[stripe] = countOf(stripe) + 1;
+            counts.setRelease((stripe + 1) * STRIDE, lastOfAll[stripe]);
+        }
     }
 
     /** Has the tokens of all later changes kept for a while; see {@link #forEachToken}. */
@@ -78,27 +111,42 @@ public final class SlotChanges {
     }
 
     /**
-     * Tells the tokens of the changes after one count through another, without their lower 32 bits.
+     * Tells the tokens of the changes between two moments, without their lower 32 bits.
      *
-     * @param after a count from after {@link #keepTokens}
+     * @param after from after {@link #keepTokens}
      * @return false if there were too many changes, or one of all keys. Then some of the tokens are missing or wrong
      */
-    public boolean forEachToken(long after, long through, LongConsumer taker) {
+    public boolean forEachToken(Counts after, Counts through, LongConsumer taker) {
         int[] tokens = Objects.requireNonNull(recent);
-        for (long at = after + 1; at <= through && through - after < RECENT_COUNT; at++) {
-            taker.accept((long) tokens[(int) at & (RECENT_COUNT - 1)] << Integer.SIZE);
+        boolean areAll = true;
+        for (int stripe = 0; stripe < stripeCount; stripe++) {
+            long from = after.all[stripe];
+            long to = through.all[stripe];
+            for (long at = from + 1; at <= to && to - from < recentEach; at++) {
+                taker.accept((long) tokens[recentIndex(stripe, at)] << Integer.SIZE);
+            }
+            VarHandle.loadLoadFence();
+            areAll &= countOf(stripe) - from < recentEach && lastOfAll[stripe] <= from;
         }
-        VarHandle.loadLoadFence();
-        return count() - after < RECENT_COUNT && lastOfAll <= after;
+        return areAll;
     }
 
-    /** How many changes there have been. */
-    public long count() {
-        return (long) COUNT.getAcquire(this);
+    public Counts counts() {
+        return new Counts();
     }
 
-    /** Whether a slot has been changed since {@link #count} was {@code then}. */
+    /** How many changes there have been in the stripe of a slot. */
+    public long countAt(int slot) {
+        return countOf(stripeOf(slot));
+    }
+
+    /** Grows with every change. */
+    public long total() {
+        return Arrays.stream(counts().all).sum();
+    }
+
+    /** Whether a slot has been changed since {@link #countAt} was {@code then}. */
     public boolean isChangedSince(long then, int slot) {
-        return last[slot] > then || lastOfAll > then;
+        return last[slot] > then || lastOfAll[stripeOf(slot)] > then;
     }
 }

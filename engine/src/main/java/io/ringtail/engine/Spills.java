@@ -3,6 +3,7 @@ package io.ringtail.engine;
 import io.ringtail.engine.commitlog.SpillNote;
 import io.ringtail.engine.io.ChunkFile;
 import io.ringtail.engine.io.FileSystem;
+import io.ringtail.engine.lock.WriteLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One for each store. Safe for concurrent use; the queue of spills is guarded by the store's write lock.
  */
 public final class Spills {
-    private static final String DIRECTORY = "spill";
+    static final String DIRECTORY = "spill";
 
     /** What is merged in one hold of the write lock: a fraction of a millisecond. */
     private static final int STEP_RECORDS = 256;
@@ -61,7 +61,7 @@ public final class Spills {
     }
 
     private final Store store;
-    private final ReentrantLock writeLock;
+    private final WriteLock writeLock;
     private final FileSystem files;
     private final Path directory;
     private final AtomicLong nextNumber = new AtomicLong(1);
@@ -155,6 +155,11 @@ public final class Spills {
     public void commit(Spill spill) {
         merges.add(new Merge(spill.number, spill.file, spill.tokens()));
         changed();
+    }
+
+    /** Whether any spill is committed and not merged yet. */
+    boolean isMerging() {
+        return mergingTokens.length > 0;
     }
 
     /** Whether elements or pages of the key with this token are still missing. */
@@ -302,9 +307,7 @@ public final class Spills {
 
     /** The lock is not fair: without this, the thread would get it again before a waiting one wakes up. */
     private void giveWay() {
-        while (writeLock.hasQueuedThreads() && !writeLock.isLocked()) {
-            Thread.yield();
-        }
+        writeLock.giveWay();
     }
 
     private boolean end(Merge merge) {

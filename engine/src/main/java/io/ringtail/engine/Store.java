@@ -13,15 +13,18 @@ import io.ringtail.engine.compaction.CompactionPacer;
 import io.ringtail.engine.compaction.CompactionResult;
 import io.ringtail.engine.compaction.CompactionRunner;
 import io.ringtail.engine.compaction.Horizon;
+import io.ringtail.engine.compaction.Shares;
 import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.engine.io.DiskFullException;
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.manifest.ManifestState;
 import io.ringtail.engine.memtable.Memtable;
+import io.ringtail.engine.memtable.MemtableWriter;
 import io.ringtail.engine.record.ClearFloors;
-import io.ringtail.engine.record.Difference;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.TokenRanges;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
@@ -44,7 +47,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -56,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Opened and closed by the server. Everything here is safe for concurrent use unless it says which lock its caller
  * holds; threads read through a {@link StoreSession} each.
  *
- * <p>A write merges into the active memtable and into the log's pending frame, both under the write lock;
+ * <p>A write merges into the active memtable and into the log's pending frame, both under its stripe of the write lock;
  * {@link #append} then hands the frame to the log, once for many writes. A full memtable is replaced at once by one
  * that was prepared, and written out by the flusher. Whatever changes what the store consists of puts a new
  * {@link View} in place of the old one.
@@ -68,7 +70,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A record is merged into a memtable before it is added to the log. So all that a memtable holds is in the log at or after the
  *       memtable's {@code logStart}, and the log before the oldest memtable's may go.
- *   <li>The view changes under the write lock only; the manifest under the manifest lock only, and before the view that reflects it.
+ *   <li>The view changes under the whole write lock only; the manifest under the manifest lock only, and before the
+ *       view that reflects it.
  *   <li>A flush is installed only after everything that was written by then is in the log and synced: what was written in one holding of the write lock, a
  *       transaction for example, survives a power cut whole or not at all though it fell into two memtables.
  *   <li>A header is logged as a difference only from the last logged header of its key, and only if no restart entry
@@ -103,10 +106,11 @@ public final class Store implements Closeable {
 
     private final @Nullable DiskPressure pressure;
     private final StoreListener listener;
-    private final ReentrantLock writeLock = new ReentrantLock();
+    private final WriteLock writeLock;
     private final StoreDirectory directory;
     private final StoreBackups backups;
     private final BlockCache blockCache;
+    private final ReadAhead readAhead;
     private final SstableContext tableContext;
     private final Reclaimer reclaimer;
     private final CompactionPacer compactionPacer = new CompactionPacer(CompactionPacer.UNLIMITED);
@@ -115,8 +119,9 @@ public final class Store implements Closeable {
     private final Flusher flusher;
     private final Compactor compactor;
     private final ValueCopies valueCopies = new ValueCopies(this);
-    private final SlotChanges changes = new SlotChanges(writeLock);
+    private final SlotChanges changes;
     private final CommitLog log;
+    private final StoreWriters writers;
     private final Notes notes;
     private final Spills spills;
     private final Residents residents;
@@ -136,7 +141,6 @@ public final class Store implements Closeable {
     private LogPosition lastRestart;
     private volatile MergeListener mergeListener = MergeListener.NONE;
     private volatile KeyListener[] keyListeners = {};
-    private final Record patchHeader = new Record();
     private boolean closed;
 
     private volatile View view;
@@ -149,6 +153,8 @@ public final class Store implements Closeable {
         final long startNanos = asked.sources().nanos().getAsLong();
         DiskReserve reserve = DiskReserve.of(asked);
         options = reserve == null ? asked : reserve.fit(asked);
+        writeLock = new WriteLock(options.cores() > 1, this::needsWholeLock);
+        changes = new SlotChanges(writeLock);
         replayedMemtableBytes = asked.memtableBytes();
         pressure = reserve == null ? null : new DiskPressure(this, reserve, options);
         this.listener = listener;
@@ -158,12 +164,14 @@ public final class Store implements Closeable {
         this.tombstoneRule = options.tombstoneRule();
         backups = new StoreBackups(this, directory, options);
         blockCache = new BlockCache(options.blockCacheBytes());
+        readAhead = new ReadAhead(options.threads(), options.cores());
         tableContext = new SstableContext(
                 options.fileSystem(),
                 blockCache,
                 reclaimer,
                 (path, e) -> listener.backgroundFailure("delete " + path, e),
-                listener::damageFound);
+                listener::damageFound,
+                readAhead);
         compactionOptions = compactionOptions(options);
         tableWriter = new CompactionRunner(
                 options.fileSystem(),
@@ -171,7 +179,8 @@ public final class Store implements Closeable {
                 directory.state().storeId(),
                 directory::newFileId,
                 compactionOptions,
-                compactionPacer);
+                compactionPacer,
+                new Shares(options.threads(), options.cores()));
         flusher = new Flusher(this, options);
         compactor = new Compactor(this, options);
         List<Sstable> tables = directory.openTables(tableContext);
@@ -188,7 +197,8 @@ public final class Store implements Closeable {
         // A small disk has small memtables, and no room for a large write-back either.
         boolean isDiskSmall = options.memtableBytes() < asked.memtableBytes();
         residents = new Residents(
-                new StoreResidence(this, options.sources().nanos()),
+                () -> new StoreResidence(this, options.sources().nanos()),
+                writeLock,
                 Math.min(options.residentBytes(), isDiskSmall ? options.memtableBytes() : Long.MAX_VALUE),
                 directory.actor() * GOLDEN_RATIO);
         Map<Long, byte[]> noted = new HashMap<>();
@@ -200,7 +210,8 @@ public final class Store implements Closeable {
             releaseView(view);
             throw e;
         }
-        notes = new Notes(noted, log);
+        writers = new StoreWriters(writeLock, log);
+        notes = new Notes(noted, writers);
         spills = new Spills(this, options);
         writability = new Writability(log, listener, pressure);
         replaying = false;
@@ -291,7 +302,7 @@ public final class Store implements Closeable {
             public void record(Key key, Record record) throws IOException {
                 writeLock.lock();
                 try {
-                    putIntoMemtable(key, record, false);
+                    MemtableWriter ignored = putIntoMemtable(null, key, record, false);
                 } finally {
                     writeLock.unlock();
                 }
@@ -350,7 +361,7 @@ public final class Store implements Closeable {
                         .withSources(options.sources().nanos(), options.sources().randoms()),
                 replayStart(),
                 replayInto(noted, deltas),
-                writeLock,
+                writeLock.frameLock(),
                 new LogEvents());
     }
 
@@ -362,14 +373,14 @@ public final class Store implements Closeable {
     private void replayPatch(Key key, ValuePatch patch) throws IOException {
         writeLock.lock();
         try (StoreSession held = session()) {
-            if (view.active.memtable.patch(key, patch)) {
+            if (view.active.memtable.writer().patch(key, patch)) {
                 return;
             }
             Record base = new Record();
             if (held.getUncleared(key, base, ValuePart.NONE) == Lookup.FOUND
                     && patch.isOf(base)
                     && held.getUncleared(key, base, ValuePart.ALL) == Lookup.FOUND) {
-                putGrowing(key, patch.applyTo(base, new Record()));
+                putGrowing(null, key, patch.applyTo(base, new Record()));
             }
         } finally {
             writeLock.unlock();
@@ -427,11 +438,26 @@ public final class Store implements Closeable {
     // ---- writing
 
     /**
-     * What serializes writers: {@link StoreSession#merge} and {@link #clear} are called under it. Taken before any of
-     * the store's other short locks.
+     * A key is written under its stripe, and {@link #clear} is called under the whole lock. Taken before any of the
+     * store's other short locks.
      */
-    public ReentrantLock writeLock() {
+    public WriteLock writeLock() {
         return writeLock;
+    }
+
+    /** Only the holder of the whole lock can replace the memtable, or finish the merge of a spill. */
+    private boolean needsWholeLock() {
+        return replaying || view.active.memtable.isOverfull() || spills.isMerging();
+    }
+
+    /** The way into the active memtable for a writer; null stands for the replay. */
+    private MemtableWriter active(@Nullable StoreWriter writer) {
+        return writer == null ? view.active.memtable.writer() : writer.into(view.active);
+    }
+
+    private StoreWriter writerOf(Key key) {
+        assert writeLock.holds(Stripes.of(key));
+        return writers.current();
     }
 
     /** Why writes are refused now, in words fit for a client; null when they are taken. Costs a few volatile reads. */
@@ -496,23 +522,9 @@ public final class Store implements Closeable {
 
     /** @param isWhole whether the record has in it all that the active memtable holds of the key */
     void merge(Key key, Record record, boolean isWhole) {
-        assert writeLock.isHeldByCurrentThread();
-        putIntoMemtable(key, record, isWhole);
-        logMerged(key, record, isWhole);
+        StoreWriter writer = writerOf(key);
+        writer.logMerged(putIntoMemtable(writer, key, record, isWhole), key, record, isWhole);
         noteChange(key, record);
-    }
-
-    /** Logs the record that the active memtable has just merged. */
-    private void logMerged(Key key, Record record, boolean isWhole) {
-        if (record.isCollection() && record.size() <= Difference.RECORD_BYTES_MAX) {
-            Memtable active = view.active.memtable;
-            log.addHeader(key, record, isWhole, active.base(), active.baseSize());
-            active.keepAsBase(record);
-        } else if (isWhole) {
-            log.addWhole(key, record);
-        } else {
-            log.add(key, record);
-        }
     }
 
     /**
@@ -520,14 +532,15 @@ public final class Store implements Closeable {
      * holds the write lock.
      */
     Memtable.Outcome accept(Key key, Record record) {
-        assert writeLock.isHeldByCurrentThread();
-        Memtable.Outcome outcome = view.active.memtable.accept(key, record);
+        StoreWriter writer = writerOf(key);
+        MemtableWriter active = active(writer);
+        Memtable.Outcome outcome = active.accept(key, record);
         switch (outcome) {
             case MERGED, REFUSED_MERGED -> {
-                if (!notes.maybeLogQuote(record)) {
-                    logMerged(key, record, false);
-                } else if (record.isCollection() && notes.isQuotedExactly(key, record)) {
-                    view.active.memtable.keepAsBase(record);
+                if (!notes.maybeLogQuote(writer, record)) {
+                    writer.logMerged(active, key, record, false);
+                } else if (record.isCollection() && notes.isQuotedExactly(writer, key, record)) {
+                    active.keepAsBase(record);
                 }
                 noteChange(key, record);
             }
@@ -535,6 +548,11 @@ public final class Store implements Closeable {
             case UNCHANGED, REFUSED -> {}
         }
         return outcome;
+    }
+
+    /** Tells which version has hidden the record that {@link #accept} has just refused. */
+    MemtableWriter refuser() {
+        return active(writers.current());
     }
 
     /**
@@ -545,33 +563,33 @@ public final class Store implements Closeable {
      * @return false, and nothing done, when the active memtable does not hold the value just so, or has no room
      */
     boolean patch(Key key, ValuePatch patch, int copiedMax) {
-        assert writeLock.isHeldByCurrentThread();
-        Memtable active = view.active.memtable;
+        StoreWriter writer = writerOf(key);
+        MemtableWriter active = active(writer);
         if (copiedMax < Integer.MAX_VALUE && valueCopies.isUnderWay(key)) {
             return false;
         }
-        if (!valueCopies.patch(active, key, patch) && !active.patch(key, patch, copiedMax)) {
+        if (!valueCopies.patch(view.active.memtable, active, key, patch) && !active.patch(key, patch, copiedMax)) {
             return false;
         }
-        log.addPatch(key, patch);
+        writer.log.addPatch(key, patch);
         view.active.isPatched = true;
-        patch.headerInto(patchHeader);
-        noteChange(key, patchHeader);
+        patch.headerInto(writer.patchHeader);
+        noteChange(key, writer.patchHeader);
         return true;
     }
 
     /**
-     * {@link #merge} of a value that was copied ahead. The caller holds the write lock.
+     * {@link #merge} of a value that was copied ahead. The caller holds the whole write lock.
      *
      * @param header the record but for its value
      * @return false, and nothing done, when the memtable that it is in has been replaced, or holds something that has
      *     to be merged with it
      */
     boolean mergeCopied(Key key, Record header, CopiedValue copied) {
-        assert writeLock.isHeldByCurrentThread();
+        assert writeLock.holdsWhole();
         if (copied.target != view.active
                 || !copied.logged.takes(header)
-                || !view.active.memtable.merge(key, header, copied.room)) {
+                || !view.active.memtable.writer().merge(key, header, copied.room)) {
             return false;
         }
         log.add(copied.logged, header);
@@ -586,49 +604,51 @@ public final class Store implements Closeable {
 
     /** {@link #merge} of a value that will be patched. */
     void mergeGrowing(Key key, Record record) {
-        assert writeLock.isHeldByCurrentThread();
-        putGrowing(key, record);
-        log.add(key, record);
+        StoreWriter writer = writerOf(key);
+        putGrowing(writer, key, record);
+        writer.log.add(key, record);
         noteChange(key, record);
     }
 
-    private void putGrowing(Key key, Record record) {
-        if (!view.active.memtable.mergeGrowing(key, record)) {
+    private void putGrowing(@Nullable StoreWriter writer, Key key, Record record) {
+        if (!active(writer).mergeGrowing(key, record)) {
             rotate(Memtable.capacityForGrowing(key.size(), record.size()));
-            boolean merged = view.active.memtable.mergeGrowing(key, record);
+            boolean merged = active(writer).mergeGrowing(key, record);
             assert merged : record;
         }
     }
 
-    private void putIntoMemtable(Key key, Record record, boolean isWhole) {
-        Memtable active = view.active.memtable;
+    /** Returns the way by which it has gone in. */
+    private MemtableWriter putIntoMemtable(@Nullable StoreWriter writer, Key key, Record record, boolean isWhole) {
+        MemtableWriter active = active(writer);
         if (isWhole ? active.replace(key, record) : active.merge(key, record)) {
-            return;
+            return active;
         }
         rotate(Memtable.capacityFor(key.size(), record.size()));
-        if (!view.active.memtable.merge(key, record)) {
+        if (!active(writer).merge(key, record)) {
             throw new AssertionError("an empty memtable of " + view.active.memtable.capacityBytes()
                     + " bytes has no room for " + record.size());
         }
+        return active(writer);
     }
 
     /** See {@link ResidentHost#writeBack}. */
     void writeBack(Key key, Record record) {
-        putIntoMemtable(key, record, false);
-        logMerged(key, record, false);
+        StoreWriter writer = writerOf(key);
+        writer.logMerged(putIntoMemtable(writer, key, record, false), key, record, false);
         changes.changed(key);
         mergeListener.merged(key.token());
         MemtableHandle active = view.active;
-        active.writtenBackBytes += record.size();
+        long writtenBytes = active.writtenBackBytes.addAndGet(record.size());
         long bytesMax = Math.max(WRITTEN_BACK_BYTES_MIN, residents.bytes() / 4);
-        if (active.writtenBackBytes > Math.max(bytesMax, active.memtable.usedBytes() / 2) && view.full.isEmpty()) {
-            rotate(0);
+        if (writtenBytes > Math.max(bytesMax, active.memtable.usedBytes() / 2) && view.full.isEmpty()) {
+            active.isDue = true;
         }
     }
 
     /** See {@link ResidentHost#logDelta}. */
     void logDelta(Key key, long hlc, long actor, byte[] array, int offset, int size) {
-        log.addDelta(key, array, offset, size);
+        writerOf(key).log.addDelta(key, array, offset, size);
         changes.changed(key);
         for (KeyListener told : keyListeners) {
             told.changedInPlace(key, hlc, actor);
@@ -700,9 +720,9 @@ public final class Store implements Closeable {
         }
     }
 
-    /** Makes void all that a database holds, up to and including a hybrid time. The caller holds the write lock. */
+    /** Makes void all that a database holds, up to and including a hybrid time. The caller holds the whole lock. */
     public void clear(int database, long hlc) {
-        assert writeLock.isHeldByCurrentThread();
+        assert writeLock.holdsWhole();
         raiseFloor(database, hlc);
         log.addClear(database, hlc);
         residents.cleared();
@@ -743,8 +763,12 @@ public final class Store implements Closeable {
         }
     }
 
-    /** Has a memtable written out, if nothing has had it already. */
+    /** Has a memtable written out, if nothing has had it already. Under some stripes that waits for an append. */
     void rotateIfActive(MemtableHandle handle) {
+        if (writeLock.isHeldByCurrentThread() && !writeLock.holdsWhole()) {
+            handle.isDue = true;
+            return;
+        }
         writeLock.lock();
         try {
             if (view.active == handle && !closed) {
@@ -764,8 +788,11 @@ public final class Store implements Closeable {
         return view.active;
     }
 
-    /** Puts an empty memtable in the active one's place. The caller holds the write lock. */
+    /** Puts an empty memtable in the active one's place. The caller holds the whole write lock. */
     private void rotate(long capacityNeeded) {
+        if (!writeLock.holdsWhole()) {
+            throw new OutOfMemoryError("the memtable and its overflow are full");
+        }
         Memtable fresh = spare;
         spare = null;
         if (fresh == null || fresh.capacityBytes() < capacityNeeded) {
@@ -781,6 +808,7 @@ public final class Store implements Closeable {
             notes.logAgain();
         }
         List<MemtableHandle> full = new ArrayList<>(current.full.size() + 1);
+        current.active.memtable.seal();
         full.add(current.active);
         full.addAll(current.full);
         replaceView(new MemtableHandle(fresh, start), full, current.tables, current.floors);
@@ -796,17 +824,18 @@ public final class Store implements Closeable {
 
     /** Whether a turn has left anything for {@link #append}. */
     public boolean hasPending() {
-        writeLock.lock();
+        writeLock.awaitWriters();
+        writeLock.lockFrame();
         try {
             return log.hasPending();
         } finally {
-            writeLock.unlock();
+            writeLock.frameLock().unlock();
         }
     }
 
     /** Bytes that wait for {@link #append}. The caller holds the write lock. */
     public int pendingBytes() {
-        return log.pendingBytes();
+        return writers.pendingBytes();
     }
 
     /**
@@ -816,6 +845,11 @@ public final class Store implements Closeable {
      * @throws IOException when the log could not take it yet; it is kept, and {@link #refusal} says so until it has
      */
     public long append() throws IOException {
+        writeLock.awaitWriters();
+        MemtableHandle active = view.active;
+        if (active.isDue || active.memtable.isOverfull()) {
+            rotateIfActive(active);
+        }
         return log.append();
     }
 
@@ -1502,6 +1536,8 @@ public final class Store implements Closeable {
             unused.close();
         }
         residents.close();
+        writers.close();
+        readAhead.stop();
         backups.unpinAll();
         releaseView(view);
         reclaimer.stop();

@@ -81,6 +81,9 @@ final class StoreDirectory implements Closeable {
         this.incarnation = nextIncarnation(randoms);
         this.isAllSynced = isAllSynced;
         this.mayHaveForgotten = attribute(ATTRIBUTE_AMNESIA, 0) != 0 || isCopy() || hasLostPower();
+        if (isCopy()) {
+            syncCopy();
+        }
         try {
             manifest.install(ofThisRun(manifest.state()));
         } catch (DiskFullException e) {
@@ -141,6 +144,15 @@ final class StoreDirectory implements Closeable {
     private boolean isCopy() {
         long lastPlace = attribute(ATTRIBUTE_PLACE, 0);
         return lastPlace != 0 && place != 0 && lastPlace != place;
+    }
+
+    /** Programs such as {@code cp} do not sync. A power cut would damage files that the store takes for durable. */
+    private void syncCopy() throws IOException {
+        for (Path directory : List.of(tables(), log(), path.resolve(Spills.DIRECTORY), path)) {
+            if (files.exists(directory)) {
+                files.syncFiles(directory);
+            }
+        }
     }
 
     /** A killed process loses nothing: the page cache has what it wrote, as long as the file system stays mounted. */

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param tombstoneRule at the start; {@link Store#tombstoneRule(TombstoneRule)} changes it
  * @param memtableAgeMillis after which a memtable is written out though it is not full: what it holds keeps compaction
  * from forgetting anything that is no older
+ * @param cores that write at the same time. With more than one the write lock is striped, and a flush or a compaction
+ *     is shared among several threads
  */
 public record StoreOptions(
         FileSystem fileSystem,
@@ -42,7 +44,8 @@ public record StoreOptions(
         @Nullable ThreadFactory threads,
         StoreSources sources,
         TombstoneRule tombstoneRule,
-        long memtableAgeMillis) {
+        long memtableAgeMillis,
+        int cores) {
 
     public StoreOptions {
         if (memtableBytes < 64 << 10 || memtableBytes > 16L << 30) {
@@ -88,7 +91,8 @@ public record StoreOptions(
                 Thread.ofPlatform().daemon().name("ringtail-store-", 0).factory(),
                 StoreSources.SYSTEM,
                 TombstoneRule.ALONE,
-                600_000);
+                600_000,
+                1);
     }
 
     /**
@@ -112,43 +116,44 @@ public record StoreOptions(
                 threads,
                 sources,
                 tombstoneRule,
-                memtableAgeMillis);
+                memtableAgeMillis, cores);
     }
 
     public StoreOptions withFileSystem(FileSystem other) {
         return new StoreOptions(
                 other, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis);
+                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores);
     }
 
     public StoreOptions withSyncPolicy(SyncPolicy other) {
         return new StoreOptions(
                 fileSystem, directory, other, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis);
+                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores);
     }
 
     public StoreOptions withCompression(Compression other) {
         return new StoreOptions(
                 fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, other, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis);
+                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores);
     }
 
     public StoreOptions withSizes(long newMemtableBytes, long newBlockCacheBytes, long newTableBytes, long newSegmentBytes) {
         return new StoreOptions(
                 fileSystem, directory, syncPolicy, newMemtableBytes, fullMemtablesMax, newBlockCacheBytes, compression,
-                newTableBytes, newSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis);
+                newTableBytes, newSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
+                cores);
     }
 
     public StoreOptions withCompactionScaling(int other) {
         return new StoreOptions(
                 fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, other, threads, sources, tombstoneRule, memtableAgeMillis);
+                logSegmentBytes, other, threads, sources, tombstoneRule, memtableAgeMillis, cores);
     }
 
     public StoreOptions withThreads(ThreadFactory other) {
         return new StoreOptions(
                 fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, other, sources, tombstoneRule, memtableAgeMillis);
+                logSegmentBytes, compactionScaling, other, sources, tombstoneRule, memtableAgeMillis, cores);
     }
 
     /**
@@ -158,30 +163,37 @@ public record StoreOptions(
     public StoreOptions withoutThreads() {
         return new StoreOptions(
                 fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, null, sources, tombstoneRule, memtableAgeMillis);
+                logSegmentBytes, compactionScaling, null, sources, tombstoneRule, memtableAgeMillis, cores);
     }
 
     public StoreOptions withSources(StoreSources other) {
         return new StoreOptions(
                 fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, other, tombstoneRule, memtableAgeMillis);
+                logSegmentBytes, compactionScaling, threads, other, tombstoneRule, memtableAgeMillis, cores);
     }
 
     public StoreOptions withTombstoneRule(TombstoneRule other) {
         return new StoreOptions(
                 fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, other, memtableAgeMillis);
+                logSegmentBytes, compactionScaling, threads, sources, other, memtableAgeMillis, cores);
     }
 
     public StoreOptions withDirectory(Path other) {
         return new StoreOptions(
                 fileSystem, other, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis);
+                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores);
     }
 
     public StoreOptions withMemtableAge(long millis) {
         return new StoreOptions(
                 fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, millis);
+                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, millis, cores);
+    }
+
+    public StoreOptions withCores(int other) {
+        return new StoreOptions(
+                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
+                tableBytes, logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
+                other);
     }
 }

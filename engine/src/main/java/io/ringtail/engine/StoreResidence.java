@@ -8,7 +8,6 @@ import io.ringtail.engine.resident.ResidentHost;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /** A store as its resident collections see it. Guarded by the write lock, as {@link ResidentHost} says. */
@@ -21,11 +20,6 @@ final class StoreResidence implements ResidentHost {
         this.store = store;
         this.nanos = nanos;
         this.session = store.session();
-    }
-
-    @Override
-    public ReentrantLock lock() {
-        return store.writeLock();
     }
 
     @Override

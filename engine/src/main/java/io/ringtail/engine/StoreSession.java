@@ -5,9 +5,11 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MergingCursor;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.sstable.Lookup;
+import io.ringtail.engine.sstable.Sstable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +42,9 @@ public final class StoreSession implements AutoCloseable {
      */
     private static final int WORN_MIN = 1 << 14;
 
+    /** After a cold read, the keys of so many batches of requests are read ahead. */
+    private static final int READ_AHEAD_BATCHES = 16;
+
     private final Store store;
     private final Record older = new Record();
     private final Record expiry = new Record();
@@ -48,6 +53,7 @@ public final class StoreSession implements AutoCloseable {
     private final Memtable.Prefetch prefetch = new Memtable.Prefetch();
     private @Nullable View held;
     private @Nullable CopiedValue copied;
+    private int readsAheadFor;
     private long refusedHlc;
     private long refusedActor;
     /** Since the last {@link #prefetch}. Then the next keys are likely to be written, too. */
@@ -91,6 +97,27 @@ public final class StoreSession implements AutoCloseable {
             touched = store.prefetchMarks(keys, count);
         }
         view().active.memtable.prefetch(keys, count, values, prefetch);
+    }
+
+    /** Asked once for each batch of requests: whether keys have been cold lately, so that reading ahead pays. */
+    public boolean readsAhead() {
+        readsAheadFor = Math.max(-1, readsAheadFor - 1);
+        return readsAheadFor >= 0;
+    }
+
+    /** Has the block read from the disk that a {@link #get} of the key will most likely need. Does not wait. */
+    public void readAhead(Key key) {
+        View view = view();
+        if (view.active.memtable.get(key, older, ValuePart.NONE)) {
+            return;
+        }
+        long filterHash = key.filterHash();
+        for (Sstable table : view.tableArray) {
+            if (table.mayContain(key, filterHash)) {
+                table.readAhead(key);
+                return;
+            }
+        }
     }
 
     /**
@@ -140,7 +167,8 @@ public final class StoreSession implements AutoCloseable {
     public Lookup getToChange(Key key, Record into, ValuePart part) throws IOException {
         MemtableHandle active = view().active;
         Lookup lookup = get(key, into, part, false);
-        if (lookup == Lookup.FOUND && !into.hasAll() && into.isCollection() && store.writeLock().tryLock()) {
+        if (lookup == Lookup.FOUND && !into.hasAll() && into.isCollection()
+                && store.writeLock().tryLock(Stripes.of(key))) {
             try {
                 if (store.view().active == active && active.memtable.get(key, older) && older.covers(into)) {
                     active.memtable.markHasAll(key);
@@ -307,6 +335,7 @@ public final class StoreSession implements AutoCloseable {
             }
             Lookup lookup = view.tableArray[i].get(key, filterHash, found ? older : into, part, mayBlock);
             if (lookup == Lookup.COLD) {
+                readsAheadFor = READ_AHEAD_BATCHES;
                 return Lookup.COLD;
             }
             if (lookup == Lookup.FOUND) {
@@ -399,7 +428,7 @@ public final class StoreSession implements AutoCloseable {
                     return Acceptance.ACCEPTED;
                 }
                 case REFUSED, REFUSED_MERGED -> {
-                    return refused(view.active.memtable.refusedHlc(), view.active.memtable.refusedActor());
+                    return refused(store.refuser().refusedHlc(), store.refuser().refusedActor());
                 }
                 case NO_ROOM -> {
                     // There is a new memtable, and the one that was active is among the full ones.

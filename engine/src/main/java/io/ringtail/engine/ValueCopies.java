@@ -1,14 +1,15 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.memtable.Memtable;
+import io.ringtail.engine.memtable.MemtableWriter;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * While a copy is made, the value is not changed in its place. If another write replaces the value, the copy is not
  * used.
  *
- * <p>One per store. The list is guarded by the store's write lock.
+ * <p>One per store. A copy is added under the whole write lock, and used under the stripe of its key.
  */
 final class ValueCopies {
     /** Copies that were made and not used yet. */
@@ -65,7 +66,7 @@ final class ValueCopies {
     }
 
     private final Store store;
-    private final List<Copy> copies = new ArrayList<>();
+    private final List<Copy> copies = new CopyOnWriteArrayList<>();
     /** Called by whoever makes a copy, when others may not change the value any more and before it is read. */
     Runnable whileCopying = () -> {};
 
@@ -91,15 +92,14 @@ final class ValueCopies {
      * Makes a change to the copy of the version that is changed; false when there is none. The caller holds the write
      * lock, and knows that the version is the newest.
      */
-    boolean patch(Memtable active, Key key, ValuePatch patch) {
-        for (int i = 0; i < copies.size(); i++) {
-            Copy copy = copies.get(i);
+    boolean patch(Memtable active, MemtableWriter writer, Key key, ValuePatch patch) {
+        for (Copy copy : copies) {
             if (copy.isMade
                     && copy.target.memtable == active
                     && copy.isOf(key)
                     && (copy.isOfNothing ? isEmpty(active, key) : copy.isOf(patch.baseHlc(), patch.baseActor()))) {
-                copies.remove(i);
-                return active.patch(key, patch, copy.room);
+                copies.remove(copy);
+                return writer.patch(key, patch, copy.room);
             }
         }
         return false;
@@ -221,10 +221,10 @@ final class ValueCopies {
 
     private Place takePlace(Key key, int size) {
         MemtableHandle active = store.view().active;
-        Memtable.Room room = active.memtable.takeRoom(key, size);
+        Memtable.Room room = active.memtable.writer().takeRoom(key, size);
         if (room == null) {
             active = store.rotateFor(key, size);
-            room = active.memtable.takeRoom(key, size);
+            room = active.memtable.writer().takeRoom(key, size);
         }
         if (room == null) {
             throw new AssertionError("an empty memtable has no room for " + size);

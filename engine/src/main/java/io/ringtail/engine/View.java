@@ -114,16 +114,17 @@ final class View {
 
     /**
      * Whether a memtable other than {@code flushed} has a tombstone that covers a record. A later value does not count:
-     * the log may have only a patch of it, whose base is that record. For one thread.
+     * the log may have only a patch of it, whose base is that record.
      */
     BiPredicate<Key, Record> deletedAfter(MemtableHandle flushed) {
         List<MemtableHandle> later = new ArrayList<>(full);
         later.remove(flushed);
         later.add(active);
-        Record held = new Record();
-        return (key, record) -> later.stream()
-                .anyMatch(each -> each.memtable.get(key, held, ValuePart.NONE) && held.isTombstone()
-                        && !held.isCollection() && held.covers(record));
+        return (key, record) -> {
+            Record held = new Record();
+            return later.stream().anyMatch(each -> each.memtable.get(key, held, ValuePart.NONE) && held.isTombstone()
+                    && !held.isCollection() && held.covers(record));
+        };
     }
 
     private long entriesInMemtables() {

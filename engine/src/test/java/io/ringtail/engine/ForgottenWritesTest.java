@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.engine.io.WritableFile;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -68,6 +73,32 @@ final class ForgottenWritesTest {
         store.syncPolicy(SyncPolicy.NO);
         store.abandon();
         assertThat(afterPowerCut()).isTrue();
+    }
+
+    @Test
+    void aCopyThatWasNeverSyncedSurvivesAPowerCutAfterItsFirstStart() throws IOException {
+        Key key = new Key().set(0, new byte[] {1});
+        try (Store store = open(SyncPolicy.ALWAYS);
+                StoreSession session = store.session()) {
+            store.writeLock().lock();
+            session.merge(key, new Record().setValue(1, store.actor(), 0, new byte[9], 0, 9));
+            store.writeLock().unlock();
+            store.flush();
+        }
+        for (Path table : disk.list(Path.of("/store", StoreDirectory.TABLES))) {
+            byte[] content = disk.content(table);
+            disk.overwrite(table, new byte[0]);
+            try (WritableFile copy = disk.append(table)) {
+                copy.write(ByteBuffer.wrap(content));
+            }
+        }
+        disk.moveTo(2);
+        open(SyncPolicy.ALWAYS).abandon();
+        disk.powerCut(new SplittableRandom(1));
+        try (Store store = open(SyncPolicy.ALWAYS);
+                StoreSession session = store.session()) {
+            assertThat(session.get(key, new Record(), true)).isEqualTo(Lookup.FOUND);
+        }
     }
 
     @Test

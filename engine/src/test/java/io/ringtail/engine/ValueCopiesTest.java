@@ -105,7 +105,7 @@ class ValueCopiesTest {
         writeOut();
         assertThat(append("one")).as("without a copy").isNegative();
         boolean[] wasLocked = {true};
-        store.valueCopies().whileCopying = () -> wasLocked[0] = store.writeLock().isLocked();
+        store.valueCopies().whileCopying = () -> wasLocked[0] = store.writeLock().isHeldByCurrentThread();
         session.copyAhead(key, SIZE + 3);
         assertThat(wasLocked[0]).isFalse();
         assertHeld();
@@ -238,7 +238,7 @@ class ValueCopiesTest {
         put(8);
         writeOut();
         boolean[] wasLocked = {true};
-        store.valueCopies().whileCopying = () -> wasLocked[0] = store.writeLock().isLocked();
+        store.valueCopies().whileCopying = () -> wasLocked[0] = store.writeLock().isHeldByCurrentThread();
         session.copyAhead(key, to);
         assertThat(wasLocked[0]).isFalse();
         assertThat(session.get(to, new Record(), true)).as("before it is written").isEqualTo(Lookup.MISSING);

@@ -29,6 +29,7 @@ record LoadFigures(LoadResult result, double cpuMicrosPerRequest, double residen
                 result.seconds() + more.seconds(),
                 mean.applyAsDouble(result.p50Micros(), more.p50Micros()),
                 mean.applyAsDouble(result.p99Micros(), more.p99Micros()),
+                mean.applyAsDouble(result.p999Micros(), more.p999Micros()),
                 result.missing() + more.missing(),
                 mean.applyAsDouble(result.driverBusy(), more.driverBusy()));
         return new LoadFigures(

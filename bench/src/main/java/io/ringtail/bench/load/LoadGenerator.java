@@ -112,6 +112,7 @@ public final class LoadGenerator implements Driver {
                     (lastReplyNanos - startNanos) / 1e9,
                     latencies.getValueAtPercentile(50) / 1e3,
                     latencies.getValueAtPercentile(99) / 1e3,
+                    latencies.getValueAtPercentile(99.9) / 1e3,
                     missing,
                     (double) spentCpuNanos / Math.max(1, lastReplyNanos - startNanos));
         }

@@ -13,7 +13,13 @@ package io.ringtail.bench.load;
  *     measured; not a number when nobody knows
  */
 public record LoadResult(
-        long requests, double seconds, double p50Micros, double p99Micros, long missing, double driverBusy) {
+        long requests,
+        double seconds,
+        double p50Micros,
+        double p99Micros,
+        double p999Micros,
+        long missing,
+        double driverBusy) {
     public double requestsPerSecond() {
         return requests / seconds;
     }

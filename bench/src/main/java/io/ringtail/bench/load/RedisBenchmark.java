@@ -92,6 +92,7 @@ public final class RedisBenchmark implements Driver {
                         requests / rate,
                         figure(names, cells, "p50_latency_ms") * 1000,
                         figure(names, cells, "p99_latency_ms") * 1000,
+                        Double.NaN,
                         0,
                         Double.NaN);
             }

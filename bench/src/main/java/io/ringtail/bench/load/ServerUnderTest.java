@@ -90,7 +90,14 @@ public final class ServerUnderTest implements Closeable {
     public static ServerUnderTest ringtail(
             String mainClass, String javaOptions, int core, int memoryLimitMegabytes, List<String> options)
             throws IOException {
-        List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
+        return ringtail(mainClass, javaOptions, CpuAffinity.prefix(core), memoryLimitMegabytes, options);
+    }
+
+    /** The same, started by the words of a {@code prefix}. */
+    public static ServerUnderTest ringtail(
+            String mainClass, String javaOptions, List<String> prefix, int memoryLimitMegabytes, List<String> options)
+            throws IOException {
+        List<String> command = new ArrayList<>(prefix);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         List<String> usual = new ArrayList<>(JVM_FLAGS);
         usual.addAll(List.of(
@@ -169,15 +176,21 @@ public final class ServerUnderTest implements Closeable {
 
     /** Starts Kvrocks with one worker thread. It logs every write and never syncs. */
     public static ServerUnderTest kvrocks(String program, int core) throws IOException {
+        return kvrocks(program, CpuAffinity.prefix(core), List.of("--workers", "1"));
+    }
+
+    /** The same with any options, started by the words of a {@code prefix}. */
+    public static ServerUnderTest kvrocks(String program, List<String> prefix, List<String> options)
+            throws IOException {
         TemporaryDirectory directory = TemporaryDirectory.create("ringtail-bench-kvrocks-");
         int port = FreePorts.one();
-        List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
+        List<String> command = new ArrayList<>(prefix);
         command.addAll(List.of(
                 program,
                 "--port", Integer.toString(port),
                 "--bind", "127.0.0.1",
-                "--dir", directory.path().toString(),
-                "--workers", "1"));
+                "--dir", directory.path().toString()));
+        command.addAll(options);
         return start("Kvrocks", command, port, directory);
     }
 

@@ -50,7 +50,7 @@ public class MemtableBenchmark {
         filled = new Memtable(CAPACITY_BYTES);
         filling = new Memtable(CAPACITY_BYTES);
         for (int i = 0; i < entries; i++) {
-            if (!filled.merge(keys.set(key, i), record.setValue(++hlc, 1, 0, value, 0, value.length))) {
+            if (!filled.writer().merge(keys.set(key, i), record.setValue(++hlc, 1, 0, value, 0, value.length))) {
                 throw new IllegalStateException("no room for entry " + i);
             }
         }
@@ -70,10 +70,10 @@ public class MemtableBenchmark {
     public boolean putRandom() {
         keys.set(key, nextNumber++);
         record.setValue(++hlc, 1, 0, value, 0, value.length);
-        if (!filling.merge(key, record)) {
+        if (!filling.writer().merge(key, record)) {
             filling.close();
             filling = new Memtable(CAPACITY_BYTES);
-            return filling.merge(key, record);
+            return filling.writer().merge(key, record);
         }
         return true;
     }
@@ -82,7 +82,7 @@ public class MemtableBenchmark {
     public boolean overwrite() {
         keys.set(key, keys.below(entries));
         record.setValue(++hlc, 1, 0, value, 0, value.length);
-        if (!filled.merge(key, record)) {
+        if (!filled.writer().merge(key, record)) {
             throw new IllegalStateException("no room to overwrite");
         }
         return true;
@@ -93,7 +93,7 @@ public class MemtableBenchmark {
     public boolean acceptOverwrite() {
         keys.set(key, keys.below(entries));
         record.setValue(++hlc, 1, 0, value, 0, value.length);
-        if (filled.accept(key, record) != Memtable.Outcome.MERGED) {
+        if (filled.writer().accept(key, record) != Memtable.Outcome.MERGED) {
             throw new IllegalStateException("not merged over " + key);
         }
         return true;

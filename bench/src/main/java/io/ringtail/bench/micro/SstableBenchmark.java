@@ -87,7 +87,7 @@ public class SstableBenchmark {
             random.nextBytes(half);
             System.arraycopy(half, 0, value, 0, 50);
             System.arraycopy(half, 0, value, 50, 50);
-            if (!memtable.merge(keys.set(key, i), record.setValue(i + 1, 1, 0, value, 0, value.length))) {
+            if (!memtable.writer().merge(keys.set(key, i), record.setValue(i + 1, 1, 0, value, 0, value.length))) {
                 throw new IllegalStateException("no room for entry " + i);
             }
         }

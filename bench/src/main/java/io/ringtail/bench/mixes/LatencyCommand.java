@@ -68,7 +68,7 @@ public final class LatencyCommand implements Callable<Integer> {
             plan = options.plan(List.of(pipeline), Math.min(RATE_SECONDS, seconds));
             List<Mix> builtIn = Stream.concat(Mix.builtIn().stream(), Mix.read("beyond-memory.txt").stream())
                     .toList();
-            mixes = options.mixes(builtIn, plan.pipelines());
+            mixes = options.mixes(builtIn, builtIn, plan.pipelines());
             contestants = options.takePlaces(spec.commandLine().getErr());
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
  * The work of one kind of application: the data it starts with, and the operations it draws from. {@code
@@ -28,6 +29,11 @@ record Mix(
 
     static List<Mix> builtIn() throws IOException {
         return read("mixes.txt");
+    }
+
+    /** The built-in ones, and those that are measured only when they are named. */
+    static List<Mix> known() throws IOException {
+        return Stream.concat(builtIn().stream(), read("by-name.txt").stream()).toList();
     }
 
     static List<Mix> read(String resource) throws IOException {
@@ -86,6 +92,17 @@ record Mix(
             throw new IllegalArgumentException("the mix " + name + " neither reads nor writes");
         }
         return new Mix(name, pipelineMax, memoryLimit, List.copyOf(fills), List.copyOf(operations));
+    }
+
+    /** @throws IllegalArgumentException if a name is not among the mixes */
+    static List<Mix> named(List<String> wanted, List<Mix> all) {
+        List<String> names = all.stream().map(Mix::name).toList();
+        for (String name : wanted) {
+            if (!names.contains(name)) {
+                throw new IllegalArgumentException("--only " + name + ": there are " + String.join(", ", names));
+            }
+        }
+        return all.stream().filter(mix -> wanted.contains(mix.name())).toList();
     }
 
     /** Those of {@code pipelines} that this mix is measured with. */

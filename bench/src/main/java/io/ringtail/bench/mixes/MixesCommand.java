@@ -57,7 +57,7 @@ public final class MixesCommand implements Callable<Integer> {
             TrialOptions.requireWithin("--rounds", rounds, 1, 1000);
             TrialOptions.requireWithin("--seconds", seconds, 0.01, 3600);
             plan = options.plan(pipelines, seconds);
-            mixes = options.mixes(Mix.builtIn(), plan.pipelines());
+            mixes = options.mixes(Mix.builtIn(), Mix.known(), plan.pipelines());
             contestants = options.takePlaces(spec.commandLine().getErr());
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);

@@ -88,23 +88,18 @@ final class TrialOptions {
         }
     }
 
-    /** Returns the mixes that are asked for and are measured with one of these pipelines. */
-    List<Mix> mixes(List<Mix> builtIn, List<Integer> pipelines) throws IOException {
+    /**
+     * Returns the mixes that are asked for and are measured with one of these pipelines.
+     *
+     * @param nameable what {@code --only} chooses from
+     */
+    List<Mix> mixes(List<Mix> builtIn, List<Mix> nameable, List<Integer> pipelines) throws IOException {
         if (file != null && (!Files.isReadable(file) || Files.isDirectory(file))) {
             throw new IllegalArgumentException("--file " + file + ": it cannot be read");
         }
         List<Mix> all = file == null ? builtIn : Mix.parse(Files.readString(file));
-        List<String> names = all.stream().map(Mix::name).toList();
-        List<String> wanted = only == null ? names : only;
-        for (String name : wanted) {
-            if (!names.contains(name)) {
-                throw new IllegalArgumentException("--only " + name + ": there are " + String.join(", ", names));
-            }
-        }
-        List<Mix> chosen = all.stream()
-                .filter(mix -> wanted.contains(mix.name())
-                        && !mix.pipelinesOf(pipelines).isEmpty())
-                .toList();
+        List<Mix> chosen = (only == null ? all : Mix.named(only, file == null ? nameable : all))
+                .stream().filter(mix -> !mix.pipelinesOf(pipelines).isEmpty()).toList();
         if (chosen.isEmpty()) {
             throw new IllegalArgumentException("no mix is measured with --pipeline " + pipelines);
         }

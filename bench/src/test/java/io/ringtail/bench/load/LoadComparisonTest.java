@@ -60,6 +60,6 @@ class LoadComparisonTest {
     }
 
     private static LoadFigures figures(long perSecond) {
-        return new LoadFigures(new LoadResult(perSecond, 1, 100, 200, 0, 0.5), 5, 60);
+        return new LoadFigures(new LoadResult(perSecond, 1, 100, 200, 300, 0, 0.5), 5, 60);
     }
 }

@@ -2,12 +2,12 @@ package io.ringtail.cluster.antientropy;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.engine.MergeListener;
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Which leaves hold something else than when they were hashed: a bit for each, set by the write path.
@@ -16,18 +16,18 @@ import java.util.concurrent.locks.ReentrantLock;
  * Whoever is to hash a leaf takes its bit <em>before</em> reading it: a write that comes while it is read sets the bit
  * again, whether or not it was still met.
  *
- * <p>Guarded by the store's write lock, which who merges holds anyhow.
+ * <p>No word has leaves of two stripes. A writer marks under its key's stripe; all else takes the whole write lock.
  */
 final class DirtyLeaves implements MergeListener {
     private static final int WORD_BITS = 6;
 
-    private final ReentrantLock lock;
+    private final WriteLock lock;
     private final int tokenShift;
     private final long[] words;
     private final boolean forgetful;
 
     /** All dirty at first. */
-    DirtyLeaves(ReentrantLock writeLock, int leafBits, Set<Flaw> flaws) {
+    DirtyLeaves(WriteLock writeLock, int leafBits, Set<Flaw> flaws) {
         this.lock = writeLock;
         this.tokenShift = Long.SIZE - leafBits;
         this.words = new long[1 << leafBits - WORD_BITS];

@@ -7,6 +7,7 @@ import io.ringtail.cluster.view.Overlay;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.resident.ResidentSession;
 import io.ringtail.engine.resident.TreeHandle;
@@ -98,6 +99,9 @@ final class InPlaceTree {
             return handle.read();
         }
         if (!handle.takesChangesBy(node.store.actor())) {
+            if (residents.hasMuchToWriteBack(of)) {
+                section.cover(Stripes.ALL);
+            }
             residents.writeBack(of, false);
             return null;
         }

@@ -19,7 +19,7 @@ final class KeptHeader {
     private final Overlay overlay;
     private final SlotChanges changes;
 
-    /** How many changes the store had when the record was right. */
+    /** How many changes its stripe had when the record was right. */
     private long keptAt = NOT_KEPT;
 
     KeptHeader(Overlay overlay, SlotChanges changes) {
@@ -29,6 +29,7 @@ final class KeptHeader {
 
     /** Returns whether the record is still what it was. */
     boolean read(Key of) {
+        overlay.section().cover(of);
         overlay.saveDeferred(of);
         boolean showsStore = overlay.mayCommitEarly()
                 && overlay.versions() == null
@@ -36,7 +37,7 @@ final class KeptHeader {
         if (showsStore && keptAt != NOT_KEPT && of.isSame(key) && !changes.isChangedSince(keptAt, of.slot())) {
             return true;
         }
-        long before = changes.count();
+        long before = changes.countAt(of.slot());
         forget();
         key.setEncoded(of.bytes(), 0, of.size());
         overlay.read(of, record, ValuePart.ALL);
@@ -52,6 +53,6 @@ final class KeptHeader {
     /** The changed record has been written, and the thread is still in the exclusive section. */
     void written() {
         boolean isStored = overlay.mayCommitEarly() && !overlay.changes().touch(key);
-        keptAt = isStored && record.isPacked() ? changes.count() : NOT_KEPT;
+        keptAt = isStored && record.isPacked() ? changes.countAt(key.slot()) : NOT_KEPT;
     }
 }

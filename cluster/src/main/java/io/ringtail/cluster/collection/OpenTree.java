@@ -61,6 +61,7 @@ public abstract class OpenTree {
 
     /** Opens what a key holds. The collection is empty unless one is found. */
     public final OpenCollection.Found open(Key of, Purpose purpose) {
+        overlay.section().cover(of);
         if (purpose != Purpose.READ) {
             boolean ignored = overlay.commit().mayHoldElements(type);
             overlay.commit().checkState(of);

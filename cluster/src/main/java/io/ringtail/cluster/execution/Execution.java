@@ -7,7 +7,6 @@ import io.ringtail.cluster.fetch.KnownSynced;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.fetch.SlotOwners;
-import io.ringtail.cluster.fetch.SyncedCopies;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.replica.ReplicaData;
@@ -29,6 +28,7 @@ import io.ringtail.cluster.view.Suspension;
 import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Stripes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -172,6 +172,10 @@ public final class Execution implements AutoCloseable {
         return peers == null || peers.isReplicaOf(context.ring(), key);
     }
 
+    public CriticalSection section() {
+        return section;
+    }
+
     /** Whether this thread may wait for a disk or for other nodes. */
     public boolean mayBlock() {
         return section.mayBlock();
@@ -211,16 +215,16 @@ public final class Execution implements AutoCloseable {
     }
 
     /**
-     * Enters the exclusive section, in which no other thread writes or reads.
+     * Enters the exclusive section, in which no other thread writes or reads the keys of some stripes.
      *
      * @return whether {@link #exit} has to be called. Not if the thread is in the section already, and not on a worker
      *     of a cluster, which waits for the event loops
      */
-    public boolean enter() {
+    public boolean enter(long stripes) {
         if (section.isHeld() || (isDistributed && section.mayBlock())) {
             return false;
         }
-        section.enter();
+        section.enter(stripes);
         return true;
     }
 
@@ -338,13 +342,15 @@ public final class Execution implements AutoCloseable {
     }
 
     /** For a command that reads without the exclusive section: waits until it cannot see half of another command. */
-    public void awaitExclusive() {
+    public void awaitExclusive(long stripes) {
+        section.reads(stripes == Stripes.ANY ? Stripes.ALL : stripes);
         readCheck.awaitWriter();
     }
 
     /** Follows such a command, however it has ended. */
     public void endUnlockedRead() {
         overlay.endRead();
+        section.reads(Stripes.ALL);
     }
 
     /** Lets go of what is fetched and locked for a client that is gone. */
@@ -411,9 +417,7 @@ public final class Execution implements AutoCloseable {
         }
         overlay.detach();
         store.release();
-        while (node.exclusive().hasQueuedThreads() && !node.exclusive().isLocked()) {
-            Thread.yield();
-        }
+        node.exclusive().giveWay();
     }
 
     /** Has a listener told of every key that changes in this node's store from now on. */
@@ -446,33 +450,8 @@ public final class Execution implements AutoCloseable {
 
     // ---- after commands
 
-    /**
-     * How many nodes beyond the first have accepted all that the client has written; all others if it has written
-     * nothing. Restarts the command when it is too early to answer.
-     *
-     * @param wanted answers when there are so many
-     * @param timeoutMillis answers then at the latest; 0 is never, negative is at once
-     * @param resume called when the command is to start again
-     */
-    public int awaitReplicas(long wanted, long timeoutMillis, Runnable resume) {
-        return fetcher == null || peers == null
-                ? 0
-                : client().replicaWait(peers).awaitReplicas(wanted, timeoutMillis, resume);
-    }
-
-    /**
-     * Has all that the client has written synced by all nodes that have it. Otherwise as {@link #awaitReplicas}.
-     *
-     * @param here whether to answer only when this node's log is synced
-     * @param timeoutMillis negative: nobody is asked, and the answer is what is known of earlier commands
-     */
-    public SyncedCopies awaitSynced(boolean here, long wanted, long timeoutMillis, Runnable resume) {
-        if (fetcher == null || peers == null) {
-            return client().synced().known(node.store().durablePosition(), 0);
-        }
-        return timeoutMillis >= 0
-                ? client().replicaWait(peers).awaitSynced(here, wanted, timeoutMillis, resume)
-                : client().synced().known(node.store().durablePosition(), peers.others(Integer.MAX_VALUE));
+    public Acknowledgements acknowledgements() {
+        return new Acknowledgements(client(), node.store(), fetcher == null ? null : peers);
     }
 
     /** Whether so much waits for other nodes that this loop's clients should not be read from for a while. */

@@ -8,15 +8,15 @@ import io.ringtail.cluster.scan.KeyspaceCensus;
 import io.ringtail.cluster.scan.KnownMembers;
 import io.ringtail.cluster.view.Claims;
 import io.ringtail.cluster.view.DataView;
+import io.ringtail.cluster.view.SectionLock;
 import io.ringtail.cluster.view.SiblingWriter;
-import io.ringtail.cluster.view.WriteLock;
 import io.ringtail.engine.Store;
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 public final class LocalCoordinator {
     private final Store store;
     private final WallClock wallClock;
-    private final WriteLock lock;
+    private final SectionLock lock;
     private final NodeClock clock;
     private final KeyspaceCensus census;
     private final Predicate<Key> keepsSiblings;
@@ -44,7 +44,7 @@ public final class LocalCoordinator {
         this(
                 store,
                 wallClock,
-                new NodeClock(wallClock, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of()),
+                new NodeClock(wallClock, store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of()),
                 key -> false,
                 Set.of(),
                 NodeCollections.HELD_MAX);
@@ -61,7 +61,7 @@ public final class LocalCoordinator {
         this.flaws = flaws;
         this.store = store;
         this.wallClock = wallClock;
-        this.lock = new WriteLock(store.writeLock());
+        this.lock = new SectionLock(store.writeLock());
         this.claims = new Claims(store.writeLock());
         this.clock = clock;
         this.census = new KeyspaceCensus(store, wallClock);
@@ -93,11 +93,11 @@ public final class LocalCoordinator {
         return wallClock;
     }
 
-    ReentrantLock exclusive() {
+    WriteLock exclusive() {
         return store.writeLock();
     }
 
-    WriteLock lock() {
+    SectionLock lock() {
         return lock;
     }
 

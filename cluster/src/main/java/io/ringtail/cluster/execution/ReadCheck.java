@@ -7,6 +7,7 @@ import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.ReadVersions;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +28,15 @@ public final class ReadCheck {
 
     void awaitWriter() {
         if (overlay.isAlone()) {
-            awaitedStamp = node.lock().await();
+            awaitedStamp = node.lock().await(context.section.stripes());
         }
     }
 
     /** Whether another thread may have written since {@link Execution#awaitExclusive}, on a node alone. */
     public boolean hasMetWriter() {
-        return overlay.isAlone() && !context.section.isHeld() && node.lock().wasEnteredSince(awaitedStamp);
+        return overlay.isAlone()
+                && !context.section.isHeld()
+                && node.lock().wasEnteredSince(awaitedStamp, context.section.stripes());
     }
 
     /** On a worker: notes the versions of the strict keys that the command reads. */
@@ -62,7 +65,7 @@ public final class ReadCheck {
             return;
         }
         // A write-back between the two steps would hide the changes of a resident tree from both.
-        node.exclusive().lock();
+        node.exclusive().lock(Stripes.of(key));
         try {
             overlay.source().read(key, into, ValuePart.ALL);
             if (into.isLive(0) && into.showsCollection()) {

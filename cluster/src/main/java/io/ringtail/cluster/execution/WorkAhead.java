@@ -30,6 +30,15 @@ public final class WorkAhead {
         }
     }
 
+    /** See {@link StoreSession#readsAhead}. */
+    public boolean readsAhead() {
+        return store.readsAhead();
+    }
+
+    public void readAhead(Key key) {
+        store.readAhead(key);
+    }
+
     /** Does the long work for which the last run has ended, if any. */
     public void finish() {
         context.section.workAhead();

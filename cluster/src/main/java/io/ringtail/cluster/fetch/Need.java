@@ -12,6 +12,8 @@ public enum Need {
     LOCKED_WALK,
     /** A command of the job takes long. It keeps writers from its keys, and runs on a script thread. */
     BACKGROUND,
+    /** The stripes of the keys that the job names are not enough. */
+    ALL_STRIPES,
     /** The job has tried for locks in vain, and waits for them from now on. */
     AWAITED_LOCKS,
     /** An owner has handed the job back, because it has to run in parts. */

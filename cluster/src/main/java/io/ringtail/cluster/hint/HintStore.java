@@ -8,6 +8,7 @@ import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.StoreStatistics;
 import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.engine.io.CorruptionException;
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.tool.OfflineStore;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +75,7 @@ public final class HintStore implements Closeable {
     }
 
     private final Store store;
-    private final ReentrantLock lock;
+    private final WriteLock lock;
     private final HintOptions options;
     private volatile BooleanSupplier clockIsTrusted = () -> true;
     private final LongSupplier wallMillis;

@@ -1,9 +1,12 @@
 package io.ringtail.cluster.leader;
 
+import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePatch;
+import java.util.List;
 
 /**
  * Walks the changes of a {@link LogEntry}. Reusable; confined to its thread.
@@ -60,17 +63,31 @@ final class ChangeCursor {
         return true;
     }
 
-    /** {@link #next} for kind and token alone, in an entry of this node, which needs no check. */
+    /** {@link #next} for kind and token alone. Key and record are not checked. */
     boolean nextToken() {
         if (in.remaining() == 0 || in.array()[in.skip(0)] != RECORD) {
             return next();
         }
         kind = in.readByte();
         keyOffset = in.skip(0);
-        token = Key.token(in.array(), in.skip(in.readVarint(Integer.MAX_VALUE)));
+        int keySize = in.readVarint(Integer.MAX_VALUE);
+        if (keySize < Key.PREFIX_SIZE) {
+            throw new MalformedMessageException("a key of " + keySize + " bytes");
+        }
+        token = Key.token(in.array(), in.skip(keySize));
         recordSize = in.readVarint(Integer.MAX_VALUE);
         int ignored = in.skip(recordSize);
         return true;
+    }
+
+    /** The stripes of an entry's keys. A clearing, chunks, and changes that might overflow a memtable take all. */
+    long stripesOf(LogEntry entry) {
+        long stripes = entry.body.length > Stripes.BYTES_MAX || entry.chunks() != null ? Stripes.ALL : Stripes.ANY;
+        for (of(entry); stripes != Stripes.ALL && nextToken(); ) {
+            stripes |= kind == CLEAR ? Stripes.ALL : Stripes.ofToken(token);
+        }
+        release();
+        return stripes;
     }
 
     /** After {@link #nextToken}: whether the change is the header of a collection. */
@@ -86,5 +103,14 @@ final class ChangeCursor {
     void release() {
         in.wrap(NOTHING, 0, 0);
         record.clear();
+    }
+
+    /** Those of a proposal. They are never none, so that each proposal has a stripe to be forgotten under. */
+    long stripesOf(long id, List<LogEntry> entries) {
+        long stripes = Stripes.ANY;
+        for (int i = 0; i < entries.size(); i++) {
+            stripes |= stripesOf(entries.get(i));
+        }
+        return stripes == Stripes.ANY ? 1L << id : stripes;
     }
 }

@@ -4,12 +4,11 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.Amnesia;
 import io.ringtail.engine.Notes;
 import io.ringtail.engine.commitlog.SpillNote;
-import io.ringtail.engine.record.Key;
+import io.ringtail.engine.lock.WriteLock;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -26,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Entries have no order. An entry holds its locks until a majority has stored it, so no other one builds on it
  * before.
  *
- * <p>One for each node. Guarded by the store's write lock, which all callers hold.
+ * <p>One for each node. Terms change, and all proposals are looked at, under the store's whole write lock. One
+ * proposal is accepted and forgotten under its own stripes.
  */
 final class EntryLog {
 
@@ -36,6 +36,9 @@ final class EntryLog {
     static final class Held {
         final long id;
         final byte[] body;
+
+        /** One of its own stripes. */
+        final long stripe;
 
         /** 0 when it will not say how the proposal has ended. */
         long proposerId;
@@ -49,7 +52,8 @@ final class EntryLog {
         boolean wasTold;
         private UnappliedKeys.@Nullable Mark mark;
 
-        private Held(long id, byte[] body) {
+        private Held(long id, byte[] body, long stripe) {
+            this.stripe = stripe;
             this.id = id;
             this.body = body;
         }
@@ -57,23 +61,16 @@ final class EntryLog {
 
     private final Leadership node;
     private final Notes notes;
+
+    /** Under some stripes, also guarded by this. */
     private final Map<Long, Held> held = new LinkedHashMap<>();
 
     /** May be read without the lock, which a worker of a node alone can hold for long. */
     volatile boolean isEmpty = true;
 
-    private final ChangeCursor change = new ChangeCursor();
-    private final ChangeCursor[] ahead = new ChangeCursor[ReplicaData.PREFETCH_MAX];
-    private final Key[] keysAhead = new Key[ahead.length];
-
-    @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
-    private int prefetched;
-
     EntryLog(Leadership node, Notes notes) {
         this.node = node;
         this.notes = notes;
-        Arrays.setAll(ahead, _ -> new ChangeCursor());
-        Arrays.setAll(keysAhead, i -> ahead[i].key);
     }
 
     void replay() {
@@ -156,7 +153,7 @@ final class EntryLog {
 
     // ---- proposals
 
-    @Nullable Held find(long id) {
+    synchronized @Nullable Held find(long id) {
         return held.get(id);
     }
 
@@ -176,21 +173,31 @@ final class EntryLog {
     }
 
     private Held hold(long id, byte[] body, List<LogEntry> entries, boolean isOwn) {
-        Held made = new Held(id, body);
+        Held made = new Held(id, body, Long.lowestOneBit(ownStripes(id, entries)));
         if (body[0] != LogEntry.APPLY) {
             made.mark = node.unapplied.add(tokens(entries, isOwn));
             for (LogEntry entry : entries) {
                 made.chunkCount += entry.chunks() instanceof ChunkRecords chunks ? chunks.count : 0;
             }
-            node.changes.addAndGet(2);
+            node.changesBegun.incrementAndGet();
+            node.changesEnded.incrementAndGet();
         }
-        held.put(id, made);
-        isEmpty = false;
+        synchronized (this) {
+            held.put(id, made);
+            isEmpty = false;
+        }
         node.options.memory().add(body.length);
         return made;
     }
 
-    private long @Nullable [] tokens(List<LogEntry> entries, boolean isOwn) {
+    /** A thread that asks for them may get the whole lock, as when the memtable is full. */
+    private long ownStripes(long id, List<LogEntry> entries) {
+        WriteLock lock = node.store.writeLock();
+        return lock.isStriped() && lock.holdsWhole() ? new ChangeCursor().stripesOf(id, entries) : lock.heldStripes();
+    }
+
+    private static long @Nullable [] tokens(List<LogEntry> entries, boolean isOwn) {
+        ChangeCursor change = new ChangeCursor();
         long[] tokens = new long[entries.size()];
         int count = 0;
         boolean clears = false;
@@ -214,57 +221,23 @@ final class EntryLog {
         return clears ? null : Arrays.copyOf(tokens, count);
     }
 
-    /** Puts the entries of a committed proposal into the store. They have whole records only. */
-    void apply(long id, List<LogEntry> entries, ReplicaData data) {
-        Held noted = held.get(id);
-        boolean isNoted = noted != null;
-        boolean isOwn = noted != null && noted.proposerId == node.selfId;
-        node.changes.incrementAndGet();
-        try {
-            for (int next = 0; next < entries.size(); ) {
-                int count = 0;
-                while (count < ahead.length && next < entries.size()) {
-                    count += ahead[count].of(entries.get(next++)).next() ? 1 : 0;
-                }
-                prefetchLocks(isOwn ? count : 0);
-                data.prefetch(keysAhead, count, true);
-                for (int i = 0; i < count; i++) {
-                    applyRest(ahead[i], id, isNoted, data);
-                }
-            }
-        } finally {
-            notes.unquote();
-            node.changes.incrementAndGet();
-        }
-    }
-
-    /** The proposer releases them next. */
-    private void prefetchLocks(int count) {
-        int touched = 0;
-        for (int i = 0; i < count; i++) {
-            touched += node.locks.prefetch(keysAhead[i].slot());
-        }
-        prefetched = touched;
-    }
-
-    private void applyRest(ChangeCursor each, long id, boolean isNoted, ReplicaData data) {
-        do {
-            if (each.kind != ChangeCursor.RECORD) {
-                throw new MalformedMessageException("a change of kind " + each.kind + " to apply at once");
-            }
-            if (isNoted) {
-                notes.quote(id, each.keyOffset, each.record);
-            }
-            data.apply(each.key, each.record);
-        } while (each.next());
-        each.release();
-    }
-
+    /** Takes the lock, unless the caller has the proposal's stripes. */
     void forget(long id) {
-        Held gone = held.remove(id);
-        if (gone != null) {
-            notes.remove(id);
-            isEmpty = held.isEmpty();
+        Held known = find(id);
+        if (known != null) {
+            node.locked(known.stripe, () -> drop(known));
+        }
+    }
+
+    private synchronized boolean remove(Held known) {
+        boolean wasHeld = held.remove(known.id, known);
+        isEmpty = held.isEmpty();
+        return wasHeld;
+    }
+
+    private void drop(Held gone) {
+        if (remove(gone)) {
+            notes.remove(gone.id);
             node.options.memory().add(-gone.body.length);
             unmark(gone);
         }

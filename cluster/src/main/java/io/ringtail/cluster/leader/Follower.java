@@ -10,6 +10,7 @@ import io.ringtail.cluster.ring.Amnesia;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.AbridgedNotes;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Follower {
 
+    final EntryApplier applier;
+
     private final Leaders at;
     private final Leadership node;
     private final AbridgedNotes abridgedNotes;
@@ -33,6 +36,7 @@ final class Follower {
     Follower(Leaders at) {
         this.at = at;
         this.node = at.node;
+        this.applier = new EntryApplier(node);
         this.abridgedNotes = new AbridgedNotes(node.store, (key, into) -> at.around.data().read(key, into));
     }
 
@@ -69,15 +73,20 @@ final class Follower {
         long epoch = in.readLong();
         long proposalId = in.readLong();
         byte[] body = in.readBytes(in.remaining());
-        in.finish();
         if (body.length > 0 && body[0] == LogEntry.APPLY_ABRIDGED) {
+            // The keys cannot be read before the bases are locked, so the leader tells their stripes.
+            long stripes = in.readLong();
+            in.finish();
             body[0] = LogEntry.APPLY;
-            node.locked(() -> answerProposal(from, id, acceptAbridged(from.memberId(), epoch, proposalId, body), true));
+            node.locked(stripes, () -> {
+                answerProposal(from, id, acceptAbridged(from.memberId(), epoch, proposalId, body), true);
+            });
             return;
         }
+        in.finish();
         List<LogEntry> entries = LogEntry.allOf(body);
         WriteKind kind = LogEntry.takeKind(body);
-        node.locked(() -> {
+        node.locked(stripesOf(proposalId, entries), () -> {
             Verdict verdict = accept(from.memberId(), epoch, proposalId, body, null, entries, kind);
             answerProposal(from, id, verdict, body[0] != LogEntry.CHECK);
         });
@@ -114,7 +123,21 @@ final class Follower {
             return Verdict.NO_BASE;
         }
         byte[] body = expanded.note();
-        return accept(proposerId, epoch, id, body, expanded.abridged(), LogEntry.allOf(body), WriteKind.ADDS);
+        List<LogEntry> entries = LogEntry.allOf(body);
+        if (!node.store.writeLock().holds(stripesOf(id, entries))) {
+            throw new MalformedMessageException("a proposal with keys outside of its stripes");
+        }
+        return accept(proposerId, epoch, id, body, expanded.abridged(), entries, WriteKind.ADDS);
+    }
+
+    /** What this node locks to accept a proposal. */
+    long stripesOf(long id, List<LogEntry> entries) {
+        return node.store.writeLock().isStriped() ? stripesToTell(id, entries) : Stripes.ALL;
+    }
+
+    /** The same for any node. */
+    long stripesToTell(long id, List<LogEntry> entries) {
+        return change.stripesOf(id, entries);
     }
 
     /** Returns the short form of this node's own proposal; null if it has none. The caller holds the write lock. */
@@ -132,7 +155,7 @@ final class Follower {
     }
 
     /**
-     * Also for this node's own proposals. The caller holds the write lock.
+     * Also for this node's own proposals. The caller holds {@linkplain #stripesOf their stripes}.
      *
      * @param abridged the body's short form, made under this hold of the lock; null if there is none
      */
@@ -162,7 +185,7 @@ final class Follower {
         if (body[0] == LogEntry.APPLY) {
             boolean isKept = false;
             try {
-                node.log.apply(id, entries, at.around.data());
+                applier.apply(id, entries, at.around.data());
                 isKept = !node.has(Flaw.APPLIED_ENTRY_NOT_KEPT);
             } finally {
                 if (!isKept) {
@@ -179,11 +202,9 @@ final class Follower {
         if (type == MessageType.LEAD) {
             node.heard(memberId, Status.read(memberId, in), in.readBoolean());
         } else if (type == MessageType.FORGET) {
-            node.locked(() -> {
-                while (in.remaining() > 0) {
-                    node.log.forget(in.readLong());
-                }
-            });
+            while (in.remaining() > 0) {
+                node.log.forget(in.readLong());
+            }
         }
         while (type == MessageType.RENEW && in.remaining() > 0) {
             renew(node.shards().of(in.readLong()), in.readLong());

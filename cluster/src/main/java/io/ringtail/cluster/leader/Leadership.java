@@ -9,6 +9,7 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Stripes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +42,10 @@ public final class Leadership {
     final int protocolVersion;
     final List<Leaders> loops = new CopyOnWriteArrayList<>();
 
-    /** Grows with each proposal that is held or applied, and is odd while one is applied. */
-    final AtomicLong changes = new AtomicLong();
+    /** Count the proposals that are held or applied: before each, and after it. */
+    final AtomicLong changesBegun = new AtomicLong();
+
+    final AtomicLong changesEnded = new AtomicLong();
 
     /** The latest that each member has told. */
     final Map<Long, Status> statuses = new ConcurrentHashMap<>();
@@ -178,9 +181,14 @@ public final class Leadership {
         return options.flaws().contains(flaw);
     }
 
-    /** See {@link #changes}. */
+    /** Comes before reads of the store; see {@link #hasChangedSince}. */
     public long changeCount() {
-        return changes.get();
+        return changesEnded.get();
+    }
+
+    /** Whether a proposal has been held or applied since a count was taken, or was being applied then. */
+    public boolean hasChangedSince(long count) {
+        return changesBegun.get() != count;
     }
 
     public Shards shards() {
@@ -253,7 +261,11 @@ public final class Leadership {
     }
 
     void locked(Runnable work) {
-        store.writeLock().lock();
+        locked(Stripes.ALL, work);
+    }
+
+    void locked(long stripes, Runnable work) {
+        store.writeLock().lock(stripes);
         try {
             work.run();
         } finally {

@@ -58,6 +58,7 @@ final class Proposal {
     private byte[] body = {};
     private List<LogEntry> entries = List.of();
     private EntryLog.@Nullable Held held;
+    private long stripes;
     private long deadlineNanos;
     private int unstored;
     private boolean isAllStored = true;
@@ -113,9 +114,10 @@ final class Proposal {
         }
         body[0] = hasChanges() ? LogEntry.HOLD : LogEntry.CHECK;
         entries = LogEntry.allOf(body);
+        stripes = at.follower.stripesOf(id, entries);
         deadlineNanos = at.nanosIn(node.options.writeTimeoutMillis());
         at.memory.add(body.length);
-        node.locked(new Round()::acceptHere);
+        node.locked(stripes, new Round()::acceptHere);
     }
 
     /** One try, with the replicas of one epoch. */
@@ -147,7 +149,7 @@ final class Proposal {
                     at.follower.accept(node.selfId, shards.ring.epoch(), id, body, abridged, entries, kindHere());
             held = held == null ? node.log.find(id) : held;
             if (isQuick && node.has(Flaw.STORED_BEFORE_COMMITTED)) {
-                node.log.apply(id, entries, at.around.data());
+                at.follower.applier.apply(id, entries, at.around.data());
             }
             at.awaitedLog.add(failure -> {
                 count(node.selfId, failure == null || !hasChanges() ? verdict : Verdict.UNLOGGED);
@@ -191,7 +193,7 @@ final class Proposal {
             MessageWriter message = Calls.begin(at.message, MessageType.PROPOSE);
             message.writeLong(shards.ring.epoch()).writeLong(id).writeBytes(form, 0, form.length);
             message.bytes()[message.size() - form.length] = form == body ? mode : LogEntry.APPLY_ABRIDGED;
-            return message;
+            return form == body ? message : message.writeLong(at.follower.stripesToTell(id, entries));
         }
 
         /**
@@ -301,7 +303,7 @@ final class Proposal {
                 commit();
             } else if (isOver && isWorthAnother && !at.isPast(deadlineNanos)) {
                 isQuick = false;
-                at.later(RETRY_MILLIS, () -> node.locked(new Round()::acceptHere));
+                at.later(RETRY_MILLIS, () -> node.locked(stripes, new Round()::acceptHere));
             } else if (isOver) {
                 if (hasMetFullDisk
                         && refusal != Verdict.DEPOSED
@@ -316,7 +318,7 @@ final class Proposal {
             note(0, "committed", "");
             if (isQuick) {
                 second().answeredFirst(accepted.getLast());
-                node.locked(this::applyHere);
+                node.locked(stripes, this::applyHere);
             }
             if (isQuick) {
                 third = new ThirdReplica(at, members(), accepted, entries, listeners);
@@ -332,7 +334,7 @@ final class Proposal {
         private void applyHere() {
             isQuick = at.follower.admit(node.selfId, shards.ring.epoch(), true) == Verdict.ACCEPTED;
             if (isQuick) {
-                node.log.apply(id, entries, at.around.data());
+                at.follower.applier.apply(id, entries, at.around.data());
                 node.log.forget(id);
             }
         }
@@ -365,7 +367,7 @@ final class Proposal {
         isAllStored &= isSo;
         if (--unstored == 0) {
             at.memory.add(-body.length);
-            node.locked(isAllStored ? () -> node.log.forget(id) : this::leaveToNextLeader);
+            node.locked(stripes, isAllStored ? () -> node.log.forget(id) : this::leaveToNextLeader);
             forget(isAllStored ? holders : List.of());
         }
     }
@@ -388,7 +390,7 @@ final class Proposal {
         String reason = refusal == null ? "too few replicas have answered" : refusal.reason;
         Failure unknown = new Failure.Unknown(reason);
         Failure undone = refusal == Verdict.DEPOSED ? Failure.MOVED : new Failure.Refused(reason);
-        node.locked(() -> {
+        node.locked(stripes, () -> {
             boolean isVoid = held == null || (holders.isEmpty() && !held.wasTold);
             leaveToNextLeader();
             if (isVoid) {

@@ -29,6 +29,7 @@ final class Storing {
     private final Leaders at;
     private final LogEntry entry;
     private final @Nullable ConsistencyLevel level;
+    private final long stripes;
     private final WriteKind kind;
     private final WriteGroup client;
     private final Consumer<@Nullable Failure> ended;
@@ -50,6 +51,7 @@ final class Storing {
         this.level = level;
         this.client = client;
         this.ended = ended;
+        stripes = change.stripesOf(entry);
         change.of(entry);
     }
 
@@ -103,7 +105,7 @@ final class Storing {
     /** Runs a step that the batch waits for. */
     private void attempt(WriteGroup batch, Runnable step) {
         try {
-            at.node.locked(step);
+            at.node.locked(stripes, step);
         } catch (QuorumException | UncheckedIOException | OutOfMemoryError e) {
             batch.failed(0, Failure.of(e));
             return;

@@ -13,6 +13,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -95,7 +96,7 @@ final class SubmittedWrites {
     /** @param hasLock whether the next write has the lock of its slot */
     void goOn(boolean hasLock) {
         boolean waits;
-        node.store.writeLock().lock();
+        node.store.writeLock().lock(Stripes.ANY);
         try {
             waits = proposeAll(hasLock);
         } finally {

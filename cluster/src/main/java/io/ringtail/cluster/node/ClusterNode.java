@@ -52,6 +52,7 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.compaction.TombstoneRule;
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.io.IOException;
@@ -59,7 +60,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -157,7 +157,7 @@ public final class ClusterNode implements RingView {
         nextClient = new AtomicLong(place.random().nextLong());
         agreedClock = new AgreedClock(place.wallClock(), place.loop()::nanoTime);
         clock = new NodeClock(
-                agreedClock, store.writeLock(), store.maxHlc(), options.maxDriftMillis(), options.flaws());
+                agreedClock, store.maxHlc(), options.maxDriftMillis(), options.flaws());
         local = new LocalCoordinator(
                 store,
                 agreedClock,
@@ -320,7 +320,7 @@ public final class ClusterNode implements RingView {
     /** Exact: every write takes the write lock and checks there whether the node is frozen. */
     private boolean holdsNoData() {
         // Writers check under this lock whether the node is frozen. So a write is refused, or its data is found here.
-        ReentrantLock lock = place.store().writeLock();
+        WriteLock lock = place.store().writeLock();
         lock.lock();
         try {
             return place.store().isEmpty() && place.hints().count() == 0 && leadership.heldThrough(Long.MAX_VALUE) == 0;

@@ -12,6 +12,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.Calls;
+import io.ringtail.engine.record.Stripes;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -124,7 +125,7 @@ final class Clearing {
         void begin() {
             missing.clear();
             unsafeHints = 0;
-            node.data().lock();
+            node.data().lock(Stripes.ALL);
             try {
                 node.data().clear(database, hlc);
             } finally {

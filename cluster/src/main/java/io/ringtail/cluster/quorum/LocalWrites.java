@@ -6,6 +6,7 @@ import io.ringtail.cluster.replica.ReplicaData.Settled;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a write to this node's store, where this node is a target. Confined to the loop. */
@@ -41,7 +42,7 @@ final class LocalWrites {
             answers.fail(operation, target, refusal);
             return false;
         }
-        data.lock();
+        data.lock(Stripes.of(key));
         Acceptance acceptance;
         try {
             node.clock().observe(record.maxHlc());

@@ -36,7 +36,7 @@ final class ReadAnswers {
             return;
         }
         try {
-            operation.merge(answer, answer.size() > KEPT_RECORD_BYTES);
+            operation.merge.add(answer, answer.size() > KEPT_RECORD_BYTES);
         } catch (OutOfMemoryError e) {
             reads.giveUp(operation, operation.uses);
             return;

@@ -37,9 +37,7 @@ final class ReadOperation {
     private final Consumer<ReadOperation> repairs;
 
     final Key key = new Key();
-    /** The merge of all records that have come. A large one is left to whoever is told of it, who may keep it. */
-    Record merged = new Record();
-    final Digest mergedDigest = new Digest();
+    final ReadMerge merge = new ReadMerge();
 
     /** In order of preference, the nearest first. */
     long[] candidates = new long[WriteTally.USUAL_TARGETS];
@@ -105,9 +103,6 @@ final class ReadOperation {
 
     /** Whether replicas first wait for the entries that they have accepted. */
     boolean isStrict;
-    /** A record was left out of the merge, because that needs its value. */
-    boolean lacksValue;
-    boolean hasRecord;
     boolean repairing;
     int holders;
     int repairsPending;
@@ -321,7 +316,7 @@ final class ReadOperation {
      * versions are enough.
      */
     boolean hasOrAwaitsRecord() {
-        boolean has = hasRecord;
+        boolean has = merge.hasRecord();
         for (int i = 0; i < candidateCount && !has; i++) {
             has = states[i] == ASKED && !tellsVersions[i];
         }
@@ -355,7 +350,7 @@ final class ReadOperation {
         int behind = 0;
         holders = 0;
         for (int i = 0; i < candidateCount; i++) {
-            if (states[i] == ANSWERED && digests[i].isSameAs(mergedDigest)) {
+            if (states[i] == ANSWERED && digests[i].isSameAs(merge.digest)) {
                 holds(i);
             } else if (states[i] == ANSWERED) {
                 behind++;
@@ -418,8 +413,6 @@ final class ReadOperation {
         nextCandidate = 0;
         answered = 0;
         outstanding = 0;
-        hasRecord = false;
-        lacksValue = false;
         repairing = false;
         holders = 0;
         sides = null;
@@ -428,8 +421,7 @@ final class ReadOperation {
         parts = null;
         asked = null;
         datacenters = null;
-        merged.clear();
-        mergedDigest.set(merged);
+        merge.clear();
     }
 
     void restartWithValue() {
@@ -446,10 +438,7 @@ final class ReadOperation {
     }
 
     void clear() {
-        if (merged.size() > ReadListener.KEPT_BYTES) {
-            // A record keeps the array it was read into, and thousands of operations are kept.
-            merged = new Record();
-        }
+        merge.giveUpLargeRecord();
         restart();
         uses++;
         ended = false;
@@ -459,27 +448,6 @@ final class ReadOperation {
         level = null;
         listener = null;
         trace = null;
-    }
-
-    /** Merges a record that has come; its value may be a slice of somebody else's array. */
-    void merge(Record record, boolean isLarge) {
-        if (isLarge && !hasRecord) {
-            // What is merged into nothing need not be copied: its array is nobody else's.
-            merged = record;
-        }
-        if (hasRecord && merged.isCutShortBy(record)) {
-            lacksValue = true;
-        } else if (hasRecord) {
-            merged.merge(record).detach();
-        } else {
-            hasRecord = true;
-            if (record.isEmpty()) {
-                merged.clear();
-            } else if (record != merged) {
-                merged.copyOf(record);
-            }
-        }
-        mergedDigest.set(merged);
     }
 
     /**

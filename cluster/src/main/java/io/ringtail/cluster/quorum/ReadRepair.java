@@ -27,7 +27,7 @@ final class ReadRepair {
 
     /** All versions are known and the newest is here: writes to whoever is behind, and answers when it is safe to. */
     void settle(ReadOperation operation) {
-        long newest = operation.merged.maxHlc();
+        long newest = operation.merge.record().maxHlc();
         if (Long.compareUnsigned(newest, node.clock().nowHlc()) > 0) {
             // What is written here from now on comes after what has been read here.
             node.clock().observe(newest);
@@ -38,7 +38,7 @@ final class ReadRepair {
             return;
         }
         boolean majority = operation.asksMajority();
-        if (operation.merged.isPart()) {
+        if (operation.merge.record().isPart()) {
             settleWithoutValue(operation, majority);
             return;
         }
@@ -49,17 +49,22 @@ final class ReadRepair {
         int here = -1;
         for (int i = 0; i < operation.candidateCount; i++) {
             if (operation.states[i] == ReadOperation.ANSWERED
-                    && !operation.digests[i].isSameAs(operation.mergedDigest)) {
+                    && !operation.digests[i].isSameAs(operation.merge.digest)) {
                 operation.note(operation.candidates[i], "repair", "is behind and gets the merge");
                 if (operation.candidates[i] == node.selfId()) {
                     here = i;
                 } else {
-                    writes.repair(operation.key, operation.merged, operation, operation.candidates[i], WriteKind.ADDS);
+                    writes.repair(
+                            operation.key,
+                            operation.merge.record(),
+                            operation,
+                            operation.candidates[i],
+                            WriteKind.ADDS);
                 }
             }
         }
         if (here >= 0) {
-            writes.repair(operation.key, operation.merged, operation, node.selfId(), WriteKind.ADDS);
+            writes.repair(operation.key, operation.merge.record(), operation, node.selfId(), WriteKind.ADDS);
         }
         if (operation.attempt == attempt && (!majority || operation.isConfirmed())) {
             reads.end(operation, null);
@@ -106,7 +111,11 @@ final class ReadRepair {
                 try {
                     // The read fails without it, so a full disk takes it too. Mostly the replica has the record.
                     writes.repair(
-                            operation.key, operation.merged, operation, operation.candidates[next], WriteKind.MIXED);
+                            operation.key,
+                            operation.merge.record(),
+                            operation,
+                            operation.candidates[next],
+                            WriteKind.MIXED);
                 } catch (OutOfMemoryError e) {
                     reads.giveUp(operation, use);
                 }

@@ -234,7 +234,7 @@ final class Reads {
 
     /** Asks somebody in place of one that is slow; false when there is nobody. */
     boolean askInPlaceOf(ReadOperation operation, int slow) {
-        boolean versionsOnly = operation.hasRecord || operation.tellsVersions[slow];
+        boolean versionsOnly = operation.merge.hasRecord() || operation.tellsVersions[slow];
         if (operation.parts == null) {
             return askNext(operation, versionsOnly);
         }
@@ -322,7 +322,7 @@ final class Reads {
             }
             return;
         }
-        if (operation.lacksValue) {
+        if (operation.merge.lacksValue()) {
             readWhole(operation);
             return;
         }
@@ -335,12 +335,12 @@ final class Reads {
             }
             if (operation.fetching[i]) {
                 waiting = true;
-            } else if (!operation.hasRecord) {
+            } else if (!operation.merge.hasRecord()) {
                 // All the records asked for have failed: one of those that know a version has it.
                 if (best < 0 || !operation.digests[best].covers(operation.digests[i])) {
                     best = i;
                 }
-            } else if (!operation.given[i] && !operation.mergedDigest.covers(operation.digests[i])) {
+            } else if (!operation.given[i] && !operation.merge.digest.covers(operation.digests[i])) {
                 sender.fetch(operation, i);
                 fetches = true;
             }
@@ -405,7 +405,7 @@ final class Reads {
         ReadListener listener = operation.end();
         try {
             if (listener != null) {
-                listener.read(operation.merged, failure);
+                listener.read(operation.merge.record(), failure);
             }
         } finally {
             finish(operation);

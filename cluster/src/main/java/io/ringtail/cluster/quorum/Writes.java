@@ -7,6 +7,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.record.WriteKind;
 import java.util.concurrent.TimeUnit;
@@ -176,7 +177,7 @@ final class Writes implements WriteListener {
         Record record = new Record();
         operation.body.decode(key, record);
         record.detach();
-        node.data().lock();
+        node.data().lock(Stripes.of(key));
         try {
             long hlc = node.clock().tickAbove(operation.hiddenByHlc());
             record.reversion(hlc);
@@ -259,7 +260,7 @@ final class Writes implements WriteListener {
             abort(operation, "its keyspace has come to keep siblings meanwhile, send it again");
             return;
         }
-        node.data().lock();
+        node.data().lock(Stripes.of(key));
         try {
             boolean ignored = plan(operation, key, record);
         } finally {

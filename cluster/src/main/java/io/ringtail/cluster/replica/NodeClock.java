@@ -3,17 +3,14 @@ package io.ringtail.cluster.replica;
 import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.flaw.Flaw;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The hybrid clock of a node, shared by all code that gives versions to records or merges them.
  *
- * <p>Made once per node. Safe for concurrent use: a new time is drawn under the write lock of the store, which every
- * writer holds anyway.
+ * <p>Made once per node. Safe for concurrent use.
  *
  * <p>A record or a peer whose time is ahead of this clock by more than the bound is not accepted: it would hide every
  * other write until the clocks of the others have come that far. There is one exception. If this node's own clock has
@@ -23,40 +20,16 @@ public final class NodeClock implements ReplicaClock {
     /** How far ahead of its own clock a node lets others be. */
     public static final long DEFAULT_MAX_DRIFT_MILLIS = 600_000;
 
-    private static final VarHandle LAST;
-    private static final VarHandle CHANGES;
-    private static final VarHandle REACHED_MILLIS;
-
-    static {
-        try {
-            MethodHandles.Lookup lookup = MethodHandles.lookup();
-            LAST = lookup.findVarHandle(NodeClock.class, "last", long.class);
-            CHANGES = lookup.findVarHandle(NodeClock.class, "changes", long.class);
-            REACHED_MILLIS = lookup.findVarHandle(NodeClock.class, "reachedMillis", long.class);
-        } catch (ReflectiveOperationException e) {
-            throw new ExceptionInInitializerError(e);
-        }
-    }
-
     private final WallClock wallClock;
-    private final ReentrantLock lock;
     private final HybridLogicalClock clock;
     private final long maxDriftMillis;
     private final Set<Flaw> flaws;
-
-    // All are written under the lock, with ordered stores only: a full fence for each write would cost more than the
-    // write.
-    @SuppressWarnings("UnusedVariable") // through LAST
-    private long last;
-
-    @SuppressWarnings("UnusedVariable") // through CHANGES
-    private long changes;
 
     /**
      * The latest wall clock time that this node has made versions by, here or at an earlier run. What others have made
      * does not count: so clocks cannot drag each other ahead, bound after bound.
      */
-    private long reachedMillis;
+    private final AtomicLong reachedMillis = new AtomicLong();
 
     /** What the wall clock showed when it was last found to agree with the others'. */
     private volatile long confirmedMillis;
@@ -66,19 +39,13 @@ public final class NodeClock implements ReplicaClock {
 
     private volatile @Nullable String refusal;
 
-    /**
-     * @param lock the store's write lock
-     * @param greatestStored the greatest time of anything in the store
-     */
-    public NodeClock(
-            WallClock wallClock, ReentrantLock lock, long greatestStored, long maxDriftMillis, Set<Flaw> flaws) {
+    /** @param greatestStored the greatest time of anything in the store */
+    public NodeClock(WallClock wallClock, long greatestStored, long maxDriftMillis, Set<Flaw> flaws) {
         this.wallClock = wallClock;
-        this.lock = lock;
         this.clock = new HybridLogicalClock(greatestStored);
         this.maxDriftMillis = maxDriftMillis;
         this.flaws = flaws;
-        this.last = greatestStored;
-        this.reachedMillis = HybridLogicalClock.millis(greatestStored);
+        reach(HybridLogicalClock.millis(greatestStored));
         this.confirmedMillis = wallClock.millis();
     }
 
@@ -130,74 +97,48 @@ public final class NodeClock implements ReplicaClock {
         return wallClock.millis();
     }
 
-    /** {@link #tick()} when the wall clock has been read already. Only a command in the background lacks the lock. */
+    /** {@link #tick()} when the wall clock has been read already. */
     public long tick(long wallMillis) {
-        if (!lock.isHeldByCurrentThread()) {
-            return tick();
-        }
+        reach(wallMillis);
         long tick = clock.tick(wallMillis);
-        if (wallMillis > reachedMillis) {
-            REACHED_MILLIS.setRelease(this, wallMillis);
-        }
-        LAST.setRelease(this, tick);
-        CHANGES.setRelease(this, changes + 1);
         return flaws.isEmpty() || !flaws.contains(Flaw.WALL_CLOCK_VERSIONS) ? tick : wallMillis << 16;
+    }
+
+    private void reach(long millis) {
+        if (millis > reachedMillis.get()) {
+            long ignored = reachedMillis.accumulateAndGet(millis, Math::max);
+        }
     }
 
     @Override
     public long tick() {
-        lock.lock();
-        try {
-            return tick(wallClock.millis());
-        } finally {
-            lock.unlock();
-        }
+        return tick(wallClock.millis());
     }
 
     @Override
     public long tickAbove(long hlc) {
-        lock.lock();
-        try {
-            clock.observe(hlc);
-            // A wall clock that no versions are to be made by adds nothing to what has been heard.
-            return tick(refusal() == null || flaws.contains(Flaw.WALL_CLOCK_VERSIONS) ? wallClock.millis() : 0);
-        } finally {
-            lock.unlock();
-        }
+        clock.observe(hlc);
+        // A wall clock that no versions are to be made by adds nothing to what has been heard.
+        return tick(refusal() == null || flaws.contains(Flaw.WALL_CLOCK_VERSIONS) ? wallClock.millis() : 0);
     }
 
     @Override
     public void observe(long hlc) {
-        lock.lock();
-        try {
-            // What is known already is most of what comes, and needs no look at the wall clock.
-            if (Long.compareUnsigned(hlc, clock.last()) > 0 && !isTooFarAhead(hlc)) {
-                clock.observe(hlc);
-            }
-            LAST.setRelease(this, clock.last());
-            CHANGES.setRelease(this, changes + 1);
-        } finally {
-            lock.unlock();
+        // What is known already is most of what comes, and needs no look at the wall clock.
+        if (Long.compareUnsigned(hlc, clock.last()) > 0 && !isTooFarAhead(hlc)) {
+            clock.observe(hlc);
         }
     }
 
     @Override
     public long nowHlc() {
-        return (long) LAST.getAcquire(this);
+        return clock.last();
     }
 
-    /**
-     * Takes note of a time that this node has logged in an earlier run, outside of any record. The caller holds the
-     * lock.
-     */
+    /** Takes note of a time that this node has logged in an earlier run, outside of any record. */
     public void restore(long hlc) {
-        REACHED_MILLIS.setRelease(this, Math.max(reachedMillis, HybridLogicalClock.millis(hlc)));
+        reach(HybridLogicalClock.millis(hlc));
         observe(hlc);
-    }
-
-    /** Grows whenever something may have been written here. */
-    public long changes() {
-        return (long) CHANGES.getAcquire(this);
     }
 
     @Override
@@ -216,7 +157,7 @@ public final class NodeClock implements ReplicaClock {
     }
 
     private long greatestTaken(long wallMillis) {
-        long reached = (long) REACHED_MILLIS.getAcquire(this);
+        long reached = reachedMillis.get();
         return HybridLogicalClock.lastOf(Math.max(wallMillis, Math.max(reached, greatestConfirmedMillis)) + maxDriftMillis);
     }
 }

@@ -15,6 +15,7 @@ import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.record.WriteKind;
@@ -301,7 +302,7 @@ public final class Replica implements AutoCloseable {
      */
     void write(ReplyPath from, long id, long epoch, long hlc, MessageReader body) {
         // Under the lock under which this node would look whether it is empty: a write is refused, or seen there.
-        data.lock();
+        data.lock(stripesOfWrites(body));
         try {
             ReplyStatus refusal = refusal(from, epoch, hlc);
             if (refusal != null) {
@@ -405,6 +406,19 @@ public final class Replica implements AutoCloseable {
         return false;
     }
 
+    private long stripesOfWrites(MessageReader body) {
+        if (!data.isStriped() || body.remaining() > Stripes.BYTES_MAX) {
+            return Stripes.ALL;
+        }
+        MessageReader ahead = new MessageReader().wrap(body.array(), body.skip(0), body.remaining());
+        long stripes = Stripes.ANY;
+        for (int left = count(ahead); left > 0 && stripes != Stripes.ALL; left--) {
+            readWrites(ahead, 1);
+            stripes |= Stripes.of(keys[0]);
+        }
+        return stripes;
+    }
+
     private boolean hasRoom(int flags, int requestBytes) {
         WriteKind kind = WriteKind.ofBits(flags >> ENTRY_KIND_SHIFT);
         return kind != WriteKind.ADDS && data.refusal(kind, requestBytes) == null;
@@ -437,7 +451,7 @@ public final class Replica implements AutoCloseable {
         memory.add(patch.size());
         behindCopies.add(key, patch, () -> {
             memory.add(-patch.size());
-            data.lock();
+            data.lock(Stripes.of(key));
             try {
                 if (ringView.isFrozen() || ringView.ring().epoch() != unfinished.epoch) {
                     unfinished.isOfOldEpoch = true;
@@ -587,7 +601,7 @@ public final class Replica implements AutoCloseable {
         int database = body.readByte();
         body.finish();
         long latest;
-        data.lock();
+        data.lock(Stripes.ALL);
         try {
             ReplyStatus refusal = refusal(from, epoch, hlc);
             String why = data.refusal(WriteKind.URGENT, 0);

@@ -12,6 +12,7 @@ import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.record.WriteKind;
@@ -99,9 +100,13 @@ public final class ReplicaData implements AutoCloseable {
         }
     }
 
-    /** Begins a stretch of {@link #accept}s. */
-    public void lock() {
-        store.writeLock().lock();
+    public boolean isStriped() {
+        return store.writeLock().isStriped();
+    }
+
+    /** Begins a stretch of {@link #accept}s, of keys in some stripes. */
+    public void lock(long stripes) {
+        store.writeLock().lock(stripes);
     }
 
     public void unlock() {
@@ -154,7 +159,7 @@ public final class ReplicaData implements AutoCloseable {
         if (after <= COPIED_AT_ONCE_MAX) {
             return false;
         }
-        lock();
+        lock(Stripes.of(key));
         try {
             return !session.canPatch(key, held, after, COPIED_AT_ONCE_MAX);
         } finally {
@@ -301,7 +306,7 @@ public final class ReplicaData implements AutoCloseable {
     public @Nullable Settled acceptWaiting(Key key, Record record, boolean isNew, BooleanSupplier mayTake) {
         try (StoreSession waiting = store.session()) {
             Lookup warmed = waiting.get(key, new Record(), true);
-            lock();
+            lock(Stripes.of(key));
             try {
                 if (!mayTake.getAsBoolean()) {
                     return null;

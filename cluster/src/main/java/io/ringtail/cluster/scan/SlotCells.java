@@ -41,15 +41,15 @@ final class SlotCells {
     /** Of the cells of each slot. */
     private final Cell[] sums = new Cell[HashSlot.COUNT];
 
-    /** The changes of the store up to this count have invalidated their cells. */
-    private long seenChanges;
+    /** The changes of the store up to these counts have invalidated their cells. */
+    private SlotChanges.Counts seenChanges;
 
     private long keysScanned;
 
     /** @param changes {@linkplain SlotChanges#keepTokens keeps tokens} */
     SlotCells(SlotChanges changes) {
         this.changes = changes;
-        seenChanges = changes.count();
+        seenChanges = changes.counts();
         for (int slot = 0; slot < HashSlot.COUNT; slot++) {
             sums[slot] = new Cell(HashSlot.firstToken(slot));
             sums[slot].invalidate();
@@ -98,10 +98,10 @@ final class SlotCells {
     }
 
     private void invalidateChanged() {
-        long count = changes.count();
+        SlotChanges.Counts count = changes.counts();
         if (!changes.forEachToken(seenChanges, count, this::invalidate)) {
             for (int slot = 0; slot < HashSlot.COUNT; slot++) {
-                if (changes.isChangedSince(seenChanges, slot)) {
+                if (changes.isChangedSince(seenChanges.at(slot), slot)) {
                     sums[slot].invalidate();
                     List.of(cells[slot]).forEach(Cell::invalidate);
                 }

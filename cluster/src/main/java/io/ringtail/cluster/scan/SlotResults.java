@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlotResults<T> {
     /**
-     * @param changes how many the store had seen when the scan began
+     * @param changes how many its stripe had seen when the scan began
      * @param endMillis when the first of the keys ends, or Long.MAX_VALUE
      */
     private record Result<T>(long changes, long endMillis, T value) {}
@@ -85,13 +85,13 @@ public final class SlotResults<T> {
 
     /** Scans slots, the last exclusive, as one stretch. */
     private void scan(int first, int end, long nowMillis, Scan scan, Gatherer<T> gatherer) {
-        long before = changes.count();
+        SlotChanges.Counts before = changes.counts();
         int slot = first;
         long endMillis = Long.MAX_VALUE;
         try (RecordCursor cursor = scan.keys(HashSlot.firstToken(first), HashSlot.lastToken(end - 1))) {
             while (cursor.next()) {
                 for (; slot < cursor.key().slot(); slot++) {
-                    results.set(slot, new Result<>(before, endMillis, gatherer.result()));
+                    results.set(slot, new Result<>(before.at(slot), endMillis, gatherer.result()));
                     endMillis = Long.MAX_VALUE;
                 }
                 endMillis = Math.min(endMillis, mayGoMillis(cursor.record(), nowMillis));
@@ -99,7 +99,7 @@ public final class SlotResults<T> {
             }
         }
         for (; slot < end; slot++) {
-            results.set(slot, new Result<>(before, endMillis, gatherer.result()));
+            results.set(slot, new Result<>(before.at(slot), endMillis, gatherer.result()));
             endMillis = Long.MAX_VALUE;
         }
     }

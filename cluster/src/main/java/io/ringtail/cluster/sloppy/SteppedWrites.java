@@ -9,13 +9,14 @@ import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.WriteRefusedException;
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.WriteKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,8 +120,8 @@ final class SteppedWrites {
     /** Returns why not all of them were begun; null if all were. */
     private WriteGroup.@Nullable FailedWrite send(List<Write> writes, WriteGroup group) {
         Quorums quorums = peers.quorums();
-        ReentrantLock exclusive = context.store.writeLock();
-        exclusive.lock();
+        WriteLock exclusive = context.store.writeLock();
+        exclusive.lock(writes.stream().mapToLong(write -> Stripes.of(write.key)).reduce(0, (a, b) -> a | b));
         try {
             context.storeCommit.checkStore(kind);
             writes.forEach(write -> quorums.checkWritable(write.key, level));

@@ -6,10 +6,12 @@ import io.ringtail.cluster.scan.MemberOrder;
 import io.ringtail.cluster.scan.NameCursor;
 import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.cluster.view.CriticalSection;
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -17,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,14 +46,14 @@ public final class LocalMembers {
 
     private final StoreReader source;
     private final KnownMembers known;
-    private final ReentrantLock exclusive;
+    private final WriteLock exclusive;
     private final CriticalSection section;
     /** What was found ahead for the command that runs next, or runs; by the names of the keys. */
     private final Map<ByteBuffer, KnownMembers.Learning> ahead = new HashMap<>();
     /** What all that takes. */
     private int aheadBytes;
 
-    LocalMembers(StoreReader source, KnownMembers known, ReentrantLock exclusive, CriticalSection section) {
+    LocalMembers(StoreReader source, KnownMembers known, WriteLock exclusive, CriticalSection section) {
         this.source = source;
         this.known = known;
         this.exclusive = exclusive;
@@ -193,7 +194,7 @@ public final class LocalMembers {
     /** Begins to note what changes in a set; null when there is none. */
     private KnownMembers.@Nullable Learning begin(Key key, Record header, boolean readsHeader) {
         // Nobody is in the midst of a change when the noting of changes begins.
-        exclusive.lock();
+        exclusive.lock(Stripes.of(key));
         try {
             if (readsHeader) {
                 source.read(key, header, ValuePart.ALL);

@@ -8,6 +8,7 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.record.WriteKind;
@@ -68,7 +69,7 @@ public final class StoreCommit implements Commit {
     }
 
     private boolean canPatch(Key key, Record base, int size) {
-        store.writeLock().lock();
+        store.writeLock().lock(Stripes.of(key));
         try {
             return data.canPatch(key, base, size, COPIED_AT_ONCE_MAX);
         } finally {

@@ -103,9 +103,7 @@ public final class SnapshotCheck {
             client.findings().add(Need.LOCKED_READS);
             throw Restart.Reason.LOCK.restart();
         }
-        boolean isTorn = shownCount > 1
-                && !context.section.isHeld()
-                && (changesBefore != leadership.changeCount() || changesBefore % 2 != 0);
+        boolean isTorn = shownCount > 1 && !context.section.isHeld() && leadership.hasChangedSince(changesBefore);
         boolean isMixed = shownCount > 0 && firstFetched != null;
         if ((isTorn || isMixed || (hasSeveral && !client.fetched.isVerified()))
                 && !leadership.has(Flaw.MOMENT_UNCHECKED)) {

@@ -6,6 +6,7 @@ import io.ringtail.engine.io.ChunkFile;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
+import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.tree.EntrySorter;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -95,6 +96,27 @@ public final class BulkWrites {
     public EntrySorter newSorter(boolean descends) {
         Supplier<ChunkFile> scratch = isInBackground ? spills::createScratch : null;
         return descends ? EntrySorter.descending(scratch) : new EntrySorter(scratch);
+    }
+
+    /** Throws if the command is suspended and has been ended. */
+    void checkAlive() {
+        if (suspension != null) {
+            suspension.checkAlive();
+        }
+    }
+
+    /** Reads a record as a suspended command sees it: with what it has spilled, and what it has staged. */
+    void read(Key key, Record into, ValuePart part, Source source) {
+        Changes changes = Objects.requireNonNull(suspension).changes;
+        Record spilled = find(key);
+        if (spilled == null || changes.touch(key)) {
+            changes.read(key, into, part, source);
+        } else {
+            into.clear();
+        }
+        if (spilled != null) {
+            into.merge(spilled).detach();
+        }
     }
 
     // ---- writing

@@ -1,10 +1,10 @@
 package io.ringtail.cluster.view;
 
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +24,11 @@ public final class Claims implements KeyGuard {
         void checkAlive();
     }
 
-    private final ReentrantLock writeLock;
+    private final WriteLock writeLock;
     private Map<Long, Owner> owners = new HashMap<>();
     private volatile boolean isEmpty = true;
 
-    public Claims(ReentrantLock writeLock) {
+    public Claims(WriteLock writeLock) {
         this.writeLock = writeLock;
     }
 

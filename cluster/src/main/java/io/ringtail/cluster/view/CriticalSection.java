@@ -3,6 +3,7 @@ package io.ringtail.cluster.view;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.resident.Patience;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -12,8 +13,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread's hold on the {@link WriteLock}, which is its exclusive section, and what the command that it runs may
+ * One thread's hold on the {@link SectionLock}, which is its exclusive section, and what the command that it runs may
  * wait for. Confined to that thread.
+ *
+ * <p>A thread holds the stripes of its command's keys. A key that the command has not named adds its stripe. If
+ * another thread has that, the command starts again with the whole lock. So does a command whose work has no bound.
  *
  * <p>A command that would hold the section for long lets go of it. Its worker does the long part outside, and the
  * command starts again. Another client may change the key in between, and the work was in vain. After
@@ -24,9 +28,13 @@ public final class CriticalSection implements Patience {
     public static final int REPEATED_MAX = 8;
 
     private final boolean mayBlock;
-    private final WriteLock lock;
+    private final SectionLock lock;
     private final WallClock clock;
     private final Set<ByteBuffer> keysWorkedFor = new HashSet<>();
+
+    /** Those that are held, or that a read without the lock has waited for. Otherwise all. */
+    private long stripes = Stripes.ALL;
+
     private boolean isHeld;
     private boolean isPinned;
     private long nowMillis;
@@ -34,7 +42,7 @@ public final class CriticalSection implements Patience {
     private int timesRepeated;
     private @Nullable Runnable work;
 
-    public CriticalSection(WriteLock lock, WallClock clock, boolean mayBlock) {
+    public CriticalSection(SectionLock lock, WallClock clock, boolean mayBlock) {
         this.lock = lock;
         this.clock = clock;
         this.mayBlock = mayBlock;
@@ -62,8 +70,12 @@ public final class CriticalSection implements Patience {
         nowMillis = 0;
     }
 
-    public void enter() {
-        lock.enter();
+    public boolean isStriped() {
+        return lock.isStriped();
+    }
+
+    public void enter(long wanted) {
+        stripes = lock.enter(wanted);
         isHeld = true;
         if (mayBlock) {
             // What was read ahead may have taken long.
@@ -75,7 +87,8 @@ public final class CriticalSection implements Patience {
     public boolean exit() {
         isHeld = false;
         isPinned = false;
-        lock.exit();
+        lock.exit(stripes);
+        stripes = Stripes.ALL;
         if (work == null && !keysWorkedFor.isEmpty()) {
             timesRepeated = 0;
             keysWorkedFor.clear();
@@ -85,6 +98,49 @@ public final class CriticalSection implements Patience {
 
     public boolean isHeld() {
         return isHeld;
+    }
+
+    @Override
+    public long stripes() {
+        return stripes;
+    }
+
+    /** Whether the next command may run in the section as it is held. */
+    public boolean suits(long wanted) {
+        return (wanted & ~stripes) == 0 && lock.suffices();
+    }
+
+    /** Says which stripes a command reads without the lock: all, when none does. */
+    public void reads(long read) {
+        if (!isHeld) {
+            stripes = read;
+        }
+    }
+
+    /** Comes before the command uses a key. */
+    public void cover(Key key) {
+        cover(Stripes.of(key));
+    }
+
+    public void cover(long wanted) {
+        long more = wanted & ~stripes;
+        if (more == 0) {
+            return;
+        }
+        if (isHeld && lock.tryExtend(more)) {
+            stripes |= more;
+        } else if (isPinned) {
+            throw new IllegalStateException("a command that has committed a part uses a key that it has not named");
+        } else {
+            throw Restart.Reason.STRIPES.restart();
+        }
+    }
+
+    /** Comes before work without a bound. What a pinned command still writes is bounded by its request. */
+    void coverAllUnlessPinned() {
+        if (isHeld && !isPinned) {
+            cover(Stripes.ALL);
+        }
     }
 
     /** Some changes of the command are in the store: it cannot start again, and waits for whatever it needs. */
@@ -116,6 +172,7 @@ public final class CriticalSection implements Patience {
     /** Has long work done outside of the section. Returns within the section only if the caller has to do it there. */
     public void doOutside(Key key, Consumer<Key> longWork) {
         checkMayWait();
+        coverAllUnlessPinned();
         if (isPinned || timesRepeated >= REPEATED_MAX) {
             return;
         }

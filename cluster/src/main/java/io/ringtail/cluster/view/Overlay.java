@@ -4,6 +4,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.Spills;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.resident.ResidentSession;
@@ -28,20 +29,7 @@ public final class Overlay implements RecordSink {
 
     private final Changes own = new Changes();
     private final DeferredChanges deferred = new DeferredChanges();
-
-    /** Stages records without a check that could fail. */
-    private final RecordSink staging = new RecordSink() {
-        @Override
-        public void write(Key key, Record record, boolean isWhole) {
-            changes.add(key, record, isWhole, commit.isAtomic());
-        }
-
-        @Override
-        public void bury(FreedPages pages) {
-            changes.addFreed(pages, commit.isAtomic());
-        }
-    };
-
+    private final RecordSink staging = new Staging(this::changes, () -> commit().isAtomic());
     private final CriticalSection section;
     private final ResidentSession residents;
     private final InPlaceChanges inPlace;
@@ -131,13 +119,6 @@ public final class Overlay implements RecordSink {
         guard = by;
     }
 
-    /** Throws if the command is suspended and has been ended. */
-    void checkAlive() {
-        if (suspension != null) {
-            suspension.checkAlive();
-        }
-    }
-
     private boolean mayGoToBackground() {
         return !hasCommitted && commit.takesSpill();
     }
@@ -161,6 +142,7 @@ public final class Overlay implements RecordSink {
     }
 
     public void attach(Suspension of) {
+        section.cover(Stripes.ALL);
         saveDeferred();
         keep(Savepoint.JOB);
         suspension = of;
@@ -185,12 +167,14 @@ public final class Overlay implements RecordSink {
     }
 
     public void guardRead(Key key) {
+        section.cover(key);
         if (guard != null) {
             guard.reads(key);
         }
     }
 
     private void guardWrite(@Nullable Key key) {
+        section.cover(key == null ? Stripes.ALL : Stripes.of(key));
         if (guard != null) {
             guard.writes(key);
         }
@@ -219,7 +203,11 @@ public final class Overlay implements RecordSink {
         guardRead(key);
         saveDeferred(key);
         if (suspension != null) {
-            readSuspended(key, into, part);
+            if (isAlone) {
+                // A write-back before the commit would make a root that a staged deletion has not seen.
+                writeBack(key);
+            }
+            bulk.read(key, into, part, source);
         } else if (changes.count() == 0) {
             source.read(key, into, part);
         } else {
@@ -227,22 +215,6 @@ public final class Overlay implements RecordSink {
         }
         if (versions != null) {
             versions.note(key, into);
-        }
-    }
-
-    private void readSuspended(Key key, Record into, ValuePart part) {
-        if (isAlone) {
-            // A write-back before the commit would make a root that a staged deletion has not seen.
-            writeBack(key);
-        }
-        Record spilled = bulk.find(key);
-        if (spilled == null || changes.touch(key)) {
-            changes.read(key, into, part, source);
-        } else {
-            into.clear();
-        }
-        if (spilled != null) {
-            into.merge(spilled).detach();
         }
     }
 
@@ -407,6 +379,7 @@ public final class Overlay implements RecordSink {
 
     /** Comes before a scan of the source: see {@link #commitEarly}. */
     void showAll() {
+        section.cover(Stripes.ALL);
         saveDeferred();
         commitEarly();
     }
@@ -426,6 +399,9 @@ public final class Overlay implements RecordSink {
     }
 
     private void checkRoom() {
+        if (changes.bytes(true) > Stripes.BYTES_MAX) {
+            section.coverAllUnlessPinned();
+        }
         if (guard != null && changes.bytes(true) > GUARDED_BYTES_MAX) {
             throw new QuorumException("OOM the changes of a script, of a command beside a long script, or of SWAPDB"
                     + " may take " + GUARDED_BYTES_MAX + " bytes (see memory-limit)");
@@ -445,6 +421,7 @@ public final class Overlay implements RecordSink {
     public void commitEarly() {
         if (changes.count() > 0 && !staysStaged()) {
             section.checkMayWait();
+            section.coverAllUnlessPinned();
             pin();
             changes.commit(commit);
         }

@@ -16,6 +16,8 @@ public final class Restart extends RuntimeException {
         LONG_WORK,
         /** It reads or writes many elements. It goes on outside of the exclusive section: see {@link BulkWrites}. */
         BACKGROUND,
+        /** It uses a key that it has not named, and cannot have its stripe. It takes the whole write lock. */
+        STRIPES,
         /** It needs something that has to be fetched from other nodes. */
         FETCH,
         /** It changes a collection or siblings, which only a replica may do, under the lock of the slot. */

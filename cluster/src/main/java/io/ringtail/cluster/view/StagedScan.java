@@ -38,7 +38,7 @@ final class StagedScan implements PausingCursor {
 
     @Override
     public boolean next() {
-        overlay.checkAlive();
+        overlay.bulk.checkAlive();
         while (!isStoredAhead && !isStoredOver) {
             isStoredOver = !stored.next();
             isStoredAhead = !isStoredOver && !overlay.changes().touch(stored.key());

@@ -34,7 +34,7 @@ public final class KeySizes {
 
     /** Grows with every change of the store. */
     public long changeCount() {
-        return store.changes().count();
+        return store.changes().total();
     }
 
     /** Comes before a round of walks. They read records, which lack the last changes of resident trees. */

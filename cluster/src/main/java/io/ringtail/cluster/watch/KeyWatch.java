@@ -11,6 +11,7 @@ import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.Stripes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -279,7 +280,7 @@ public final class KeyWatch {
             Expiry.Kind kind = isReported(owner, due.millis()) ? null : check.find(key, record, due, clock.millis());
             // So the listener hears of the expiry wholly before or after a command that writes the key. If the record
             // was that of such a command, the command finds the deadline still there, and reports the expiry itself.
-            store.writeLock().lock();
+            store.writeLock().lock(Stripes.of(key));
             try {
                 boolean isRefilled = kind == Expiry.Kind.LAST_FIELDS && key.hasSubkey() && check.hasChanged(owner);
                 if (pass(due, next) && kind != null) {

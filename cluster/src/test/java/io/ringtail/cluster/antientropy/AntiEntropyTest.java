@@ -11,6 +11,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +57,7 @@ class AntiEntropyTest {
     }
 
     private void put(int node, Key key, Record record) {
-        world.node(node).data.lock();
+        world.node(node).data.lock(Stripes.ALL);
         try {
             world.node(node).data.accept(key, record, true);
         } finally {
@@ -231,7 +232,7 @@ class AntiEntropyTest {
             put(node, key("a"), value(1, "cleared"));
             put(node, key("b"), value(9, "later"));
         }
-        world.node(2).data.lock();
+        world.node(2).data.lock(Stripes.ALL);
         world.node(2).data.clear(0, hlc(5));
         world.node(2).data.unlock();
         RepairReport report = repair(all.getFirst(), -1);
@@ -483,7 +484,7 @@ class AntiEntropyTest {
         List<AntiEntropy> all = start(ASKED);
         world.node(2).clockOffMillis = 3_600_000;
         put(2, key("a"), value(3_000_000, "from the future"));
-        world.node(2).data.lock();
+        world.node(2).data.lock(Stripes.ALL);
         world.node(2).data.clear(1, hlc(3_000_000));
         world.node(2).data.unlock();
         repair(all.getFirst(), -1);

@@ -12,8 +12,10 @@ import io.ringtail.cluster.settle.ClosedBooks;
 import io.ringtail.cluster.settle.SettledTimes;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -22,7 +24,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,7 @@ class LeafHashesTest {
     }
 
     private void apply(int node, Change change) {
-        world.node(node).data.lock();
+        world.node(node).data.lock(Stripes.ALL);
         try {
             world.node(node).data.accept(change.key, change.record, true);
         } finally {
@@ -135,7 +136,7 @@ class LeafHashesTest {
         apply(1, new Change(key("x"), new Record().setTombstone(hlc(1), 1)));
         apply(1, new Change(key("y"), new Record().setTombstone(hlc(9), 1)));
         refresh(a);
-        world.node(1).data.lock();
+        world.node(1).data.lock(Stripes.ALL);
         world.node(1).data.clear(0, hlc(5));
         world.node(1).data.unlock();
         refresh(a);
@@ -202,7 +203,7 @@ class LeafHashesTest {
 
     @Test
     void aWriteThatComesWhileItsLeafIsReadMarksItAgain() {
-        ReentrantLock lock = new ReentrantLock();
+        WriteLock lock = new WriteLock();
         DirtyLeaves dirty = new DirtyLeaves(lock, LEAF_BITS, Set.of());
         lock.lock();
         try {
@@ -226,7 +227,7 @@ class LeafHashesTest {
 
     @Test
     void aRangeOfMarksIsThoseOfItsLeaves() {
-        ReentrantLock lock = new ReentrantLock();
+        WriteLock lock = new WriteLock();
         Random random = new Random(6);
         for (int run = 0; run < 500; run++) {
             DirtyLeaves dirty = new DirtyLeaves(lock, LEAF_BITS, Set.of());

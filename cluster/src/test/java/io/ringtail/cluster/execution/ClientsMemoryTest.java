@@ -11,6 +11,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -115,7 +116,7 @@ class ClientsMemoryTest {
     void aCommandThatWritesMoreKeysThanThereIsMemoryForIsRefusedBeforeItsFirstWrite() {
         leave(1 << 20);
         begin();
-        execution.enter();
+        execution.enter(Stripes.ALL);
         assertThatThrownBy(() -> {
                     for (int i = 0; i < MANY; i++) {
                         execution.view().delete(key("a"));

@@ -8,6 +8,7 @@ import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,7 @@ class ClocksSetBackTest {
             world.pass(50);
         }
         node.beginTurn();
-        node.execution.enter();
+        node.execution.enter(Stripes.ALL);
         try {
             change.run();
             node.execution.commit();
@@ -73,7 +74,7 @@ class ClocksSetBackTest {
     private void clear(QuorumWorld.Node node) {
         node.beginTurn();
         node.execution.begin(client);
-        node.execution.enter();
+        node.execution.enter(Stripes.ALL);
         node.execution.view().clearDatabase(0);
         node.execution.commit();
         node.execution.exit();

@@ -16,6 +16,7 @@ import io.ringtail.cluster.settle.ClosedBooks;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ class ClusterExecutionTest {
     private void set(ClientState of, String name, String text) {
         begin(of);
         byte[] value = text.getBytes(StandardCharsets.UTF_8);
-        execution.enter();
+        execution.enter(Stripes.ALL);
         try {
             execution.view().write(key(name), value, 0, value.length, 0);
             execution.commit();
@@ -61,7 +62,8 @@ class ClusterExecutionTest {
     private String await(ClientState of, int replicas, long timeoutMillis) {
         begin(of);
         try {
-            return Integer.toString(execution.awaitReplicas(replicas, timeoutMillis, () -> resumed.add("resumed")));
+            return Integer.toString(
+                    execution.acknowledgements().awaitReplicas(replicas, timeoutMillis, () -> resumed.add("resumed")));
         } catch (Restart e) {
             return "waits";
         }
@@ -430,7 +432,8 @@ class ClusterExecutionTest {
         begin(of);
         try {
             SyncedCopies synced =
-                    execution.awaitSynced(here, replicas, timeoutMillis, () -> resumed.add("resumed"));
+                    execution.acknowledgements()
+                            .awaitSynced(here, replicas, timeoutMillis, () -> resumed.add("resumed"));
             return (synced.here() ? "here and " : "not here, ") + synced.others();
         } catch (Restart e) {
             return "waits";
@@ -482,12 +485,12 @@ class ClusterExecutionTest {
     private String knownSynced(String... written) {
         begin(client);
         for (String name : written) {
-            execution.enter();
+            execution.enter(Stripes.ALL);
             execution.view().write(key(name), new byte[] {'v'}, 0, 1, 0);
             execution.commit();
             execution.exit();
         }
-        SyncedCopies synced = execution.awaitSynced(true, 2, -1, () -> resumed.add("resumed"));
+        SyncedCopies synced = execution.acknowledgements().awaitSynced(true, 2, -1, () -> resumed.add("resumed"));
         return (synced.here() ? "here and " : "not here, ") + synced.others();
     }
 
@@ -572,7 +575,7 @@ class ClusterExecutionTest {
     @Test
     void clearingCountsAsAWriteToAll() {
         begin(client);
-        execution.enter();
+        execution.enter(Stripes.ALL);
         execution.view().clearDatabase(0);
         execution.commit();
         execution.exit();

@@ -16,6 +16,7 @@ import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ShownElements;
+import io.ringtail.engine.record.Stripes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +53,7 @@ class GrowthTest {
         for (int attempts = 0; attempts < 100; attempts++) {
             world.pass(10);
             world.node(id).beginTurn();
-            execution.enter();
+            execution.enter(Stripes.ALL);
             try {
                 OpenCollection hash = new OpenCollection(execution.view(), execution.elements());
                 hash.open(key, CollectionType.HASH);

@@ -12,6 +12,7 @@ import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ class LocalCoordinatorTest {
     }
 
     private void set(String name, byte[] value, long expireAtMillis) {
-        execution.enter();
+        execution.enter(Stripes.ALL);
         try {
             execution.view().write(key(name), value, 0, value.length, expireAtMillis);
             execution.commit();
@@ -81,7 +82,7 @@ class LocalCoordinatorTest {
         execution.endTurn();
         assertThat(execution.view().countKeys(0)).isEqualTo(1);
 
-        execution.enter();
+        execution.enter(Stripes.ALL);
         execution.view().clearDatabase(0);
         execution.commit();
         execution.exit();
@@ -143,7 +144,7 @@ class LocalCoordinatorTest {
             assertThat(new String(found.userKey(), StandardCharsets.UTF_8)).isEqualTo("alive");
         }
         assertThat(coordinator.census().keysScanned() - walked).isZero();
-        execution.enter();
+        execution.enter(Stripes.ALL);
         execution.view().delete(key("alive"));
         execution.commit();
         execution.exit();
@@ -157,7 +158,7 @@ class LocalCoordinatorTest {
     @Timeout(60)
     void aCountWithinTheExclusiveSectionWaitsForNoneOutside() throws InterruptedException {
         set("a", new byte[1], 0);
-        execution.enter();
+        execution.enter(Stripes.ALL);
         try {
             execution.view().write(key("b"), new byte[1], 0, 1, 0);
             Thread other = Thread.ofPlatform().start(() -> {
@@ -183,14 +184,14 @@ class LocalCoordinatorTest {
         KeyFilter ofTens = (array, offset, size) -> array[offset + size - 1] == '0';
         execution.ahead().findKeys(0, ofTens);
         try (Execution another = Execution.alone(coordinator, true)) {
-            another.enter();
+            another.enter(Stripes.ALL);
             another.view().delete(key("key10"));
             another.view().write(key("new0"), new byte[1], 0, 1, 0);
             another.view().write(key("new1"), new byte[1], 0, 1, 0);
             another.commit();
             another.exit();
         }
-        execution.enter();
+        execution.enter(Stripes.ALL);
         try {
             assertThat(keys(ofTens)).hasSize(30).contains("key0", "new0").doesNotContain("key10", "new1");
             execution.view().delete(key("key0"));
@@ -210,7 +211,7 @@ class LocalCoordinatorTest {
     @Test
     void anExpiryChangesWhenAKeyEndsAndNothingElse() {
         set("k", new byte[] {7}, 0);
-        execution.enter();
+        execution.enter(Stripes.ALL);
         execution.view().expire(key("k"), SOON);
         execution.commit();
         execution.exit();

@@ -15,6 +15,7 @@ import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ class LocalMembersTest {
         worker = Execution.alone(coordinator, true);
         loop = Execution.alone(coordinator, false);
         coordinator.knownMembers().whileScanning(() -> {
-            if (store.writeLock().isLocked()) {
+            if (store.writeLock().isHeldByCurrentThread()) {
                 stepsWithin++;
             } else {
                 stepsOutside++;
@@ -75,7 +76,7 @@ class LocalMembersTest {
                 .map(name -> name.getBytes(StandardCharsets.UTF_8))
                 .map(bytes -> MemberKeys.set(new Key(), queue, Record.TYPE_SET, bytes, 0, bytes.length))
                 .toArray(Key[]::new);
-        execution.enter();
+        execution.enter(Stripes.ALL);
         try {
             execution.elements().change(
                     queue, null, SetChanges.of(adds, members), !execution.view().readRecord(queue, new Record()));
@@ -98,7 +99,7 @@ class LocalMembersTest {
     }
 
     private List<String> gatherWithin(Execution execution, int wanted) {
-        execution.enter();
+        execution.enter(Stripes.ALL);
         try {
             Record header = new Record();
             assertThat(execution.view().readRecord(queue, header)).isTrue();
@@ -163,7 +164,7 @@ class LocalMembersTest {
         Runnable look = coordinator.knownMembers().whileScanning();
         coordinator.knownMembers().whileScanning(() -> {
             coordinator.knownMembers().whileScanning(look);
-            loop.enter();
+            loop.enter(Stripes.ALL);
             loop.view().delete(queue, null);
             loop.commit();
             loop.exit();
@@ -219,7 +220,7 @@ class LocalMembersTest {
         for (int i = 0; i < 100; i++) {
             change(loop, false, gatherWithin(loop, CANDIDATES).subList(0, 1));
         }
-        loop.enter();
+        loop.enter(Stripes.ALL);
         try {
             assertThat(loop.view().readRecord(queue, header)).isTrue();
             assertThatThrownBy(() -> loop.elements().gather(queue, header, SOMEWHERE, CANDIDATES, false))
@@ -238,7 +239,7 @@ class LocalMembersTest {
         assertThat(worker.view().readRecord(queue, header)).isTrue();
         worker.ahead().gather(queue, header, Integer.MAX_VALUE, false);
         assertThat(stepsWithin).isZero();
-        worker.enter();
+        worker.enter(Stripes.ALL);
         try {
             assertThat(worker.view().readRecord(queue, header)).isTrue();
             assertThat(count(header)).isEqualTo(stays);
@@ -282,7 +283,7 @@ class LocalMembersTest {
     @Test
     void aCommandThatHasCommittedSomethingDoesNotBeginAgain() {
         pass(10);
-        worker.enter();
+        worker.enter(Stripes.ALL);
         try {
             worker.admit(true);
             worker.view().write(new Key().set(0, new byte[] {1}), new byte[1], 0, 1, 0);

@@ -13,6 +13,7 @@ import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +47,7 @@ class LocalSiblingsTest {
                         .withSizes(64 << 10, 1 << 16, 64 << 10, 1 << 20),
                 StoreListener.NONE);
         NodeClock clock = new NodeClock(
-                () -> nowMillis, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
+                () -> nowMillis, store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
         coordinator = new LocalCoordinator(store, () -> nowMillis, clock, key -> true, Set.of(), 128);
         execution = Execution.alone(coordinator, true);
         others = store.session();
@@ -63,7 +64,7 @@ class LocalSiblingsTest {
     }
 
     private void write(Runnable change) {
-        execution.enter();
+        execution.enter(Stripes.ALL);
         try {
             change.run();
             execution.commit();

@@ -9,6 +9,7 @@ import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -84,7 +85,7 @@ class PatchedValuesPropertyTest {
             return false;
         }
         begin(node, client);
-        execution.enter();
+        execution.enter(Stripes.ALL);
         try {
             Record read = new Record();
             if (!execution.view().read(KEY, read, new ValuePart().bytes(0, 9))) {

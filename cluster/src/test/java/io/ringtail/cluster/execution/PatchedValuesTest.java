@@ -17,6 +17,7 @@ import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +74,7 @@ class PatchedValuesTest {
     private WriteGroup change(String added) {
         begin();
         byte[] bytes = added.getBytes(StandardCharsets.UTF_8);
-        execution.enter();
+        execution.enter(Stripes.ALL);
         try {
             Record read = new Record();
             assertThat(execution.view().read(KEY, read, new ValuePart().bytes(0, 9))).isTrue();
@@ -125,7 +126,7 @@ class PatchedValuesTest {
         world.pass(5);
         assertThat(resumed).isTrue();
         begin();
-        execution.enter();
+        execution.enter(Stripes.ALL);
         for (int i = 0; i < 2; i++) {
             assertThat(client.fetched.entry(i).record().isPart()).isTrue();
             assertThat(execution.view().exists(client.fetched.entry(i).key)).isTrue();
@@ -276,7 +277,7 @@ class PatchedValuesTest {
         assertThat(resumed).isTrue();
         begin();
         byte[] bytes = added.getBytes(StandardCharsets.UTF_8);
-        execution.enter();
+        execution.enter(Stripes.ALL);
         try {
             Record read = new Record();
             assertThat(execution.view().read(KEY, read, new ValuePart().bytes(0, 9))).isTrue();

@@ -16,6 +16,7 @@ import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,7 @@ class ReplicatedSetsTest {
         for (int i = 0; i < names.length; i++) {
             keys[i] = member(names[i]);
         }
-        node.execution.enter();
+        node.execution.enter(Stripes.ALL);
         try {
             boolean begins = !node.execution.view().readRecord(key, new Record());
             node.execution.elements().change(key, null, SetChanges.of(adds, keys), begins);
@@ -87,7 +88,7 @@ class ReplicatedSetsTest {
     private void delete(QuorumWorld.Node node) {
         begin(node);
         node.beginTurn();
-        node.execution.enter();
+        node.execution.enter(Stripes.ALL);
         try {
             node.execution.view().delete(key, null);
             node.execution.commit();
@@ -152,7 +153,7 @@ class ReplicatedSetsTest {
         node.put(key, header.changeMembers(meanwhile, 77, Record.TYPE_SET, true, new Context().of(header), false, world.millis()));
         node.put(member("x"), new Record().addSibling(meanwhile, 77, new Context(), new byte[0], 0, 0, 0));
         node.beginTurn();
-        node.execution.enter();
+        node.execution.enter(Stripes.ALL);
         node.execution.view().delete(key, null);
         node.execution.commit();
         node.execution.exit();
@@ -250,7 +251,7 @@ class ReplicatedSetsTest {
     private void runToItsEnd(QuorumWorld.Node node, Runnable command) {
         for (int attempts = 0; attempts < 5; attempts++) {
             node.beginTurn();
-            node.execution.enter();
+            node.execution.enter(Stripes.ALL);
             try {
                 command.run();
                 node.execution.commit();

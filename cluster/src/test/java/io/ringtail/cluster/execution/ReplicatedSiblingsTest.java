@@ -17,6 +17,7 @@ import io.ringtail.engine.record.Causal;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,7 @@ class ReplicatedSiblingsTest {
     private void write(QuorumWorld.Node node, String value, @Nullable Context seen) {
         node.beginTurn();
         node.execution.begin(client);
-        node.execution.enter();
+        node.execution.enter(Stripes.ALL);
         try {
             node.execution.view().write(key, bytes(value), 0, bytes(value).length, 0, seen);
             node.execution.commit();
@@ -94,7 +95,7 @@ class ReplicatedSiblingsTest {
         QuorumWorld.Node node = world.node(1);
         node.beginTurn();
         node.execution.begin(client);
-        node.execution.enter();
+        node.execution.enter(Stripes.ALL);
         assertThatThrownBy(() -> node.execution.view().write(key, bytes("v"), 0, 1, 0))
                 .isSameAs(Restart.Reason.LOCK.restart());
         node.execution.commit();
@@ -223,7 +224,7 @@ class ReplicatedSiblingsTest {
             write(one, "one " + i, null);
             two.beginTurn();
             two.execution.begin(other);
-            two.execution.enter();
+            two.execution.enter(Stripes.ALL);
             two.execution.view().write(key, bytes("two " + i), 0, bytes("two " + i).length, 0);
             two.execution.commit();
             two.execution.exit();

@@ -9,6 +9,7 @@ import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
@@ -81,7 +82,7 @@ class LeftValuesTest {
         Record record = new Record();
         assertThat(execution.view().read(first, record, ValuePart.NONE)).isTrue();
         assertThat(record.wholeValueSize()).isEqualTo(VALUE.length());
-        execution.enter();
+        execution.enter(Stripes.ALL);
         execution.view().delete(first);
         assertThat(execution.view().exists(first)).as("named twice").isFalse();
         execution.commit();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import org.junit.jupiter.api.Test;
 
 /** What was read for a pipeline serves the commands it was read for, and shows what they have changed. */
@@ -39,7 +40,7 @@ class ReadAheadTest {
             Record found = new Record();
             assertThat(node.execution.view().read(keys[0], found)).isTrue();
             node.beginTurn();
-            node.execution.enter();
+            node.execution.enter(Stripes.ALL);
             node.execution.view().clearDatabase(0);
             node.execution.commit();
             node.execution.exit();

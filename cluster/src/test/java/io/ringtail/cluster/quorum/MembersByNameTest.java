@@ -8,6 +8,7 @@ import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,7 +104,7 @@ class MembersByNameTest {
         put(member, added, 1, 2, 3);
         for (int id = 2; id <= 3; id++) {
             QuorumWorld.Node node = world.node(id);
-            node.data.lock();
+            node.data.lock(Stripes.ALL);
             node.data.clear(0, hlc(1));
             node.data.unlock();
             node.put(set, changed(node.held(set), hlc(2), SECOND, true, true));

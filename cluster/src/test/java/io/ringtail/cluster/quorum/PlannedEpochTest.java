@@ -12,6 +12,7 @@ import io.ringtail.cluster.topology.Transition;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -140,7 +141,7 @@ class PlannedEpochTest {
         new Random(1).nextBytes(large);
         Record record = new Record().setValue(hlc(0), 99, 0, large, 0, large.length);
         record.merge(new Record().setExpiry(hlc(1_000), 99, QuorumWorld.START_MILLIS + 1_000_000));
-        node.data.lock();
+        node.data.lock(Stripes.ALL);
         try {
             assertThat(node.data.accept(key, record, true)).isEqualTo(Acceptance.ACCEPTED);
         } finally {

@@ -46,6 +46,7 @@ import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -367,7 +368,7 @@ public final class QuorumWorld implements AutoCloseable {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            clock = new NodeClock(this::wallMillis, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
+            clock = new NodeClock(this::wallMillis, store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
             calls = new Calls(this, this);
             Leadership leadership =
                     new Leadership(store, this, clock, QuorumOptions.DEFAULT, ProtocolVersion.NEWEST, 1);
@@ -626,7 +627,7 @@ public final class QuorumWorld implements AutoCloseable {
         /** Writes to this node's store alone, as if a message had been lost to all others. */
         public void put(Key key, long hlc, String value) {
             byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
-            data.lock();
+            data.lock(Stripes.ALL);
             try {
                 data.accept(key, new Record().setValue(hlc, 99, 0, bytes, 0, bytes.length), true);
             } finally {
@@ -636,7 +637,7 @@ public final class QuorumWorld implements AutoCloseable {
 
         /** Puts what another replica has had. */
         public void put(Key key, Record record) {
-            data.lock();
+            data.lock(Stripes.ALL);
             try {
                 data.accept(key, record, false);
             } finally {
@@ -655,7 +656,7 @@ public final class QuorumWorld implements AutoCloseable {
         public void putCold(Key key, long hlc) {
             byte[] large = new byte[3 << 20];
             new java.util.Random(1).nextBytes(large);
-            data.lock();
+            data.lock(Stripes.ALL);
             try {
                 data.accept(key, new Record().setValue(hlc, 99, 0, large, 0, large.length), true);
             } finally {
@@ -668,7 +669,7 @@ public final class QuorumWorld implements AutoCloseable {
         }
 
         public void putTombstone(Key key, long hlc) {
-            data.lock();
+            data.lock(Stripes.ALL);
             try {
                 data.accept(key, new Record().setTombstone(hlc, 99), true);
             } finally {

@@ -10,6 +10,7 @@ import io.ringtail.engine.StoreSources;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ class ReplicaDataTest {
                                 (_, _, _, _) -> {}, Set.of())) {
             Key key = new Key();
             Record record = new Record();
-            data.lock();
+            data.lock(Stripes.ALL);
             for (int i = 0; i < KEYS; i++) {
                 // One of another database stays.
                 key.set(i == 0 ? 1 : 0, ("key" + i).getBytes(StandardCharsets.UTF_8));
@@ -55,7 +56,7 @@ class ReplicaDataTest {
             maintain(store);
             assertThat(flushes).hasValue(0);
             wallMillis += 2_000;
-            data.lock();
+            data.lock(Stripes.ALL);
             data.clear(0, wallMillis << 16);
             data.unlock();
             maintain(store);

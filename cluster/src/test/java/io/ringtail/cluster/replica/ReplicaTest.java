@@ -223,7 +223,7 @@ class ReplicaTest {
             node.receive(world.node(2), message);
             world.pass(1);
             assertThat(world.malformed.size() - before).as("seed %d, message %d", seed, i).isLessThanOrEqualTo(1);
-            assertThat(node.store.writeLock().isLocked()).isFalse();
+            assertThat(node.store.writeLock().isHeldByCurrentThread()).isFalse();
         }
         assertThat(world.malformed).isNotEmpty();
     }

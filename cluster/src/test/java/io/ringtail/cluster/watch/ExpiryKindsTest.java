@@ -15,6 +15,7 @@ import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class ExpiryKindsTest implements KeyWatch.Listener {
     }
 
     private void write(Runnable command) {
-        execution.enter();
+        execution.enter(Stripes.ALL);
         command.run();
         execution.commit();
         execution.exit();

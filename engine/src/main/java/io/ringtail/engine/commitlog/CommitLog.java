@@ -1,6 +1,7 @@
 package io.ringtail.engine.commitlog;
 
 import io.ringtail.engine.io.FileSystem;
+import io.ringtail.engine.lock.Spinning;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An append-only log of merges, in segments, that makes acknowledged writes survive.
  *
- * <p>Opened by the store, which hands in its write lock. A write is: {@link #add} under the write lock, as the record
+ * <p>Opened by the store, which hands in its frame lock. A write is: {@link #add} under the frame lock, as the record
  * goes into the memtable; then, once for a whole turn of an event loop, {@link #append}, which writes all that was
  * added, by whomever, as one frame. A frame is whole after a crash or not there. {@link #syncedPosition} says what
  * would survive a power cut.
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   append lock    the writing buffer, the current segment's end; held while a frame is written
- *   write lock     (the store's) the pending buffer; under the append lock held to swap the buffers only
+ *   frame lock     (the store's) the pending buffer; under the append lock held to swap the buffers only
  *   sync lock      one sync at a time, sealing; held over fsync; never together with the two above
  *   create lock    making of segments, so that their ids are in the order of their use; held over creation
  *   state lock     which segments there are, published positions; short, innermost
@@ -56,7 +57,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Longer than most classes, because appending, syncing and releasing share the list of segments under one lock; what
  * could be told apart is in {@link FrameBuffer}, {@link SegmentWriter} and {@link Recovery}.
  */
-public final class CommitLog implements Closeable {
+public final class CommitLog implements EntrySink, Closeable {
+    /** Some tens of microseconds: about as long as another thread takes to write its frame. */
+    private static final int APPEND_SPINS = 2048;
+
     private static final long IDLE_NANOS = 1_000_000_000L;
     /** The size of a segment that has to come out of the reserve of a full disk. */
     private static final long SEGMENT_BYTES_WHEN_FULL = 256 << 10;
@@ -64,13 +68,13 @@ public final class CommitLog implements Closeable {
     private final FileSystem fileSystem;
     private final Path directory;
     private final CommitLogOptions options;
-    private final Lock writeLock;
+    private final Lock frameLock;
     private final CommitLogListener listener;
     private final long syncIntervalNanos;
     private final long retryIntervalNanos;
     private final @Nullable Thread thread;
 
-    // Guarded by writeLock (pending is swapped under appendLock and writeLock).
+    // Guarded by frameLock (pending is swapped under appendLock and frameLock).
     private FrameBuffer pending = new FrameBuffer();
     private boolean hasHeaders;
     private long lastRestart;
@@ -133,12 +137,12 @@ public final class CommitLog implements Closeable {
             Path directory,
             CommitLogOptions options,
             Recovery recovery,
-            Lock writeLock,
+            Lock frameLock,
             CommitLogListener listener) {
         this.fileSystem = fileSystem;
         this.directory = directory;
         this.options = options;
-        this.writeLock = writeLock;
+        this.frameLock = frameLock;
         this.listener = listener;
         this.policy = options.policy();
         this.syncIntervalNanos = options.syncInterval().toNanos();
@@ -164,7 +168,7 @@ public final class CommitLog implements Closeable {
      * new segment. When there is no room for one, the log opens unwritable and gets writable when there is.
      *
      * @param replayFrom what {@link #position} said when everything before it had become durable elsewhere
-     * @param writeLock guards {@code add*}: their callers hold it, {@link #append} takes it
+     * @param frameLock guards {@code add*}: their callers hold it, {@link #append} takes it
      * @throws io.ringtail.engine.io.CorruptionException when what was durable is damaged; see {@link CommitLogRepair}
      */
     public static CommitLog open(
@@ -173,11 +177,11 @@ public final class CommitLog implements Closeable {
             CommitLogOptions options,
             LogPosition replayFrom,
             CommitLogReplay target,
-            Lock writeLock,
+            Lock frameLock,
             CommitLogListener listener)
             throws IOException {
         Recovery recovery = Recovery.run(fileSystem, directory, options, replayFrom, target, listener);
-        CommitLog log = new CommitLog(fileSystem, directory, options, recovery, writeLock, listener);
+        CommitLog log = new CommitLog(fileSystem, directory, options, recovery, frameLock, listener);
         log.prepareSegment();
         Thread thread = log.thread;
         if (thread != null) {
@@ -188,26 +192,17 @@ public final class CommitLog implements Closeable {
 
     // ---- writing
 
-    /** Adds a record to the next frame. The caller holds the write lock. */
+    @Override
     public void add(Key key, Record record) {
         pending.add(key, record);
     }
 
-    /** The same of a record that contains all earlier ones of its key. The frame may leave those out. */
+    @Override
     public void addWhole(Key key, Record record) {
         pending.addWhole(key, record);
     }
 
-    /**
-     * Adds the header of a collection to the next frame, as a difference if that is clearly shorter. The caller holds
-     * the write lock.
-     *
-     * @param header of at most {@link io.ringtail.engine.record.Difference#RECORD_BYTES_MAX} bytes
-     * @param isWhole as for {@link #addWhole}
-     * @param base begins with the header that this method was last given for the key
-     * @param baseSize 0 if the caller does not have that header, or if there was a {@link #restart} since, or another
-     *     record of the key
-     */
+    @Override
     public void addHeader(Key key, Record header, boolean isWhole, byte[] base, int baseSize) {
         hasHeaders = true;
         pending.addHeader(key, header, isWhole, base, baseSize);
@@ -215,7 +210,7 @@ public final class CommitLog implements Closeable {
 
     /**
      * Returns a {@link #position} from which a replay needs no earlier header as a base. Such a replay may leave out
-     * all records that were added before this call. The caller holds the write lock.
+     * all records that were added before this call. The caller holds the frame lock.
      */
     public LogPosition restart() {
         long position = appended;
@@ -227,21 +222,19 @@ public final class CommitLog implements Closeable {
         return LogPosition.of(position);
     }
 
-    /**
-     * Adds a change of a value, which an earlier entry has brought, to the next frame. The caller holds the write lock.
-     */
+    @Override
     public void addPatch(Key key, ValuePatch patch) {
         pending.addPatch(key, patch);
     }
 
-    /** Adds what a command has changed in a resident tree to the next frame. The caller holds the write lock. */
+    @Override
     public void addDelta(Key key, byte[] delta, int offset, int size) {
         pending.addDelta(key, delta, offset, size);
     }
 
     /**
      * Adds a record that was encoded ahead to the next frame, at no more cost than that of the others in it. The caller
-     * holds the write lock. The entries' order within a frame does not matter: merging them does not depend on it, and
+     * holds the frame lock. The entries' order within a frame does not matter: merging them does not depend on it, and
      * a patch whose base is hidden by then is of no use.
      *
      * @param header what the record is but for its value
@@ -250,50 +243,47 @@ public final class CommitLog implements Closeable {
         pending = record.exchange(header, pending);
     }
 
-    /** Adds the clearing of a database to the next frame. The caller holds the write lock. */
+    /** Adds the clearing of a database to the next frame. The caller holds the frame lock. */
     public void addClear(int database, long hlc) {
         pending.addClear(database, hlc);
     }
 
-    /** Adds a note to the next frame. The caller holds the write lock. */
+    @Override
     public void addNote(long id, byte[] note) {
         pending.addNote(id, note);
     }
 
-    /** The same of a {@linkplain Abridgement short form}, whose bases are as {@link #addHeader} asks. */
+    @Override
     public void addAbridgedNote(long id, byte[] abridged) {
         pending.addAbridgedNote(id, abridged);
     }
 
-    /**
-     * Adds a record that stands in a live note to the next frame. The caller holds the write lock.
-     *
-     * @param isHeader whether it is the header of a collection, which can then be a base as after {@link #addHeader}
-     */
+    @Override
     public void addQuote(long noteId, int offset, boolean isHeader) {
         hasHeaders |= isHeader;
         pending.addQuote(noteId, offset);
     }
 
-    /** Adds records that were encoded ahead to the next frame, and empties the batch. The caller holds the lock. */
-    public void addAll(RecordBatch batch) {
+    /** Adds entries that were encoded ahead to the next frame, and empties the batch. The caller holds the lock. */
+    public void addAll(EntryBatch batch) {
+        hasHeaders |= batch.hasHeaders;
         pending.addAll(batch.frame);
         batch.frame.reset();
     }
 
-    /** Whether there is anything for {@link #append}. The caller holds the write lock. */
+    /** Whether there is anything for {@link #append}. The caller holds the frame lock. */
     public boolean hasPending() {
         return !pending.isEmpty();
     }
 
-    /** Bytes that wait for {@link #append}; append before it reaches 2 GiB. The caller holds the write lock. */
+    /** Bytes that wait for {@link #append}; append before it reaches 2 GiB. The caller holds the frame lock. */
     public int pendingBytes() {
         return pending.size();
     }
 
     /**
      * Writes all that was added before the call as one frame; returns a position that covers it. Whoever calls at the
-     * same time shares a frame and waits for it. Not to be called with the write lock held.
+     * same time shares a frame and waits for it. Not to be called with the frame lock held.
      *
      * @throws IOException when it could not be written; it is kept and will be tried again, see {@link #writable}
      */
@@ -302,7 +292,7 @@ public final class CommitLog implements Closeable {
         boolean recovered = false;
         boolean isExhausted = false;
         IOException problem = null;
-        appendLock.lock();
+        Spinning.lock(appendLock, APPEND_SPINS);
         try {
             if (closed) {
                 throw new IllegalStateException("append to a closed commit log");
@@ -368,7 +358,7 @@ public final class CommitLog implements Closeable {
     }
 
     private void swapBuffers() {
-        writeLock.lock();
+        frameLock.lock();
         try {
             if (!pending.isEmpty()) {
                 FrameBuffer swap = writing;
@@ -376,7 +366,7 @@ public final class CommitLog implements Closeable {
                 pending = swap;
             }
         } finally {
-            writeLock.unlock();
+            frameLock.unlock();
         }
     }
 
@@ -885,11 +875,11 @@ public final class CommitLog implements Closeable {
     }
 
     private void closeBuffers() {
-        writeLock.lock();
+        frameLock.lock();
         try {
             pending.close();
         } finally {
-            writeLock.unlock();
+            frameLock.unlock();
         }
         writing.close();
     }

@@ -158,7 +158,7 @@ final class FrameBuffer implements AutoCloseable {
         }
     }
 
-    /** See {@link CommitLog#addHeader}. Once a row of one key's entries is as long as its header, that replaces it. */
+    /** See {@link EntrySink#addHeader}. Once a row of one key's entries is as long as its header, that replaces it. */
     void addHeader(Key key, Record header, boolean isWhole, byte[] base, int baseSize) {
         if (!isWhole) {
             addHeader(key, headerEntry.set(header, base, baseSize, encoder));
@@ -225,8 +225,13 @@ final class FrameBuffer implements AutoCloseable {
 
     /** Adds the entries of another. */
     void addAll(FrameBuffer other) {
-        ensureRoom(other.size());
-        buffer.put(other.unstage().duplicate().flip().position(ENTRIES_OFFSET));
+        if (other.size() == other.staged && makeRoom(other.staged)) {
+            System.arraycopy(other.stage, 0, stage, staged, other.staged);
+            staged += other.staged;
+        } else {
+            ensureRoom(other.size());
+            buffer.put(other.unstage().duplicate().flip().position(ENTRIES_OFFSET));
+        }
         entryCount += other.entryCount;
     }
 

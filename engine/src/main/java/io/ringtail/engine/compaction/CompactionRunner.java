@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +37,15 @@ public final class CompactionRunner {
     /** What an entry takes beside its key and record, at most, in a block and the index. */
     private static final int ENTRY_OVERHEAD_BYTES = 48;
 
+    private static final Shares.Range WHOLE_RING = new Shares.Range(0, -1);
+
     private final FileSystem files;
     private final Path directory;
     private final long storeId;
     private final LongSupplier fileIds;
     private final CompactionOptions options;
     private final CompactionPacer pacer;
+    private final Shares shares;
 
     /**
      * @param fileIds gives an id never given before
@@ -54,7 +57,8 @@ public final class CompactionRunner {
             long storeId,
             LongSupplier fileIds,
             CompactionOptions options,
-            CompactionPacer pacer)
+            CompactionPacer pacer,
+            Shares shares)
             throws IOException {
         options.tables().compression().prepare(directory);
         this.files = files;
@@ -63,6 +67,7 @@ public final class CompactionRunner {
         this.fileIds = fileIds;
         this.options = options;
         this.pacer = pacer;
+        this.shares = shares;
     }
 
     /**
@@ -79,11 +84,15 @@ public final class CompactionRunner {
         if (task.kind() == CompactionTask.Kind.DROP) {
             return Optional.of(new CompactionResult(task, List.of(), 0, 0, 0, 0));
         }
-        Shadows shadows = task.kind() == CompactionTask.Kind.RECLAIM ? Shadows.of(outside) : Shadows.none();
-        try (Outputs outputs = new Outputs(inputs)) {
-            return walk(inputs, purgeOf(outside, horizon, discarded), shadows, outputs) < 0
-                    ? Optional.empty()
-                    : Optional.of(outputs.finish(task, inputs));
+        AtomicBoolean isCancelled = new AtomicBoolean();
+        try (SharedOutputs outputs = new SharedOutputs(inputs, shares.of(planOf(inputs, WHOLE_RING)))) {
+            outputs.write((range, sink) -> {
+                Shadows shadows = task.kind() == CompactionTask.Kind.RECLAIM ? Shadows.of(outside) : Shadows.none();
+                if (walk(inputs, range, purgeOf(outside, horizon, discarded), shadows, sink) < 0) {
+                    isCancelled.set(true);
+                }
+            });
+            return isCancelled.get() ? Optional.empty() : Optional.of(outputs.keep(task, inputs));
         } catch (UncheckedIOException e) {
             // Planning the outputs reads the inputs' indexes.
             throw e.getCause();
@@ -100,6 +109,7 @@ public final class CompactionRunner {
         long[] keptBytes = {0};
         long readBytes = walk(
                 List.of(table),
+                WHOLE_RING,
                 purgeOf(outside, horizon, TokenRanges.NONE),
                 Shadows.of(outside),
                 (key, record) -> keptBytes[0] += key.size() + record.size());
@@ -117,11 +127,12 @@ public final class CompactionRunner {
     }
 
     /** Returns the bytes of keys and records that the merged inputs have; -1 when the pacer was cancelled. */
-    private long walk(List<Sstable> inputs, Purge purge, Shadows shadows, Sink kept) throws IOException {
+    private long walk(List<Sstable> inputs, Shares.Range range, Purge purge, Shadows shadows, Sink kept)
+            throws IOException {
         List<RecordCursor> cursors = new ArrayList<>();
         try {
             for (Sstable input : inputs) {
-                cursors.add(input.cursor());
+                cursors.add(input.cursor(range.fromToken(), range.throughToken()));
             }
             try (MergingCursor merged = new MergingCursor(cursors)) {
                 cursors.clear();
@@ -138,37 +149,49 @@ public final class CompactionRunner {
         }
     }
 
+    /** What a flush writes. Safe for concurrent use. */
+    public interface Flushed {
+        long bytes();
+
+        /** Unsigned; both ends are inclusive. */
+        RecordCursor cursor(long fromToken, long throughToken);
+
+        /** Whether a later memtable has deleted a record, which is then left out. */
+        default boolean isDeleted(Key key, Record record) {
+            return false;
+        }
+    }
+
     /**
-     * Writes what a memtable has to as many tables as it takes, most often one, and leaves out what is of no use
-     * already. Not paced: a flush is what writers wait for.
+     * Writes what a memtable has to as many tables as it takes, and leaves out what is of no use already. Not paced: a
+     * flush is what writers wait for.
      *
-     * @param memtable closed by the caller
      * @param tables all live tables; the caller keeps them open
      * @param horizon with the smallest time in all memtables but this one
      */
-    public List<CompactionResult.Output> flush(RecordCursor memtable, List<Sstable> tables, Horizon horizon)
+    public List<CompactionResult.Output> flush(Flushed memtable, List<Sstable> tables, Horizon horizon)
             throws IOException {
-        return flush(memtable, tables, horizon, (_, _) -> false);
-    }
-
-    /** @param isDeleted whether a later memtable has deleted a record, which is then left out too */
-    public List<CompactionResult.Output> flush(
-            RecordCursor memtable, List<Sstable> tables, Horizon horizon, BiPredicate<Key, Record> isDeleted)
-            throws IOException {
-        Purge purge = new Purge(horizon, tables, SetHeaders.ofFlush(), options.clockSkewMillis(), TokenRanges.NONE);
-        try (Outputs outputs = new Outputs(List.of())) {
-            Courtesy courtesy = ThreadNice.courtesy();
-            while (memtable.next()) {
-                Key key = memtable.key();
-                courtesy.worked(key.size() + memtable.record().size());
-                Record record = isDeleted.test(key, memtable.record()) ? null : purge.apply(key, memtable.record());
-                if (record != null) {
-                    outputs.add(key, record);
-                }
-            }
-            return outputs.finish();
+        try (SharedOutputs outputs = new SharedOutputs(List.of(), shares.ofRing(memtable.bytes()))) {
+            outputs.write((range, sink) -> flush(memtable, range, tables, horizon, sink));
+            return outputs.keep();
         } catch (OutOfMemoryError e) {
             throw noMemory(e);
+        }
+    }
+
+    private void flush(Flushed memtable, Shares.Range range, List<Sstable> tables, Horizon horizon, Sink sink)
+            throws IOException {
+        Purge purge = new Purge(horizon, tables, SetHeaders.ofFlush(), options.clockSkewMillis(), TokenRanges.NONE);
+        Courtesy courtesy = ThreadNice.courtesy();
+        try (RecordCursor all = memtable.cursor(range.fromToken(), range.throughToken())) {
+            while (all.next()) {
+                Key key = all.key();
+                courtesy.worked(key.size() + all.record().size());
+                Record record = memtable.isDeleted(key, all.record()) ? null : purge.apply(key, all.record());
+                if (record != null) {
+                    sink.add(key, record);
+                }
+            }
         }
     }
 
@@ -209,7 +232,65 @@ public final class CompactionRunner {
         return pacer.pace(unpaced) ? paced + unpaced : -1;
     }
 
-    /** The tables a task has written so far. Closing it before {@link #finish} deletes them. */
+    private SlicePlan planOf(List<Sstable> inputs, Shares.Range range) {
+        return SlicePlan.of(
+                (from, through) -> {
+                    long first = Long.compareUnsigned(from, range.fromToken()) > 0 ? from : range.fromToken();
+                    long last =
+                            Long.compareUnsigned(through, range.throughToken()) < 0 ? through : range.throughToken();
+                    return Long.compareUnsigned(first, last) > 0
+                            ? 0
+                            : inputs.stream().mapToLong(input -> input.bytesBetween(first, last)).sum();
+                },
+                options.targetTableBytes());
+    }
+
+    private interface RangeWork {
+        void write(Shares.Range range, Sink sink) throws IOException;
+    }
+
+    /** The tables of all shares of a task. Closing it before {@link #keep} deletes them. */
+    private final class SharedOutputs implements AutoCloseable {
+        private final List<Shares.Range> ranges;
+        private final List<Outputs> parts;
+        private boolean isKept;
+
+        SharedOutputs(List<Sstable> inputs, List<Shares.Range> ranges) {
+            this.ranges = ranges;
+            parts = ranges.stream().map(range -> new Outputs(planOf(inputs, range))).toList();
+        }
+
+        void write(RangeWork work) throws IOException {
+            shares.run(ranges.size(), index -> {
+                work.write(ranges.get(index), parts.get(index));
+                parts.get(index).finish();
+            });
+        }
+
+        List<CompactionResult.Output> keep() {
+            isKept = true;
+            return parts.stream().flatMap(part -> part.done.stream()).toList();
+        }
+
+        CompactionResult keep(CompactionTask task, List<Sstable> inputs) {
+            return new CompactionResult(
+                    task,
+                    keep(),
+                    inputs.stream().mapToLong(Sstable::bytes).sum(),
+                    parts.stream().mapToLong(part -> part.written).sum(),
+                    inputs.stream().mapToLong(input -> input.properties().entries()).sum(),
+                    parts.stream().mapToLong(part -> part.entries).sum());
+        }
+
+        @Override
+        public void close() throws IOException {
+            for (Outputs part : isKept ? List.<Outputs>of() : parts) {
+                part.close();
+            }
+        }
+    }
+
+    /** The tables that one share has written so far. Closing it deletes them. */
     private final class Outputs implements Sink, AutoCloseable {
         private final List<CompactionResult.Output> done = new ArrayList<>();
         private final SlicePlan plan;
@@ -219,18 +300,9 @@ public final class CompactionRunner {
         private long entries;
         private @Nullable SstableWriter writer;
         private long fileId;
-        private boolean finished;
 
-        Outputs(List<Sstable> inputs) {
-            plan = SlicePlan.of(
-                    (from, through) -> {
-                        long sum = 0;
-                        for (Sstable input : inputs) {
-                            sum += input.bytesBetween(from, through);
-                        }
-                        return sum;
-                    },
-                    options.targetTableBytes());
+        Outputs(SlicePlan plan) {
+            this.plan = plan;
         }
 
         @Override
@@ -280,30 +352,14 @@ public final class CompactionRunner {
             writer = null;
         }
 
-        List<CompactionResult.Output> finish() throws IOException {
+        void finish() throws IOException {
             if (writer != null) {
                 finishTable(writer);
             }
-            finished = true;
-            return List.copyOf(done);
-        }
-
-        CompactionResult finish(CompactionTask task, List<Sstable> inputs) throws IOException {
-            finish();
-            long bytesRead = 0;
-            long entriesRead = 0;
-            for (Sstable input : inputs) {
-                bytesRead += input.bytes();
-                entriesRead += input.properties().entries();
-            }
-            return new CompactionResult(task, done, bytesRead, written, entriesRead, entries);
         }
 
         @Override
         public void close() throws IOException {
-            if (finished) {
-                return;
-            }
             if (writer != null) {
                 writer.close();
             }

@@ -28,10 +28,10 @@ final class ChronicleRegion implements Region {
         this.free = free;
     }
 
-    static Region allocate(long size) {
-        BytesStore<?, Void> store = BytesStore.lazyNativeBytesStoreWithFixedCapacity(size);
+    static Region allocate(long size, long spareBytes) {
+        BytesStore<?, Void> store = BytesStore.lazyNativeBytesStoreWithFixedCapacity(size + spareBytes);
         boolean ignored = MemoryAdvice.useHugePages(store.addressForRead(0), size);
-        return new ChronicleRegion(store.addressForRead(0), size, store::releaseLast);
+        return new ChronicleRegion(store.addressForRead(0), size + spareBytes, store::releaseLast);
     }
 
     private boolean within(long offset, long length) {

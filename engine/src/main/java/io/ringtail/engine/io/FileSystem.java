@@ -52,6 +52,16 @@ public interface FileSystem {
     /** Makes creations, renames and deletions in the directory durable. */
     void syncDirectory(Path directory) throws IOException;
 
+    /** Makes the plain files of a directory durable, whoever has written them, and their names. */
+    default void syncFiles(Path directory) throws IOException {
+        for (Path file : list(directory)) {
+            try (WritableFile opened = append(file)) {
+                opened.sync();
+            }
+        }
+        syncDirectory(directory);
+    }
+
     /** Bytes that can still be written to the file system that holds {@code directory}. */
     long usableBytes(Path directory) throws IOException;
 

@@ -173,6 +173,21 @@ public final class LocalFileSystem implements FileSystem {
     }
 
     @Override
+    public void syncFiles(Path directory) throws IOException {
+        for (Path file : list(directory)) {
+            // Closing any channel of the lock file would release its lock.
+            if (!file.endsWith(LOCK_FILE) && Files.isReadable(file)) {
+                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                    channel.force(true);
+                } catch (IOException e) {
+                    throw typed(file, "sync", e, 0);
+                }
+            }
+        }
+        syncDirectory(directory);
+    }
+
+    @Override
     public long usableBytes(Path directory) throws IOException {
         try {
             FileStore store = Files.getFileStore(directory);

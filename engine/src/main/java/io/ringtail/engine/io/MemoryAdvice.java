@@ -10,6 +10,7 @@ package io.ringtail.engine.io;
 public final class MemoryAdvice {
     static final long HUGE_PAGE_BYTES = 2 << 20;
 
+    private static final int MADV_WILLNEED = 3;
     private static final int MADV_HUGEPAGE = 14;
     /** Since Linux 5.14. */
     private static final int MADV_POPULATE_READ = 22;
@@ -39,6 +40,14 @@ public final class MemoryAdvice {
      */
     public static boolean mapNow(long address, long size) {
         return advise(address, size, MADV_POPULATE_READ);
+    }
+
+    /**
+     * Starts to read the pages of a mapped file that hold {@code [address, address + size)}, and no others. {@code
+     * address} is where one begins. Does not wait for the disk.
+     */
+    public static boolean readSoon(long address, long size) {
+        return advise(address, size, MADV_WILLNEED);
     }
 
     private static boolean advise(long address, long size, int advice) {

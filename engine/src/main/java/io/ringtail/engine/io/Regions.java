@@ -42,7 +42,12 @@ public final class Regions {
      * is undefined.
      */
     public static Region allocate(long size) {
-        return SEGMENT ? SegmentRegion.allocate(size) : ChronicleRegion.allocate(size);
+        return allocate(size, 0);
+    }
+
+    /** The same, with more bytes behind it that will seldom be touched. */
+    public static Region allocate(long size, long spareBytes) {
+        return SEGMENT ? SegmentRegion.allocate(size, spareBytes) : ChronicleRegion.allocate(size, spareBytes);
     }
 
     /**

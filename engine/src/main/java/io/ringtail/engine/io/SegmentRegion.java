@@ -24,13 +24,13 @@ final class SegmentRegion implements Region {
         this.free = free;
     }
 
-    static Region allocate(long size) {
+    static Region allocate(long size, long spareBytes) {
         if (CHeap.isPossible()) {
-            MemorySegment memory = CHeap.allocate(size);
+            MemorySegment memory = CHeap.allocate(size + spareBytes);
             boolean ignored = MemoryAdvice.useHugePages(memory.address(), size);
             return new SegmentRegion(memory, () -> CHeap.free(memory));
         }
-        return allocateZeroed(size);
+        return allocateZeroed(size + spareBytes);
     }
 
     /** Memory of the JDK's own, all of which is touched at once, because it is zeroed. */

@@ -2,15 +2,16 @@ package io.ringtail.engine.memtable;
 
 import io.ringtail.engine.io.Region;
 import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Where a memtable's nodes are found by name, and how they are kept in order: a table of slots in ring order, of which
  * each leads to a short sorted chain, or, where many names crowd, through branches of sixteen slots to shorter ones.
  *
- * <p>Made by the {@link Memtable}, which owns the region and knows what a node stands for. One writer at a time
- * ({@link #find}, {@link #make}, {@link #link}); any number of readers ({@link #lookup}, {@link Walk}), which take no
- * lock and never wait for the writer.
+ * <p>Made by the {@link Memtable}, which owns the region and knows what a node stands for. Each stripe has one
+ * {@link NodeWriter} at a time, and no chain crosses a stripe. Any number of readers ({@link #lookup}, {@link Walk})
+ * take no lock and never wait for the writer.
  *
  * <p>A name is a <i>place</i>, 64 bits, and the bytes behind it. In the table a name is an internal key, and its place
  * the token. The members of a collection are below a node of their own, their <i>nest</i>, by what follows the
@@ -58,28 +59,18 @@ final class NodeIndex {
     /** Bits of the place that choose among what is below a nest. */
     static final int NEST_BITS = Long.SIZE;
 
-    private static final int MARK = 0x80000000;
-    private static final int NEXT = 0;
-    private static final int PLACE = 8;
-    private static final int SIZE = 16;
-    private static final int HEIGHT = 20;
-    private static final int LINKS = 24;
+    static final int MARK = 0x80000000;
+    static final int NEXT = 0;
+    static final int PLACE = 8;
+    static final int SIZE = 16;
+    static final int HEIGHT = 20;
+    static final int LINKS = 24;
     private static final int HEIGHT_MASK = 0xFF;
-    private static final int NEST = 0x100;
+    static final int NEST = 0x100;
 
     private final Region region;
     private final int tableBits;
-    private final long[] predecessors = new long[MAX_HEIGHT];
-    private long random = 0x9E3779B97F4A7C15L;
-
-    // The writer's alone: where its last search ended.
-    private long slot;
-    private int slotBits;
-    private int chainLength;
-    private int heightToMake;
-
-    // Written by the writer only; see Memtable.
-    private long used;
+    private final AtomicLong used = new AtomicLong();
 
     /** An index with a table of {@code 1 << bits} slots at the region's beginning. */
     NodeIndex(Region region, int bits) {
@@ -91,7 +82,7 @@ final class NodeIndex {
             region.write(at, zeros, 0, (int) Math.min(zeros.length, size - at));
         }
         // Offset 0 is a slot, so no node is ever there and 0 can mean "none".
-        used = size;
+        used.set(size);
     }
 
     /** The slot of the table that leads to a token. */
@@ -104,167 +95,25 @@ final class NodeIndex {
         return tableBits;
     }
 
-    /** Bytes used of the region; read by others than the writer through a fence. */
+    /** Bytes of the region that are used, or that a writer has taken for its next nodes. */
     long used() {
-        return used;
+        return used.getAcquire();
     }
 
-    long allocate(int size) {
-        long at = used;
-        long end = at + ((size + 7L) & ~7L);
-        if (end > region.size()) {
-            throw new AssertionError("memtable of " + region.size() + " bytes asked for " + end);
+    /** @param isAlone whether no other writer is at work, which spares an atomic instruction */
+    long take(long size, boolean isAlone) {
+        long at = isAlone ? used.getPlain() : used.getAndAdd(size);
+        if (at + size > region.size()) {
+            throw new AssertionError("memtable of " + region.size() + " bytes asked for " + (at + size));
         }
-        used = end;
+        if (isAlone) {
+            used.setRelease(at + size);
+        }
         return at;
     }
 
-    // ---- writing
-
-    /**
-     * The node of a name below a slot, or 0: then {@link #make} and {@link #link} put one there, as the next that is
-     * done.
-     */
-    long find(long root, int rootBits, long place, byte[] bytes, int offset, int size) {
-        slot = root;
-        slotBits = rootBits;
-        int head = region.getInt(root);
-        while (head < 0 && slotBits > 0) {
-            slotBits = Math.max(slotBits - BRANCH_BITS, 0);
-            slot = branchSlot(head, place, slotBits);
-            head = region.getInt(slot);
-        }
-        return head < 0
-                ? findInTower(bytes(head & ~MARK), place, bytes, offset, size)
-                : findInChain(head, place, bytes, offset, size);
-    }
-
-    /** Leaves in {@code predecessors[0]} the place of the link where the name would be inserted. */
-    private long findInChain(int head, long place, byte[] bytes, int offset, int size) {
-        long link = slot;
-        int next = head;
-        int length = 0;
-        while (next != 0) {
-            long node = bytes(next);
-            int order = compare(node, place, bytes, offset, size);
-            if (order == 0) {
-                return node;
-            }
-            if (order > 0) {
-                break;
-            }
-            link = node + NEXT;
-            next = region.getInt(link);
-            length++;
-        }
-        predecessors[0] = link;
-        while (next != 0 && length < CHAIN_LIMIT && isBelow(bytes(next), place, slotBits)) {
-            next = region.getInt(bytes(next) + NEXT);
-            length++;
-        }
-        chainLength = length;
-        heightToMake = 1;
-        return 0;
-    }
-
-    /** Leaves in {@code predecessors[level]} the place of each level's link before the name. */
-    private long findInTower(long tower, long place, byte[] bytes, int offset, int size) {
-        long before = 0;
-        for (int level = MAX_HEIGHT - 1; level >= 0; level--) {
-            long link = before == 0 ? tower + 4L * level : linkAt(before, level);
-            int next = region.getInt(link);
-            while (next != 0) {
-                long node = bytes(next);
-                int order = compare(node, place, bytes, offset, size);
-                if (order == 0) {
-                    return node;
-                }
-                if (order > 0) {
-                    break;
-                }
-                before = node;
-                link = linkAt(node, level);
-                next = region.getInt(link);
-            }
-            predecessors[level] = link;
-        }
-        chainLength = 0;
-        heightToMake = 0;
-        return 0;
-    }
-
-    private static long linkAt(long node, int level) {
+    static long linkAt(long node, int level) {
         return level == 0 ? node + NEXT : node + LINKS + 4L * (level - 1);
-    }
-
-    /**
-     * Creates a node for the name that was not found. The caller sets its record, or the slot of its nest, before it
-     * links the node.
-     */
-    long make(long place, byte[] bytes, int offset, int size, boolean isNest) {
-        while (chainLength >= CHAIN_LIMIT) {
-            if (slotBits > 0) {
-                branch();
-            } else {
-                raiseTower();
-            }
-            long none = find(slot, slotBits, place, bytes, offset, size);
-            assert none == 0 : none;
-        }
-        int height = heightToMake == 0 ? randomHeight() : heightToMake;
-        heightToMake = height;
-        long node = allocate(LINKS + 4 * (height - 1) + Math.max(size, 0));
-        region.putLong(node + PLACE, place);
-        region.putInt(node + SIZE, size);
-        region.putInt(node + HEIGHT, isNest ? height | NEST : height);
-        if (size > 0) {
-            region.write(node + LINKS + 4L * (height - 1), bytes, offset, size);
-        }
-        return node;
-    }
-
-    /** Publishes the node that was made last. */
-    void link(long node) {
-        for (int level = 0; level < heightToMake; level++) {
-            region.putInt(linkAt(node, level), region.getInt(predecessors[level]));
-        }
-        for (int level = 0; level < heightToMake; level++) {
-            region.putIntRelease(predecessors[level], units(node));
-        }
-    }
-
-    private void branch() {
-        int bits = Math.max(slotBits - BRANCH_BITS, 0);
-        long branch = allocate(4 << BRANCH_BITS);
-        for (int i = 0; i < 1 << BRANCH_BITS; i++) {
-            region.putInt(branch + 4L * i, 0);
-        }
-        int head = region.getInt(slot);
-        long first = place(bytes(head));
-        for (int next = head; next != 0 && isBelow(bytes(next), first, slotBits); next = region.getInt(bytes(next) + NEXT)) {
-            long below = branchSlot(units(branch), place(bytes(next)), bits);
-            if (region.getInt(below) == 0) {
-                region.putInt(below, next);
-            }
-        }
-        region.putIntRelease(slot, units(branch) | MARK);
-    }
-
-    private void raiseTower() {
-        long tower = allocate(4 * MAX_HEIGHT);
-        region.putInt(tower, region.getInt(slot));
-        for (int level = 1; level < MAX_HEIGHT; level++) {
-            region.putInt(tower + 4L * level, 0);
-        }
-        region.putIntRelease(slot, units(tower) | MARK);
-    }
-
-    private int randomHeight() {
-        random ^= random << 13;
-        random ^= random >>> 7;
-        random ^= random << 17;
-        int height = 1 + Long.numberOfTrailingZeros(random | (1L << 2 * (MAX_HEIGHT - 1))) / 2;
-        return Math.min(height, MAX_HEIGHT);
     }
 
     // ---- reading
@@ -376,7 +225,7 @@ final class NodeIndex {
         return node + LINKS + 4L * ((region.getInt(node + HEIGHT) & HEIGHT_MASK) - 1);
     }
 
-    private int compare(long node, long place, byte[] bytes, int offset, int size) {
+    int compare(long node, long place, byte[] bytes, int offset, int size) {
         long own = place(node);
         if (own != place) {
             return Long.compareUnsigned(own, place);
@@ -387,7 +236,7 @@ final class NodeIndex {
     }
 
     /** Whether a node is below the slot that, with so many bits left, a place leads to. */
-    private boolean isBelow(long node, long place, int bits) {
+    boolean isBelow(long node, long place, int bits) {
         return bits == Long.SIZE || (place(node) ^ place) >>> bits == 0;
     }
 
@@ -395,7 +244,7 @@ final class NodeIndex {
      * The slot of a branch for a place of which so many bits are left below it. Where fewer than four were left above,
      * bits that are the same in all of the branch choose with them, and the order is the same.
      */
-    private static long branchSlot(int branch, long place, int bits) {
+    static long branchSlot(int branch, long place, int bits) {
         return bytes(branch & ~MARK) + ((place >>> bits & (1 << BRANCH_BITS) - 1) << 2);
     }
 

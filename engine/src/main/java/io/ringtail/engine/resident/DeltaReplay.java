@@ -126,14 +126,15 @@ public final class DeltaReplay implements AutoCloseable {
      *
      * @return the keys whose last changes are left out, because the log has lost a delta before them
      */
-    public List<Key> apply(Residents residents) {
+    public List<Key> apply(Residents all) {
         List<Key> damaged = new ArrayList<>();
         Record header = new Record();
         for (Map.Entry<ByteBuffer, Pending> entry : pending.entrySet()) {
             Key key = new Key()
                     .setEncoded(entry.getKey().array(), 0, entry.getKey().limit());
+            ResidentStripe residents = all.of(key);
             KeptTree kept = null;
-            residents.host.lock().lock();
+            residents.lock();
             try {
                 if (residents.host.tryRead(key, header, true) && TreeHeader.hasSoleRoot(header)) {
                     kept = new KeptTree(key, header, residents.memory);
@@ -147,7 +148,7 @@ public final class DeltaReplay implements AutoCloseable {
                 requireDamage(e);
                 damaged.add(key);
             } finally {
-                residents.host.lock().unlock();
+                residents.unlock();
             }
             if (kept != null) {
                 evict(residents, kept);
@@ -165,19 +166,19 @@ public final class DeltaReplay implements AutoCloseable {
         }
     }
 
-    private static void evict(Residents residents, KeptTree kept) {
+    private static void evict(ResidentStripe residents, KeptTree kept) {
         residents.dirty.writeBack(kept);
-        residents.host.lock().lock();
+        residents.lock();
         try {
             residents.remove(kept);
             residents.freeRetired();
         } finally {
-            residents.host.lock().unlock();
+            residents.unlock();
         }
     }
 
     /** Returns false if a delta does not continue the tree. */
-    private boolean apply(Residents residents, KeptTree kept, Pending of) {
+    private boolean apply(ResidentStripe residents, KeptTree kept, Pending of) {
         Unhurried unhurried = new Unhurried();
         StoredPages pages = new StoredPages(residents.host, unhurried, unhurried);
         pages.of = kept;

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resident trees whose last changes are only in the log, and their write-back. Guarded by the store's write lock,
+ * The resident trees whose last changes are only in the log, and their write-back. Guarded by their stripe,
  * which the methods take that say so.
  *
  * <p>A write-back logs its pages and its header as any other records. Pages that went straight to a table would save
@@ -44,7 +44,7 @@ final class DirtyTrees {
     /** What a header or a tombstone counts for in a step. */
     private static final int RECORD_BYTES = 1024;
 
-    private final Residents residents;
+    private final ResidentStripe residents;
     private final ResidentHost host;
     private final long budgetBytes;
 
@@ -60,7 +60,7 @@ final class DirtyTrees {
     private volatile long maxHlc;
     private volatile boolean mayHaveAny;
 
-    DirtyTrees(Residents residents, long budgetBytes) {
+    DirtyTrees(ResidentStripe residents, long budgetBytes) {
         this.residents = residents;
         this.host = residents.host;
         this.budgetBytes = budgetBytes;
@@ -140,12 +140,12 @@ final class DirtyTrees {
     /** Takes the lock, again and again. Changes that are made meanwhile may be left. */
     void writeBackAll() {
         List<KeptTree> all = new ArrayList<>();
-        host.lock().lock();
+        residents.lock();
         try {
             all.addAll(writing);
             all.addAll(waiting);
         } finally {
-            host.lock().unlock();
+            residents.unlock();
         }
         all.forEach(this::writeBack);
     }
@@ -153,11 +153,11 @@ final class DirtyTrees {
     /** Makes records of the changes of a tree so far. Takes the lock, again and again. No command is changing it. */
     void writeBack(KeptTree kept) {
         long wantedHlc;
-        host.lock().lock();
+        residents.lock();
         try {
             wantedHlc = kept.tree.hlc();
         } finally {
-            host.lock().unlock();
+            residents.unlock();
         }
         while (step(() -> kept.isDirty() && kept.storedHlc < wantedHlc ? kept : null)) {
             // Others get the lock between two steps.
@@ -169,9 +169,9 @@ final class DirtyTrees {
 
     /** Writes some pages of the trees that a choice names in turn. Returns false if it names none. */
     private boolean step(Supplier<@Nullable KeptTree> choice) {
-        boolean isInSection = host.lock().isHeldByCurrentThread();
+        boolean isInSection = residents.isInSection();
         KeptTree cold = null;
-        host.lock().lock();
+        residents.lock();
         try {
             KeptTree kept = choice.get();
             if (kept == null) {
@@ -181,7 +181,7 @@ final class DirtyTrees {
                 cold = advance(kept, isInSection) ? null : kept;
             }
         } finally {
-            host.lock().unlock();
+            residents.unlock();
         }
         if (!isInSection) {
             host.append();
@@ -195,11 +195,11 @@ final class DirtyTrees {
     /** Reads the header from the disk while nobody waits. */
     private void endCold(KeptTree kept) {
         host.warm(kept.key(new Key()));
-        host.lock().lock();
+        residents.lock();
         try {
             boolean ignored = kept.writing == null || advance(kept, true);
         } finally {
-            host.lock().unlock();
+            residents.unlock();
         }
     }
 

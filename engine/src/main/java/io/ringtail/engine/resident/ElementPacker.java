@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes {@link KeptElements} of the sets and hashes that commands scan, and keeps them current. An event loop only asks
- * for them. The worker that gets its command packs them, or else the store's maintenance does. Guarded by the store's
- * write lock, which the methods take that say so.
+ * for them. The worker that gets its command packs them, or else the store's maintenance does. Guarded by their
+ * stripe, which the methods take that say so.
  */
 final class ElementPacker {
     private static final int BYTES_MAX = 1 << 20;
@@ -54,7 +54,7 @@ final class ElementPacker {
         }
     }
 
-    private final Residents residents;
+    private final ResidentStripe residents;
     private final ResidentHost host;
     private final ArrayDeque<KeptElements> wanted = new ArrayDeque<>();
     private final ShownElements held = new ShownElements();
@@ -63,7 +63,7 @@ final class ElementPacker {
     private final Record element = new Record();
     private byte[] before = {};
 
-    ElementPacker(Residents residents) {
+    ElementPacker(ResidentStripe residents) {
         this.residents = residents;
         this.host = residents.host;
     }
@@ -158,11 +158,11 @@ final class ElementPacker {
     /** Packs the collection that has been wanted longest. Takes the lock. Returns false if there is none. */
     boolean packNext() {
         KeptElements kept;
-        host.lock().lock();
+        residents.lock();
         try {
             kept = wanted.poll();
         } finally {
-            host.lock().unlock();
+            residents.unlock();
         }
         if (kept != null) {
             pack(kept.key(new Key()));
@@ -173,7 +173,7 @@ final class ElementPacker {
     /** Packs a collection if it is wanted, and nobody else is at it. Takes the lock, but not while it scans. */
     void pack(Key key) {
         KeptElements kept;
-        host.lock().lock();
+        residents.lock();
         try {
             if (!(residents.find(key) instanceof KeptElements found) || found.state != State.WANTED) {
                 return;
@@ -181,10 +181,10 @@ final class ElementPacker {
             kept = found;
             kept.state = State.PACKING;
         } finally {
-            host.lock().unlock();
+            residents.unlock();
         }
         Packing packing = scan(kept, key);
-        host.lock().lock();
+        residents.lock();
         try {
             if (residents.find(key) == kept && packing != null) {
                 kept.pack(packing.bytes, packing.count, packing.digest);
@@ -193,7 +193,7 @@ final class ElementPacker {
                 kept.sinceNanos = host.nanos();
             }
         } finally {
-            host.lock().unlock();
+            residents.unlock();
         }
     }
 

@@ -42,11 +42,11 @@ final class KeptElements extends Resident {
     @Nullable
     EntryBytes changed;
 
-    private final Residents residents;
+    private final ResidentStripe residents;
     private final long generation;
     private long block;
 
-    KeptElements(Key key, Record header, Residents residents) {
+    KeptElements(Key key, Record header, ResidentStripe residents) {
         super(key);
         this.residents = residents;
         type = header.causal().type();

@@ -1,5 +1,7 @@
 package io.ringtail.engine.resident;
 
+import io.ringtail.engine.record.Stripes;
+
 /** What the command that a thread is running may wait for. */
 public interface Patience {
     /** Whether it may wait for the disk, and take long. */
@@ -7,4 +9,9 @@ public interface Patience {
 
     /** Unless it may wait here, throws what sends the command to a thread where it may. */
     void checkMayWait();
+
+    /** The stripes of the write lock that its keys lie in. */
+    default long stripes() {
+        return Stripes.ALL;
+    }
 }

@@ -3,12 +3,9 @@ package io.ringtail.engine.resident;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
-import java.util.concurrent.locks.ReentrantLock;
 
-/** What {@link Residents} need of their store. Unless a method says otherwise, its caller holds the lock. */
+/** What a {@link ResidentStripe} needs of its store. Unless a method says otherwise, its caller holds the lock. */
 public interface ResidentHost extends RecordReader {
-    ReentrantLock lock();
-
     /** Merges and logs a record that says nothing new, so no listener hears of it. */
     void writeBack(Key key, Record record);
 

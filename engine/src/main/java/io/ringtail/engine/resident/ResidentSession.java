@@ -2,17 +2,18 @@ package io.ringtail.engine.resident;
 
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.engine.tree.ResidentCursor;
 import io.ringtail.engine.tree.TreeJournal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread's use of the {@link Residents}. It takes the store's write lock when a command first asks for a resident,
- * unless the thread has it, and keeps it until {@link #end}. Changes are made in place, and can be taken back until
+ * One thread's use of the {@link Residents}. It locks the stripes of a command when that first asks for a resident,
+ * unless the thread has them, and keeps them until {@link #end}. Changes are made in place, and can be taken back until
  * {@link #commit}. Confined to its thread.
  *
- * <p>Everybody waits meanwhile. So a command that would take long is sent away, to a thread that uses records.
+ * <p>Others wait meanwhile. So a command that would take long is sent away, to a thread that uses records.
  */
 public final class ResidentSession implements ResidentCursor.Meter {
     /** What a command or a transaction may read and change of residents: about two milliseconds. */
@@ -27,34 +28,39 @@ public final class ResidentSession implements ResidentCursor.Meter {
     /** A tree with more deltas may have so many changed pages that nobody should wait for their write-back. */
     private static final int FEW_DELTAS = 64;
 
-    final Residents residents;
+    private final Residents all;
     final RecordReader records;
     final Patience patience;
     final TreeJournal<KeptTree> journal = new TreeJournal<>();
 
     private final TreeJournal.Sink<KeptTree> toLog = this::log;
     private final Key key = new Key();
-    private boolean isInUse;
+
+    /** The stripes whose trees the command has asked for. */
+    private long usedStripes;
+
     private boolean hasLocked;
     private long spentBytes;
     private byte[] copies = {};
     private int copiedBytes;
 
     public ResidentSession(Residents residents, RecordReader records, Patience patience) {
-        this.residents = residents;
+        this.all = residents;
         this.records = records;
         this.patience = patience;
     }
 
-    @SuppressWarnings("LockNotBeforeTry") // end unlocks
-    void lock() {
-        if (!isInUse) {
-            isInUse = true;
-            hasLocked = !residents.host.lock().isHeldByCurrentThread();
+    /** Returns the residents of a key's stripe, which stays locked until {@link #end}. */
+    ResidentStripe lock(Key of) {
+        if (usedStripes == 0) {
+            hasLocked = !all.lock.isHeldByCurrentThread();
             if (hasLocked) {
-                residents.host.lock().lock();
+                all.lock.lock(patience.stripes() | Stripes.of(of));
             }
         }
+        usedStripes |= Stripes.of(of);
+        assert all.lock.holds(usedStripes);
+        return all.of(of);
     }
 
     @Override
@@ -72,8 +78,9 @@ public final class ResidentSession implements ResidentCursor.Meter {
         }
     }
 
-    /** See {@link Residents#showLastChange}. The header shows what is live at a moment afterwards. */
+    /** See {@link ResidentStripe#showLastChange}. The header shows what is live at a moment afterwards. */
     public void showLastChange(Key of, Record header, long nowMillis) {
+        ResidentStripe residents = all.of(of);
         if (residents.dirty.mayHaveAny() && TreeHeader.hasSoleRoot(header)) {
             residents.showLastChange(of, header);
             boolean ignored = header.isLive(nowMillis);
@@ -86,8 +93,9 @@ public final class ResidentSession implements ResidentCursor.Meter {
      * @param header live at that moment, and with elements that have records of their own
      */
     public @Nullable SortedElements packed(Key of, Record header, long nowMillis) {
+        ResidentStripe residents = all.of(of);
         SortedElements found = copyOf(of, header, nowMillis);
-        if (found == null && patience.mayWait() && !residents.host.lock().isHeldByCurrentThread()) {
+        if (found == null && patience.mayWait() && !residents.isInSection()) {
             residents.packer.pack(of);
             found = copyOf(of, header, nowMillis);
         }
@@ -95,7 +103,8 @@ public final class ResidentSession implements ResidentCursor.Meter {
     }
 
     private @Nullable SortedElements copyOf(Key of, Record header, long nowMillis) {
-        residents.host.lock().lock();
+        ResidentStripe residents = all.of(of);
+        residents.lock();
         try {
             KeptElements kept = residents.packer.find(of, header, nowMillis);
             if (kept == null) {
@@ -110,7 +119,7 @@ public final class ResidentSession implements ResidentCursor.Meter {
             copiedBytes += kept.size;
             return kept.copyTo(copies, copiedBytes - kept.size);
         } finally {
-            residents.host.lock().unlock();
+            residents.unlock();
         }
     }
 
@@ -135,6 +144,7 @@ public final class ResidentSession implements ResidentCursor.Meter {
     }
 
     private void log(KeptTree kept, byte[] array, int offset, int size) {
+        ResidentStripe residents = all.ofToken(kept.token);
         residents.dirty.changed(kept);
         residents.host.logDelta(kept.key(key), kept.tree.hlc(), kept.tree.actor(), array, offset, size);
     }
@@ -143,19 +153,22 @@ public final class ResidentSession implements ResidentCursor.Meter {
     public void end() {
         spentBytes = 0;
         copiedBytes = 0;
-        if (!isInUse) {
+        if (usedStripes == 0) {
             return;
         }
-        isInUse = false;
         try {
             if (!journal.isEmpty()) {
                 journal.rollBack(0);
             }
-            residents.freeRetired();
-            residents.grown();
+            for (long rest = usedStripes; rest != 0; rest &= rest - 1) {
+                ResidentStripe residents = all.at(Long.numberOfTrailingZeros(rest));
+                residents.freeRetired();
+                residents.grown();
+            }
         } finally {
+            usedStripes = 0;
             if (hasLocked) {
-                residents.host.lock().unlock();
+                all.lock.unlock();
             }
         }
     }
@@ -164,15 +177,16 @@ public final class ResidentSession implements ResidentCursor.Meter {
 
     /** Whether {@link #writeBack} of a key would take long. */
     public boolean hasMuchToWriteBack(Key of) {
+        ResidentStripe residents = all.of(of);
         if (!residents.dirty.mayHaveAny()) {
             return false;
         }
-        residents.host.lock().lock();
+        residents.lock();
         try {
             return residents.find(of) instanceof KeptTree kept
                     && (kept.writing != null || kept.deltaCount > FEW_DELTAS);
         } finally {
-            residents.host.lock().unlock();
+            residents.unlock();
         }
     }
 
@@ -182,18 +196,19 @@ public final class ResidentSession implements ResidentCursor.Meter {
      * @param keepsOut whether other commands are to wait with their changes meanwhile
      */
     public void writeBack(Key of, boolean keepsOut) {
+        ResidentStripe residents = all.of(of);
         if (!residents.dirty.mayHaveAny()) {
             return;
         }
         KeptTree dirty = null;
-        residents.host.lock().lock();
+        residents.lock();
         try {
             if (residents.find(of) instanceof KeptTree kept && kept.isDirty()) {
                 kept.isAwaited |= keepsOut;
                 dirty = kept;
             }
         } finally {
-            residents.host.lock().unlock();
+            residents.unlock();
         }
         if (dirty != null) {
             residents.dirty.writeBack(dirty);

@@ -1,322 +1,154 @@
 package io.ringtail.engine.resident;
 
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.TreeHeader;
-import io.ringtail.engine.tree.TreeMemory;
-import java.util.ArrayList;
-import java.util.List;
+import io.ringtail.engine.record.Stripes;
+import java.util.Arrays;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The collections that a store keeps in memory in their working form: a buffer pool whose unit is a collection.
  * Commands use it through a {@link ResidentSession} each. The store tells it of every record that it merges.
  *
- * <p>Guarded by the store's write lock, which the methods take that say so. Memory is freed only between commands.
- *
- * <ol>
- *   <li>A resident tree is the root in its header, and the deltas that were logged behind it. {@link DirtyTrees} makes
- *       records of them before the log may go.
- *   <li>A record that takes the root out of a header ends the resident, dirty or not.
- *   <li>All else that a header says is always in the store. So only who needs a tree's entries, or the time of its
- *       last change, has to ask here.
- * </ol>
+ * <p>Each stripe of the write lock has its own {@link ResidentStripe}. They share one budget, so a single large
+ * collection may take all of it. Safe for concurrent use, unless a method says which lock its caller holds.
  */
 public final class Residents implements AutoCloseable {
-    /** What a resident counts for beside its nodes. It is more than its objects take, to keep their number small. */
-    private static final int RESIDENT_BYTES = 1024;
 
-    /** A smaller budget is for tests, whose trees should have several levels. */
-    private static final long TINY_BUDGET_BYTES = 1 << 20;
+    final WriteLock lock;
+    final long budgetBytes;
 
-    private static final int BUCKETS_PER_STEP = 1024;
+    /** The sum of what the stripes have last said that they use. */
+    final AtomicLong reportedBytes = new AtomicLong();
 
-    final ResidentHost host;
-    final TreeMemory memory;
-    final DirtyTrees dirty;
-    final ElementPacker packer;
+    private final ResidentStripe[] stripes;
+    private volatile boolean lacksDisk;
+    private volatile boolean hasPeers;
 
-    /** Of the names that {@link KeptElements} have noted. */
-    long changedBytes;
+    /** The stripe that was maintained last. Confined to the thread that maintains. */
+    private int maintained;
 
-    private final long budgetBytes;
-    private final ResidentTable table;
-
-    /** Residents that have ended, and that the running command may still be reading. */
-    private final List<Resident> retired = new ArrayList<>();
-
-    private long keyBytes;
-
-    /** Counts the times that records have gone without a write of their keys. */
-    private long generation;
-
-    private boolean takesChanges = true;
-    private boolean hasPeers;
-
-    /** Eviction is the clock algorithm over the buckets. It has passed so many since it began; 0 while it rests. */
-    private long bucketsPassed;
-
-    private int hand;
-
-    /** Whether cleared residents may be left. */
-    private boolean hasCleared;
-
-    private boolean hasWoken;
-    private volatile long shownBytes;
-    private volatile int shownCount;
-
-    public Residents(ResidentHost host, long budgetBytes, long seed) {
-        this.host = host;
+    /** @param hosts makes one for each stripe */
+    public Residents(Supplier<ResidentHost> hosts, WriteLock lock, long budgetBytes, long seed) {
+        this.lock = lock;
         this.budgetBytes = budgetBytes;
-        this.memory = new TreeMemory(budgetBytes < TINY_BUDGET_BYTES ? TreeMemory.Shape.TINY : TreeMemory.Shape.USUAL);
-        this.table = new ResidentTable(seed);
-        this.dirty = new DirtyTrees(this, budgetBytes);
-        this.packer = new ElementPacker(this);
+        stripes = new ResidentStripe[lock.isStriped() ? Stripes.COUNT : 1];
+        Arrays.setAll(stripes, index -> new ResidentStripe(this, hosts.get(), 1L << index, seed));
     }
 
-    // ---- the table
-
-    /** The resident that a key, or the key of a member, belongs to. */
-    @Nullable
-    Resident find(Key key) {
-        Resident found = table.find(key);
-        if (found != null && isCleared(found)) {
-            remove(found);
-            return null;
-        }
-        return found;
+    ResidentStripe of(Key key) {
+        return ofToken(key.token());
     }
 
-    private boolean isCleared(Resident resident) {
-        return resident.isClearedBy(host.floor(resident.database()));
+    ResidentStripe ofToken(long token) {
+        return at(Stripes.indexOf(token));
     }
 
-    void add(Resident resident) {
-        table.add(resident);
-        keyBytes += resident.keySize();
-        shownCount = table.count();
-        grown();
+    ResidentStripe at(int index) {
+        return stripes[index & stripes.length - 1];
     }
 
-    void remove(Resident resident) {
-        table.remove(resident);
-        keyBytes -= resident.keySize();
-        shownCount = table.count();
-        if (resident instanceof KeptTree tree) {
-            dirty.forget(tree);
-        }
-        retired.add(resident);
-    }
-
-    /** No command is using a resident. */
-    void freeRetired() {
-        while (!retired.isEmpty()) {
-            retired.removeLast().free();
-        }
-    }
-
-    /** The store has merged a record. */
+    /** The store has merged a record. The caller holds the key's stripe. */
     public void changed(Key key, Record written) {
-        Resident resident = find(key);
-        if (resident != null && !resident.follow(key, written)) {
-            remove(resident);
-        }
+        of(key).changed(key, written);
     }
 
-    long generation() {
-        return generation;
-    }
-
-    /** A database has been cleared, or ranges of keys are dropped. Residents end when somebody comes to them. */
+    /** A database has been cleared, or ranges of keys are dropped. The caller holds the whole lock. */
     public void cleared() {
-        generation++;
-        hasCleared = true;
-        bucketsPassed = 0;
-        host.wake();
-    }
-
-    /**
-     * Gives a header that was read from the store the time of the last change of its tree. The root in it stays the
-     * stored one. Takes the lock.
-     */
-    void showLastChange(Key key, Record header) {
-        host.lock().lock();
-        try {
-            if (find(key) instanceof KeptTree kept && kept.tree.hlc() != kept.storedHlc && kept.continues(header)) {
-                TreeHeader.replaceRoot(header, kept.tree.hlc(), TreeHeader.root(header));
-            }
-        } finally {
-            host.lock().unlock();
+        for (ResidentStripe stripe : stripes) {
+            stripe.cleared();
         }
     }
 
     /**
-     * The {@linkplain SortedElements#digest digest} of a set or a hash, if its elements are packed. Takes the lock.
+     * The {@linkplain SortedElements#digest digest} of a set or a hash, if its elements are packed.
      *
      * @param header live at that moment, and with elements that have records of their own
      */
     public OptionalLong digestOf(Key key, Record header, long nowMillis) {
-        host.lock().lock();
-        try {
-            KeptElements kept = packer.find(key, header, nowMillis);
-            return kept == null ? OptionalLong.empty() : OptionalLong.of(kept.digest);
-        } finally {
-            host.lock().unlock();
-        }
-    }
-
-    // ---- the budget
-
-    long usedBytes() {
-        return memory.usedBytes() + keyBytes + 2 * changedBytes + (long) RESIDENT_BYTES * table.count();
-    }
-
-    /** Whether another collection may become resident. */
-    boolean hasRoom() {
-        return usedBytes() < budgetBytes;
-    }
-
-    /** Whether eviction is so far behind that commands have to do without more memory. */
-    boolean isOverdrawn() {
-        return usedBytes() > budgetBytes + budgetBytes / 8;
-    }
-
-    private boolean needsEviction() {
-        return usedBytes() > budgetBytes - budgetBytes / (bucketsPassed == 0 ? 8 : 4);
-    }
-
-    /** Residents may take more memory than before. */
-    void grown() {
-        if (!hasWoken && needsEviction()) {
-            hasWoken = true;
-            host.wake();
-        }
+        return of(key).digestOf(key, header, nowMillis);
     }
 
     /** Whether trees may be changed in place. */
     boolean takesChanges() {
-        return takesChanges && !hasPeers;
+        return !lacksDisk && !hasPeers;
     }
 
-    /** Bytes of the budget that were in use when the store looked last. Any thread may ask. */
+    /** About how many bytes of the budget are in use. */
     public long bytes() {
-        return shownBytes;
+        return reportedBytes.get();
     }
 
-    /** Any thread may ask. */
     public int count() {
-        return shownCount;
+        return Arrays.stream(stripes).mapToInt(ResidentStripe::count).sum();
     }
-
-    // ---- maintenance
 
     /**
      * Says whether other nodes have a part in the data. They must never meet a root that lacks changes, so all trees
-     * are written back before this returns. Takes the lock.
+     * are written back before this returns.
      */
     public void hasPeers(boolean isSo) {
-        host.lock().lock();
+        lock.lock();
         try {
             hasPeers = isSo;
         } finally {
-            host.lock().unlock();
+            lock.unlock();
         }
         if (isSo) {
             writeBackAll();
         }
     }
 
-    /** Makes records of all changes so far. Takes the lock, again and again. */
+    /** Makes records of all changes so far. */
     public void writeBackAll() {
-        dirty.writeBackAll();
-    }
-
-    /** The earlier of a position and the one from which a replay finds all changes that are no records yet. */
-    public long logStartBefore(long position) {
-        return dirty.logStartBefore(position);
-    }
-
-    /** The time of the last delta. Any thread may ask. */
-    public long maxHlc() {
-        return dirty.maxHlc();
+        for (ResidentStripe stripe : stripes) {
+            stripe.dirty.writeBackAll();
+        }
     }
 
     /**
-     * Does a short step of what is due: evicts, writes trees back, and packs elements. Takes the lock.
+     * The earlier of a position and the one from which a replay finds all changes that are no records yet. The caller
+     * holds the whole lock.
+     */
+    public long logStartBefore(long position) {
+        long start = position;
+        for (ResidentStripe stripe : stripes) {
+            start = stripe.dirty.logStartBefore(start);
+        }
+        return start;
+    }
+
+    /** The time of the last delta. */
+    public long maxHlc() {
+        return Arrays.stream(stripes)
+                .mapToLong(stripe -> stripe.dirty.maxHlc())
+                .reduce(0, (a, b) -> Long.compareUnsigned(a, b) >= 0 ? a : b);
+    }
+
+    /**
+     * Does a short step of what is due in the next stripe that has work: evicts, writes trees back, and packs elements.
      *
-     * @param lacksDisk whether the disk is nearly full. Only records let the log go, so trees take no changes then
+     * @param isDiskShort only records let the log go, so trees take no changes while the disk is nearly full
      * @return whether more may be due
      */
-    public boolean maintain(boolean lacksDisk) {
-        boolean hasEvicted;
-        host.lock().lock();
-        try {
-            takesChanges = !lacksDisk;
-            hasWoken = false;
-            hasEvicted = !dirty.isWriting() && evictSome();
-            freeRetired();
-            shownBytes = usedBytes();
-        } finally {
-            host.lock().unlock();
-        }
-        boolean hasWritten = dirty.writeBackSome(lacksDisk);
-        return packer.packNext() || hasWritten || hasEvicted;
-    }
-
-    private boolean evictSome() {
-        if (!needsEviction() && !(hasCleared && bucketsPassed < table.bucketCount())) {
-            hasCleared = false;
-            bucketsPassed = 0;
-            return false;
-        }
-        for (int i = 0; i < BUCKETS_PER_STEP && (hasCleared || needsEviction()); i++) {
-            hand = (hand + 1) % table.bucketCount();
-            for (Resident resident = table.firstOf(hand); resident != null; resident = resident.next) {
-                visit(resident);
-            }
-            bucketsPassed++;
-            freeRetired();
-            if (dirty.isWriting()) {
-                break;
+    public boolean maintain(boolean isDiskShort) {
+        lacksDisk = isDiskShort;
+        for (int i = 0; i < stripes.length; i++) {
+            if (at(++maintained).maintain(isDiskShort)) {
+                return true;
             }
         }
-        return table.count() > 0 || forgetCleared();
-    }
-
-    private boolean forgetCleared() {
-        hasCleared = false;
         return false;
-    }
-
-    private void visit(Resident resident) {
-        // When all residents are in use all the time, a second chance only puts the choice off.
-        boolean hasChance = resident.isUsed && bucketsPassed < 2L * table.bucketCount();
-        if (isCleared(resident)) {
-            remove(resident);
-        } else if (hasChance || !needsEviction()) {
-            resident.isUsed = false;
-        } else if (resident instanceof KeptTree tree && tree.isDirty()) {
-            tree.isEvicted = true;
-            dirty.begin(tree);
-        } else {
-            remove(resident);
-        }
-    }
-
-    /** A write-back has ended. If eviction has waited for it, only what has changed meanwhile stays in memory. */
-    void written(KeptTree kept) {
-        if (kept.isEvicted && kept.isDirty()) {
-            kept.tree.shed();
-        } else if (kept.isEvicted) {
-            remove(kept);
-        }
-        kept.isEvicted = false;
     }
 
     /** Frees all memory. Changes that were not written back are in the log. */
     @Override
     public void close() {
-        memory.close();
+        for (ResidentStripe stripe : stripes) {
+            stripe.memory.close();
+        }
     }
 }

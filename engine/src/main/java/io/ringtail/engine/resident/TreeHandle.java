@@ -14,16 +14,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TreeHandle {
     private final ResidentSession session;
-    private final Residents residents;
     private final StoredPages pages;
     private final ResidentCursor<KeptTree> cursor;
+    private @Nullable ResidentStripe stripe;
     private long endMillis;
 
     public TreeHandle(ResidentSession session) {
         this.session = session;
-        this.residents = session.residents;
         this.pages = new StoredPages(session.records, session.patience, session);
         this.cursor = new ResidentCursor<>(session.journal, pages, session);
+    }
+
+    private ResidentStripe residents() {
+        return Objects.requireNonNull(stripe);
     }
 
     private KeptTree kept() {
@@ -36,8 +39,8 @@ public final class TreeHandle {
      * @param staged the record that the command has in place of the stored header, if any
      */
     public boolean find(Key key, CollectionType type, @Nullable Record staged) {
-        session.lock();
-        if (!(residents.find(key) instanceof KeptTree kept)
+        stripe = session.lock(key);
+        if (!(residents().find(key) instanceof KeptTree kept)
                 || kept.type != type.id()
                 || (staged != null && !kept.continues(staged))) {
             return false;
@@ -53,14 +56,14 @@ public final class TreeHandle {
      * @param header read after {@link #find} has failed
      */
     public boolean admit(Key key, Record header) {
-        if (!residents.takesChanges()
-                || !residents.hasRoom()
+        if (!residents().takesChanges()
+                || !residents().hasRoom()
                 || !TreeHeader.hasSoleRoot(header)
-                || residents.find(key) != null) {
+                || residents().find(key) != null) {
             return false;
         }
-        KeptTree kept = new KeptTree(key, header, residents.memory);
-        residents.add(kept);
+        KeptTree kept = new KeptTree(key, header, residents().memory);
+        residents().add(kept);
         hold(kept);
         endMillis = kept.endMillis;
         return true;
@@ -85,7 +88,7 @@ public final class TreeHandle {
 
     /** Whether an actor may change the tree in place. An actor's first change has to make it known to the header. */
     public boolean takesChangesBy(long actor) {
-        return residents.takesChanges() && kept().tree.actor() == actor;
+        return residents().takesChanges() && kept().tree.actor() == actor;
     }
 
     public Tree read() {
@@ -105,7 +108,7 @@ public final class TreeHandle {
     }
 
     private void checkBudget() {
-        if (residents.isOverdrawn()) {
+        if (residents().isOverdrawn()) {
             session.patience.checkMayWait();
         }
     }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The answer can be outdated when it arrives; a page evicted in between costs one disk read where none was expected,
  * and nothing else. That also allows to ask rarely: a call takes 1 to 6 µs, a third of a read. So a table remembers for
- * {@value #CHUNK_BYTES} bytes at a time that all were in memory. It believes that for less than 0.07 s where the system
- * is evicting what is read; where no table of the process has missed a page for {@value #CALM_TICKS} such times, as
- * when all fits into memory, for {@value #BELIEVED_TICKS} of them.
+ * {@value #CHUNK_BYTES} bytes at a time that all were in memory, and believes that for {@value #BELIEVED_TICKS} ticks.
+ * That holds only while no table of the process has missed a page for {@value #CALM_TICKS} ticks, as when all fits into
+ * memory. Otherwise each read asks.
  *
  * <p>Where the system does not tell, because the call is missing or forbidden, or the file is another's and may not be
  * written, what a thread that may wait has read lately counts as in memory, and nothing else: see {@link #readWaiting}.
@@ -77,6 +77,10 @@ final class Residency {
         if (!isTold) {
             return wasReadLately(offset, end, tick);
         }
+        if (!isCalm(tick, missedAt)) {
+            // Whole chunks are seldom in memory now, so asking about them would only double the calls.
+            return askExactly(offset, end, tick);
+        }
         boolean resident = true;
         for (int chunk = (int) (offset >>> CHUNK_SHIFT); chunk <= (int) ((end - 1) >>> CHUNK_SHIFT); chunk++) {
             int answered = residentAt[chunk];
@@ -94,6 +98,24 @@ final class Residency {
         return resident || isMappedResident(address + offset, end - offset);
     }
 
+    private boolean askExactly(long offset, long end, int tick) {
+        boolean isThere = isMappedResident(address + offset, end - offset);
+        if (!isThere && missedAt != tick) {
+            missedAt = tick;
+        }
+        return isThere;
+    }
+
+    private static boolean isCalm(int tick, int missedAt) {
+        return between(missedAt, tick) > CALM_TICKS;
+    }
+
+    /** Starts to read {@code [offset, end)}. A page fault would read 128 KiB around it, or more. */
+    void readSoon(long offset, long end) {
+        long from = offset & ~PAGE_MASK;
+        boolean ignored = MemoryAdvice.readSoon(address + from, end - from);
+    }
+
     private boolean wasReadLately(long offset, long end, int tick) {
         for (int chunk = (int) (offset >>> CHUNK_SHIFT); chunk <= (int) ((end - 1) >>> CHUNK_SHIFT); chunk++) {
             int read = residentAt[chunk];
@@ -109,6 +131,9 @@ final class Residency {
      * memory, has all around that read as well, so that others need not wait for it.
      */
     void readWaiting(long offset, long end) {
+        if (isTold && !isCalm(tick(System.nanoTime()), missedAt)) {
+            readSoon(offset, end);
+        }
         if (isTold || wasReadLately(offset, end, tick(System.nanoTime()))) {
             return;
         }
@@ -135,8 +160,7 @@ final class Residency {
         if (answered >= 0) {
             return answered == ~tick;
         }
-        boolean isCalm = between(missedAt, tick) > CALM_TICKS;
-        return Math.abs(between(answered, tick)) <= (isCalm ? BELIEVED_TICKS : 0);
+        return Math.abs(between(answered, tick)) <= (isCalm(tick, missedAt) ? BELIEVED_TICKS : 0);
     }
 
     /**

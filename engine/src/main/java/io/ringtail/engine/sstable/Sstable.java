@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -369,6 +370,7 @@ public final class Sstable {
         if (mayBlock) {
             residency.readWaiting(offset, end);
         } else if (!residency.isResident(offset, end)) {
+            readSoon(offset, end);
             return Lookup.COLD;
         }
         int size = reader.load(offset, end);
@@ -390,6 +392,37 @@ public final class Sstable {
             ring.put(id, run.raw(), size, mayBlock);
         }
         return copyOut(run.raw(), size, key, into, part);
+    }
+
+    /** Has the block of a key read from the disk, unless it is cached. Does not wait. */
+    public void readAhead(Key key) {
+        try {
+            int block = index.find(key);
+            if (block >= 0 && ring.find(BlockCache.id(fileId, block)) == BlockRing.ABSENT) {
+                readSoon(index.offset(block), index.offset(block + 1));
+            }
+            MappedFaults.deliver();
+        } catch (IndexOutOfBoundsException | InternalError metAgainByTheRead) {
+            return;
+        }
+    }
+
+    private void readSoon(long offset, long end) {
+        // Of a large value, often only a part is wanted.
+        if (end <= offset || end - offset >= LargeBlock.HUGE_BYTES || !tryRetain()) {
+            return;
+        }
+        try {
+            context.readAhead().execute(() -> {
+                try {
+                    residency.readSoon(offset, end);
+                } finally {
+                    release();
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            release();
+        }
     }
 
     /** Whether this thread could read a large block without waiting for the disk. */

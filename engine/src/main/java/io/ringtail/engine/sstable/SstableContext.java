@@ -18,16 +18,18 @@ import java.util.function.Consumer;
  *     which happens to be the last reader should not spend
  * @param deletionFailed is told of an obsolete table that could not be deleted; the next start deletes it
  * @param damageFound is told of the first damage of each table, by whoever met it: must not block
+ * @param readAhead asks the kernel for blocks that an event loop has missed; may refuse
  */
 public record SstableContext(
         FileSystem files,
         BlockCache cache,
         Executor reclaimer,
         BiConsumer<Path, IOException> deletionFailed,
-        Consumer<CorruptionException> damageFound) {
+        Consumer<CorruptionException> damageFound,
+        Executor readAhead) {
     /** For those who are told of damage by reading all there is. */
     public SstableContext(
             FileSystem files, BlockCache cache, Executor reclaimer, BiConsumer<Path, IOException> deletionFailed) {
-        this(files, cache, reclaimer, deletionFailed, damage -> {});
+        this(files, cache, reclaimer, deletionFailed, damage -> {}, Runnable::run);
     }
 }

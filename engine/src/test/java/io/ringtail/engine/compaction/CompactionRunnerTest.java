@@ -3,8 +3,8 @@ package io.ringtail.engine.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.io.SimulatedFileSystem.Operation;
+import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
@@ -117,9 +117,19 @@ class CompactionRunnerTest {
         Sstable whole = flush();
         long[] nextFileId = {100};
         CompactionRunner runner =
-                new CompactionRunner(files, DIRECTORY, 1, () -> nextFileId[0]++, OPTIONS, tables.pacer);
+                new CompactionRunner(files, DIRECTORY, 1, () -> nextFileId[0]++, OPTIONS, tables.pacer, Shares.NONE);
         try (RecordCursor source = whole.cursor()) {
-            List<CompactionResult.Output> outputs = runner.flush(source, List.of(), horizon(0));
+            List<CompactionResult.Output> outputs = runner.flush(new CompactionRunner.Flushed() {
+                @Override
+                public long bytes() {
+                    return 0;
+                }
+
+                @Override
+                public RecordCursor cursor(long fromToken, long throughToken) {
+                    return source;
+                }
+            }, List.of(), horizon(0));
             assertThat(outputs).hasSizeGreaterThan(5);
             long entries = 0;
             for (CompactionResult.Output output : outputs) {

@@ -71,7 +71,7 @@ final class TableSet implements AutoCloseable {
             (task.inputIds().contains(table.fileId()) ? inputs : outside).add(table);
         }
         CompactionRunner runner =
-                new CompactionRunner(context.files(), directory, 1, () -> nextFileId++, options, pacer);
+                new CompactionRunner(context.files(), directory, 1, () -> nextFileId++, options, pacer, Shares.NONE);
         Optional<CompactionResult> result = runner.run(task, inputs, outside, horizon, TokenRanges.NONE);
         if (result.isPresent()) {
             bytesCompacted += result.get().bytesWritten();

@@ -21,8 +21,8 @@ class RegionTest {
         Random random = new Random(seed);
         int size = 1000;
         byte[] model = new byte[size];
-        try (Region chronicle = ChronicleRegion.allocate(size);
-                Region segment = SegmentRegion.allocate(size)) {
+        try (Region chronicle = ChronicleRegion.allocate(size, 0);
+                Region segment = SegmentRegion.allocate(size, 0)) {
             chronicle.write(0, model, 0, size);
             segment.write(0, model, 0, size);
             for (int step = 0; step < 5000; step++) {
@@ -66,8 +66,8 @@ class RegionTest {
             int size = random.nextInt(65);
             int otherSize = random.nextInt(65);
             int expected = Integer.signum(Arrays.compareUnsigned(content, 0, size, other, 0, otherSize));
-            try (Region chronicle = ChronicleRegion.allocate(64);
-                    Region segment = SegmentRegion.allocate(64)) {
+            try (Region chronicle = ChronicleRegion.allocate(64, 0);
+                    Region segment = SegmentRegion.allocate(64, 0)) {
                 chronicle.write(0, content, 0, 64);
                 segment.write(0, content, 0, 64);
                 assertThat(Integer.signum(chronicle.compare(0, size, other, 0, otherSize))).isEqualTo(expected);
@@ -89,7 +89,7 @@ class RegionTest {
     @Test
     void largeMemoryIsInLargePagesWhereTheSystemHasThem() throws IOException {
         assumeTrue(Files.exists(Path.of("/sys/kernel/mm/transparent_hugepage")));
-        try (Region region = ChronicleRegion.allocate(4 * MemoryAdvice.HUGE_PAGE_BYTES)) {
+        try (Region region = ChronicleRegion.allocate(4 * MemoryAdvice.HUGE_PAGE_BYTES, 0)) {
             // hg in the flags of the mapping: advised so.
             boolean within = false;
             String flags = "";

@@ -2,6 +2,7 @@ package io.ringtail.engine.memtable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 
 /** Values around and above the size from which they are read and changed in parts. */
@@ -42,8 +42,8 @@ class MemtableLargeValuesTest {
                 } else {
                     Record incoming = randomRecord(random, step);
                     boolean merged = random.nextBoolean()
-                            ? memtable.merge(key(number), incoming)
-                            : memtable.accept(key(number), incoming) != Memtable.Outcome.NO_ROOM;
+                            ? memtable.writer().merge(key(number), incoming)
+                            : memtable.writer().accept(key(number), incoming) != Memtable.Outcome.NO_ROOM;
                     assertThat(merged).as(where).isTrue();
                     held.merge(incoming).detach();
                 }
@@ -56,7 +56,8 @@ class MemtableLargeValuesTest {
     void aCursorThatRestsHasLetGoOfItsLargeValue() {
         byte[] value = new byte[2 << 20];
         try (Memtable memtable = new Memtable(16 << 20)) {
-            assertThat(memtable.merge(key(1), new Record().setValue(1, 1, 0, value, 0, value.length))).isTrue();
+            assertThat(memtable.writer().merge(key(1), new Record().setValue(1, 1, 0, value, 0, value.length)))
+                    .isTrue();
             try (RecordCursor cursor = memtable.cursor(0, -1)) {
                 assertThat(cursor.next()).isTrue();
                 Record read = cursor.record();
@@ -78,7 +79,7 @@ class MemtableLargeValuesTest {
                 .base(held.hlc() + (isOther ? 1 : 0), held.actor())
                 .version(2L * step + 1, 9, random.nextBoolean() ? 0 : 77)
                 .bytes(start, bytes, 0, bytes.length);
-        boolean patched = memtable.patch(key(number), patch);
+        boolean patched = memtable.writer().patch(key(number), patch);
         if (isLarge && !isOther) {
             assertThat(patched).as(where).isTrue();
         }
@@ -144,13 +145,13 @@ class MemtableLargeValuesTest {
     void appendsFindRoomThatWasLeftForThem() {
         try (Memtable memtable = new Memtable(64 << 20)) {
             byte[] value = new byte[1 << 20];
-            memtable.mergeGrowing(key(1), new Record().setValue(1, 1, 0, value, 0, value.length));
+            memtable.writer().mergeGrowing(key(1), new Record().setValue(1, 1, 0, value, 0, value.length));
             long before = memtable.usedBytes();
             ValuePatch patch = new ValuePatch();
             int size = value.length;
             for (int i = 1; i < 5000; i++) {
                 patch.base(i, 1).version(i + 1, 1, 0).bytes(size, value, 0, 100);
-                assertThat(memtable.patch(key(1), patch)).isTrue();
+                assertThat(memtable.writer().patch(key(1), patch)).isTrue();
                 size += 100;
             }
             assertThat(memtable.usedBytes()).as("nothing was copied").isEqualTo(before);
@@ -159,10 +160,10 @@ class MemtableLargeValuesTest {
 
     @Test
     void readersOfALargeValueGetItWholeWhileItKeepsChanging() throws InterruptedException {
-        ReentrantLock writers = new ReentrantLock();
+        WriteLock writers = new WriteLock();
         try (Memtable memtable = new Memtable(64 << 20, writers)) {
             byte[] value = new byte[4 << 20];
-            memtable.merge(key(1), new Record().setValue(1, 1, 0, value, 0, value.length));
+            memtable.writer().merge(key(1), new Record().setValue(1, 1, 0, value, 0, value.length));
             AtomicBoolean stop = new AtomicBoolean();
             AtomicReference<String> wrong = new AtomicReference<>();
             Thread writer = new Thread(() -> {
@@ -173,8 +174,9 @@ class MemtableLargeValuesTest {
                     byte[] whole = {(byte) i};
                     writers.lock();
                     try {
-                        boolean first = memtable.patch(hot, patch.base(2L * i - 1, 1).version(2L * i, 1, 0).bytes(0, whole, 0, 1));
-                        boolean last = memtable.patch(
+                        boolean first = memtable.writer()
+                                .patch(hot, patch.base(2L * i - 1, 1).version(2L * i, 1, 0).bytes(0, whole, 0, 1));
+                        boolean last = memtable.writer().patch(
                                 hot, patch.base(2L * i, 1).version(2L * i + 1, 1, 0).bytes(value.length - 1, whole, 0, 1));
                         if (!first || !last) {
                             wrong.set("not patched");

@@ -77,7 +77,7 @@ class MemtableMembersTest {
     }
 
     private void put(Memtable memtable, Map<byte[], Long> model, Key at, long hlc) {
-        assertThat(memtable.merge(at, record.setTombstone(hlc, 1))).isTrue();
+        assertThat(memtable.writer().merge(at, record.setTombstone(hlc, 1))).isTrue();
         model.put(encoded(at), hlc);
     }
 
@@ -227,7 +227,7 @@ class MemtableMembersTest {
             List<Thread> readers = new ArrayList<>(List.of(finder, walker));
             readers.forEach(Thread::start);
             for (int i = 0; i < count; i++) {
-                memtable.merge(member(header, i, key), record.setTombstone(i + 1, 1));
+                memtable.writer().merge(member(header, i, key), record.setTombstone(i + 1, 1));
                 added.set(i + 1);
             }
             for (Thread reader : readers) {
@@ -259,7 +259,7 @@ class MemtableMembersTest {
                 }
                 memtable.prefetch(keys, keys.length, true, scratch);
                 assertThat(memtable.get(keys[0], record)).isFalse();
-                memtable.merge(keys[0], record.setTombstone(i + 1, 1));
+                memtable.writer().merge(keys[0], record.setTombstone(i + 1, 1));
                 memtable.prefetch(keys, keys.length, false, scratch);
                 assertThat(memtable.get(keys[0], record)).isTrue();
                 assertThat(record.hlc()).isEqualTo(i + 1);

@@ -31,7 +31,7 @@ class MemtablePropertyTest {
             for (int step = 0; step < 20_000; step++) {
                 key.set(random.nextInt(3), String.format(pattern, random.nextInt(3000)).getBytes(StandardCharsets.UTF_8));
                 randomRecord(random, record);
-                assertThat(memtable.merge(key, record)).isTrue();
+                assertThat(memtable.writer().merge(key, record)).isTrue();
                 model.computeIfAbsent(Arrays.copyOf(key.bytes(), key.size()), k -> new Record()).copyOf(
                         merged(model.get(Arrays.copyOf(key.bytes(), key.size())), record));
             }
@@ -71,7 +71,7 @@ class MemtablePropertyTest {
                 }
                 memtable.prefetch(keys, keys.length, true, scratch);
                 assertThat(memtable.get(keys[0], record)).isFalse();
-                memtable.merge(keys[0], record.setValue(i + 1, 1, 0, new byte[i % 100], 0, i % 100));
+                memtable.writer().merge(keys[0], record.setValue(i + 1, 1, 0, new byte[i % 100], 0, i % 100));
                 memtable.prefetch(keys, keys.length, false, scratch);
                 assertThat(memtable.get(keys[0], record)).isTrue();
                 assertThat(record.valueSize()).isEqualTo(i % 100);
@@ -135,7 +135,7 @@ class MemtablePropertyTest {
             for (int i = 0; i < 500; i++) {
                 byte[] subkey = ("field" + i).getBytes(StandardCharsets.UTF_8);
                 key.set(0, user).setSubkey(subkey, 0, subkey.length);
-                memtable.merge(key, record.setValue(1, 1, 0, subkey, 0, subkey.length));
+                memtable.writer().merge(key, record.setValue(1, 1, 0, subkey, 0, subkey.length));
             }
             assertThat(memtable.get(key.set(0, user), record)).isFalse();
             for (int i = 0; i < 500; i++) {
@@ -154,7 +154,7 @@ class MemtablePropertyTest {
             AtomicReference<String> wrong = new AtomicReference<>();
             byte[] name = "hot".getBytes(StandardCharsets.UTF_8);
             Record first = new Record();
-            memtable.merge(new Key().set(0, name), first.setValue(1, 1, 0, new byte[200], 0, 200));
+            memtable.writer().merge(new Key().set(0, name), first.setValue(1, 1, 0, new byte[200], 0, 200));
             Thread reader = new Thread(() -> {
                 Key key = new Key().set(0, name);
                 Record found = new Record();
@@ -184,7 +184,7 @@ class MemtablePropertyTest {
             for (int i = 2; i < 300_000; i++) {
                 byte[] value = new byte[100 + i % 101];
                 Arrays.fill(value, (byte) i);
-                memtable.merge(key, record.setValue(i, 1, 0, value, 0, value.length));
+                memtable.writer().merge(key, record.setValue(i, 1, 0, value, 0, value.length));
             }
             stop.set(true);
             reader.join();

@@ -21,10 +21,10 @@ class SparseWalkTest {
         });
     }
 
-    private static void put(NodeIndex index, long place) {
+    private static void put(NodeIndex index, NodeWriter nodes, long place) {
         byte[] name = {1, 2, 3};
-        assertThat(index.find(index.tableSlot(place), index.tableBits(), place, name, 0, name.length)).isZero();
-        index.link(index.make(place, name, 0, name.length, false));
+        assertThat(nodes.find(index.tableSlot(place), index.tableBits(), place, name, 0, name.length)).isZero();
+        nodes.link(nodes.make(place, name, 0, name.length, false));
     }
 
     @Test
@@ -33,7 +33,7 @@ class SparseWalkTest {
             NodeIndex index = new NodeIndex(counted(region), BITS);
             long[] places = {5, 1L << 40, 1L << 62, (1L << 62) + (1L << 52), -1L << 52, -1};
             for (long place : places) {
-                put(index, place);
+                put(index, new NodeWriter(region, index, true), place);
             }
             NodeIndex.Walk walk = index.new Walk();
             reads = 0;

@@ -266,8 +266,8 @@ class ResidentTreesPropertyTest {
 
     /** Leaves a write-back under way, so that changes and power cuts fall into it. */
     private void writeBackOnePage(int tree) {
-        if (store.residents().find(key(tree)) instanceof KeptTree kept) {
-            store.residents().dirty.begin(kept);
+        if (store.residents().of(key(tree)).find(key(tree)) instanceof KeptTree kept) {
+            store.residents().of(key(tree)).dirty.begin(kept);
             boolean ignored = kept.writing != null && kept.writing.pages().step();
         }
     }

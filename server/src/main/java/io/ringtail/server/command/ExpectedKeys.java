@@ -39,11 +39,15 @@ final class ExpectedKeys {
     void expect(RequestPreview preview, int inDatabase, CommandTable commands) {
         int count = 0;
         int memberCount = 0;
+        boolean readsAhead = execution.ahead().readsAhead();
         for (int i = 0; i < preview.count(); i++) {
             int size = preview.size(i);
             if (size <= Key.MAX_USER_KEY_SIZE) {
                 expectedOffsets[count] = preview.offset(i);
                 Key key = expectedKeys[count++].set(inDatabase, preview.array(), preview.offset(i), size);
+                if (readsAhead && readsFirstKey(preview, i, commands)) {
+                    execution.ahead().readAhead(key);
+                }
                 CollectionType type = collection.isLarge() ? elementType(preview, i, commands) : null;
                 if (type != null) {
                     MemberKeys.set(
@@ -64,6 +68,11 @@ final class ExpectedKeys {
         if (memberCount > 0) {
             execution.ahead().prefetch(expectedMembers, memberCount);
         }
+    }
+
+    private static boolean readsFirstKey(RequestPreview preview, int index, CommandTable commands) {
+        Command command = commands.find(preview.array(), preview.nameOffset(index), preview.nameSize(index));
+        return command != null && command.firstKey() == 1 && !command.has(CommandFlag.OVERWRITES);
     }
 
     private static @Nullable CollectionType elementType(RequestPreview preview, int index, CommandTable commands) {

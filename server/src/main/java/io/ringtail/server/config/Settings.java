@@ -109,7 +109,11 @@ public final class Settings {
             "0",
             "other commands are answered BUSY while a script runs for longer; 0 is never");
     public static final Setting IO_THREADS = fixedAtStart(
-            "io-threads", SettingType.number(1, 128, "COUNT"), "1", "event loops that serve connections");
+            "io-threads",
+            SettingType.number(1, 128, "COUNT"),
+            // The other half is for the kernel's networking, flushes, compactions and the compilers.
+            Integer.toString(Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 16)),
+            "event loops that serve connections; by default half of the cores, and at most 16");
     public static final Setting WORKER_THREADS = fixedAtStart(
             "worker-threads",
             SettingType.number(1, 256, "COUNT"),

@@ -13,6 +13,8 @@ final class ClientBuffers {
     /** Bytes of requests behind one that waits, before the connection is no longer read. */
     static final int BEHIND_BYTES_MAX = 256 << 10;
 
+    private static final long IDLE_MILLIS = 2000;
+
     private static final RateLimitedLog WARNINGS = new RateLimitedLog(LoggerFactory.getLogger(ClientBuffers.class));
 
     /** The conversation. */
@@ -58,6 +60,20 @@ final class ClientBuffers {
         count();
         if (output.isSlowSubscriber(nowMillis)) {
             closeOverLimit();
+        }
+        long idleMillis = nowMillis - session.activeMillis();
+        if (owner.isServing() && pipeline.isFree() && pipeline.holdsNothing() && idleMillis >= IDLE_MILLIS) {
+            idle(idleMillis);
+        }
+    }
+
+    /** Gives back memory that an idle connection does not need, and ends one that is idle for longer than it may. */
+    private void idle(long idleMillis) {
+        input.decoder.trim();
+        pipeline.trim();
+        long limit = loop.limits().idleMillis();
+        if (limit > 0 && idleMillis > limit && !session.isMonitor() && !session.isSubscribed()) {
+            owner.end();
         }
     }
 

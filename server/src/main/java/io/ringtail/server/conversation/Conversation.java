@@ -9,14 +9,10 @@ import io.ringtail.server.job.pipeline.HeldTurn;
 import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.job.pipeline.PipelineClient;
 import io.ringtail.server.job.pipeline.TurnMember;
-import io.ringtail.server.loop.RateLimitedLog;
 import io.ringtail.server.session.Session;
-import io.ringtail.server.session.Transaction;
 import java.io.IOException;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The conversation with one client: it gives the requests of its {@link Input} to its {@link Pipeline}, sends its
@@ -33,9 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Conversation
         implements PipelineClient, TurnMember, Arrivals.Arrival, ClientHandle.Target, ClientBuffers.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(Conversation.class);
-    private static final RateLimitedLog WARNINGS = new RateLimitedLog(LOG);
-
     /** Replies of one connection in one turn; requests beyond wait for the next turn. */
     private static final int TURN_REPLY_BYTES = 1 << 20;
 
@@ -93,7 +86,7 @@ public final class Conversation
     /** The client is there. */
     public void opened() {
         loop.services().sessions().add(session);
-        loop.turns().everySecond(this, this::everySecond);
+        loop.turns().everySecond(this, buffers::everySecond);
     }
 
     /** The client is gone. */
@@ -135,7 +128,7 @@ public final class Conversation
             loop.dispatcher().statistics().metrics().received(in.readableBytes());
             input.feed(in);
         } catch (OutOfMemoryError e) {
-            WARNINGS.warn("closed {}: there is no memory for what it sends", session.peer());
+            ConnectionLog.noMemory(session);
             end();
         } finally {
             in.release();
@@ -236,13 +229,9 @@ public final class Conversation
         if (refusal == null) {
             pipeline.run(request);
             afterJob();
-            return;
+        } else {
+            pipeline.replies().refuseRequest(refusal);
         }
-        Transaction transaction = session.transaction();
-        if (transaction != null) {
-            transaction.fail();
-        }
-        pipeline.replies().refuseRequest(refusal);
     }
 
     private void afterJob() {
@@ -290,11 +279,7 @@ public final class Conversation
     }
 
     private void refuseInput(ProtocolException error) {
-        loop.services().metrics().protocolErrors.increment();
-        if (error.isQueryBufferFull()) {
-            loop.services().metrics().queryLimitDisconnections.increment();
-        }
-        WARNINGS.warn("protocol error from {}: {}", session.peer(), String.valueOf(error.getMessage()));
+        ConnectionLog.protocolError(loop, session, error);
         if (error.silent()) {
             // A browser or proxy that was made to talk to us: nothing of what it sent is run, and it learns nothing.
             end();
@@ -492,21 +477,6 @@ public final class Conversation
 
     // ---- the end
 
-    /** Gives back memory that an idle connection does not need, and ends one that is idle for longer than it may. */
-    private void everySecond(long nowMillis) {
-        buffers.everySecond(nowMillis);
-        long idleMillis = nowMillis - session.activeMillis();
-        if (!takesRequests() || !pipeline.holdsNothing() || idleMillis < 2000) {
-            return;
-        }
-        input.decoder.trim();
-        pipeline.trim();
-        long limit = loop.limits().idleMillis();
-        if (limit > 0 && idleMillis > limit && !session.isMonitor() && !session.isSubscribed()) {
-            wire.close();
-        }
-    }
-
     @Override
     public void end() {
         stage = stage == Stage.CLOSED ? stage : Stage.ENDING;
@@ -522,10 +492,6 @@ public final class Conversation
         }
         // Before logging, so that no client waits for one that fails to write its log.
         wire.close();
-        if (cause instanceof IOException) {
-            LOG.debug("connection of {} broke: {}", session.peer(), cause.toString());
-        } else {
-            LOG.error("connection of {} failed", session.peer(), cause);
-        }
+        ConnectionLog.failed(session, cause);
     }
 }

@@ -73,7 +73,7 @@ final class Output {
             if (turn == null && pipeline.holdsNothing()) {
                 wire.send(counted(takePushed()));
             } else {
-                pipeline.hold(takePushed(), turn);
+                pipeline.replies().hold(takePushed(), turn);
             }
         }
     }
@@ -126,7 +126,7 @@ final class Output {
     /** Puts pushed messages ahead of the next replies: after RESET or HELLO the client could not read them. */
     void holdPushesFirst() {
         if (pushed.bytes() > 0 && pipeline.hasNothingInTurn() && !isOverLimit()) {
-            pipeline.hold(takePushed(), null);
+            pipeline.replies().hold(takePushed(), null);
         }
     }
 

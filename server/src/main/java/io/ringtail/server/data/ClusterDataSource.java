@@ -202,6 +202,7 @@ public final class ClusterDataSource implements DataSource {
                 .withCompression(Compression.valueOf(
                         configuration.text(Settings.COMPRESSION).toUpperCase(Locale.ROOT)))
                 .withTombstoneRule(TombstoneRule.KEEP)
+                .withCores(configuration.integer(Settings.IO_THREADS))
                 .withThreads(task -> {
                     Thread thread = new Thread(() -> runOn(task), "store-" + threads.incrementAndGet());
                     thread.setDaemon(true);

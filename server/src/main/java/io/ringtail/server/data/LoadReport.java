@@ -61,7 +61,7 @@ final class LoadReport {
 
     /** As of now. @param hints that are kept for others */
     SelfReport of(ClusterNode node, StoreStatistics store, LongSupplier hints, boolean refusesWrites) {
-        long changes = node.local().readHits() + node.local().readMisses() + node.clock().changes();
+        long changes = node.local().readHits() + node.local().readMisses() + node.keySizes().changeCount();
         return new SelfReport(
                 node.isMember() ? node.ring().epoch() : 0,
                 store.memtableEntries() + store.tableEntries(),

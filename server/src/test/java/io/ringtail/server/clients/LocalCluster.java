@@ -13,6 +13,7 @@ import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.data.ClusterDataSource;
+import io.ringtail.server.process.Loops;
 import io.ringtail.server.process.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +75,7 @@ public final class LocalCluster implements AutoCloseable {
         configuration.start("port", "0");
         configuration.start("node-port", "0");
         configuration.start("bind", "127.0.0.1");
-        configuration.start("io-threads", "1");
+        configuration.start("io-threads", Integer.toString(Loops.COUNT));
         configuration.start("memory-limit", "64mb");
         configuration.start("data-dir", directory.resolve("node" + servers.size()).toString());
         if (!servers.isEmpty()) {

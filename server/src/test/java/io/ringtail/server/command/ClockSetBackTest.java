@@ -33,7 +33,7 @@ class ClockSetBackTest {
     void open() throws IOException {
         store = Store.open(
                 StoreOptions.of(Path.of("/store")).withFileSystem(files).withSizes(1 << 20, 1 << 20, 1 << 20, 1 << 20), StoreListener.NONE);
-        NodeClock clock = new NodeClock(() -> nowMillis, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
+        NodeClock clock = new NodeClock(() -> nowMillis, store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
         execution = Execution.alone(
                 new LocalCoordinator(store, () -> nowMillis, clock, key -> keepsSiblings, Set.of(), 128), true);
         tester = new CommandTester(execution);

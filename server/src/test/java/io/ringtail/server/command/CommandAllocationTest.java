@@ -8,6 +8,7 @@ import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.data.DataCommands;
@@ -60,12 +61,12 @@ class CommandAllocationTest {
         byte[] value = "12345".getBytes(StandardCharsets.US_ASCII);
         long bytes = 0;
         for (int i = 0; i < RUNS; i++) {
-            execution.enter();
+            execution.enter(Stripes.ALL);
             call.data().write(call.key(1), value, 0, value.length, i % 2 * 2_000_000L);
             execution.commit();
             execution.exit();
             long before = threads.getCurrentThreadAllocatedBytes();
-            execution.enter();
+            execution.enter(Stripes.ALL);
             execution.admit(command.has(CommandFlag.READS_FIRST));
             command.handler().run(call);
             execution.commit();

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.data.DataCommands;
@@ -85,7 +86,7 @@ public final class CommandTester implements AutoCloseable {
     private boolean attempt(Command command, Request request, ReplyWriter reply) {
         Execution execution = call.execution();
         execution.ahead().finish();
-        execution.enter();
+        execution.enter(Stripes.ALL);
         try {
             command.handler().run(call.begin(command, request, reply, database));
             execution.commit();

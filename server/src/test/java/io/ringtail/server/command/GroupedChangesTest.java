@@ -13,6 +13,7 @@ import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Source;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.session.WatchedKey;
@@ -104,8 +105,7 @@ class GroupedChangesTest {
     private final Random random = new Random(seed);
     private final MemoryStore data = new MemoryStore(NOW_MILLIS);
     private final CommandTester model = new CommandTester();
-    private final NodeClock clock =
-            new NodeClock(() -> NOW_MILLIS, data.store.writeLock(), 0, NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
+    private final NodeClock clock = new NodeClock(() -> NOW_MILLIS, 0, NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
 
     /** What has reached the store: the user's key, or "page" or "tombstones" for pages. */
     private final List<String> written = new ArrayList<>();
@@ -174,7 +174,7 @@ class GroupedChangesTest {
     /** Each line is a job of one group. */
     private void group(int times, String... lines) throws IOException {
         written.clear();
-        execution.enter();
+        execution.enter(Stripes.ALL);
         execution.admit(false);
         for (int i = 0; i < times; i++) {
             for (String line : lines) {
@@ -203,7 +203,7 @@ class GroupedChangesTest {
 
     @Test
     void aTreeStaysOpenUntilTheSectionEnds() throws IOException {
-        execution.enter();
+        execution.enter(Stripes.ALL);
         for (String line : List.of("RPUSH l a", "RPUSH l b", "LPOP l")) {
             execution.admit(true);
             handle(line);
@@ -221,7 +221,7 @@ class GroupedChangesTest {
 
     @Test
     void stagedBytesCountAnOpenTreeAndNoSupersededRecord() throws IOException {
-        execution.enter();
+        execution.enter(Stripes.ALL);
         for (int i = 0; i < 10; i++) {
             handle("SET s " + "v".repeat(1000));
             handle("RPUSH l " + "v".repeat(1000));
@@ -244,7 +244,7 @@ class GroupedChangesTest {
         for (int round = 0; round < ROUNDS; round++) {
             List<Ran> counted = new ArrayList<>();
             readsFail.set(random.nextBoolean());
-            execution.enter();
+            execution.enter(Stripes.ALL);
             for (int commits = random.nextInt(6); commits >= 0; commits--) {
                 counted.addAll(random.nextInt(3) == 0 ? unstagedCommand() : jobs());
                 execution.next();

@@ -9,6 +9,7 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
 import io.ringtail.server.command.data.SerializationCommandsTest;
+import io.ringtail.server.process.Loops;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,8 +44,9 @@ class HashDifferentialTest {
     private CommandTester tester;
 
     private void open(int heldMax) throws IOException {
-        store = Store.open(StoreOptions.of(directory.resolve("data")).withSizes(8 << 20, 1 << 20, 1 << 20, 1 << 20), StoreListener.NONE);
-        NodeClock clock = new NodeClock(() -> nowMillis, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
+        StoreOptions options = StoreOptions.of(directory.resolve("data")).withCores(Loops.COUNT);
+        store = Store.open(options.withSizes(8 << 20, 1 << 20, 1 << 20, 1 << 20), StoreListener.NONE);
+        NodeClock clock = new NodeClock(() -> nowMillis, store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
         execution = Execution.alone(
                 new LocalCoordinator(store, () -> nowMillis, clock, key -> false, Set.of(), heldMax), true);
         tester = new CommandTester(execution);

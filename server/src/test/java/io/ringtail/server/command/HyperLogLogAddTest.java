@@ -10,6 +10,7 @@ import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import java.io.IOException;
@@ -98,7 +99,7 @@ class HyperLogLogAddTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         for (int i = 0; i < 10_000; i++) {
-            execution.enter();
+            execution.enter(Stripes.ALL);
             command.handler().run(call);
             execution.commit();
             execution.exit();
@@ -114,7 +115,7 @@ class HyperLogLogAddTest {
 
     private byte[] value() {
         Record record = new Record();
-        execution.enter();
+        execution.enter(Stripes.ALL);
         assertThat(tester.call.data().read(new Key().set(0, ascii("k")), record))
                 .isTrue();
         execution.exit();

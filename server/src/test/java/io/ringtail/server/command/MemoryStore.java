@@ -8,6 +8,8 @@ import io.ringtail.engine.StoreOptions;
 import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Stripes;
+import io.ringtail.server.process.Loops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
@@ -29,6 +31,7 @@ public final class MemoryStore implements AutoCloseable {
     public MemoryStore(long nowMillis) {
         this.nowMillis = nowMillis;
         StoreOptions options = StoreOptions.of(Path.of("/store"))
+                .withCores(Loops.COUNT)
                 .withFileSystem(new SimulatedFileSystem())
                 .withSyncPolicy(SyncPolicy.NO)
                 .withSizes(32 << 20, 1 << 20, 1 << 20, 32 << 20);
@@ -67,7 +70,7 @@ public final class MemoryStore implements AutoCloseable {
         Key key = new Key().set(0, userKey.getBytes(StandardCharsets.ISO_8859_1));
         byte[] encoded = ByteBuffer.wrap(Arrays.copyOf(key.bytes(), key.size())).putLong(0, token).array();
         try (Execution execution = Execution.alone(node, true)) {
-            execution.enter();
+            execution.enter(Stripes.ALL);
             execution.view().write(key.setEncoded(encoded, 0, encoded.length), encoded, 0, 0, 0);
             execution.commit();
             execution.exit();

@@ -7,6 +7,7 @@ import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
+import io.ringtail.server.process.Loops;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +46,8 @@ class SetDifferentialTest {
     @BeforeEach
     void start() throws IOException, InterruptedException {
         redis = RealRedis.start(directory);
-        store = Store.open(StoreOptions.of(directory.resolve("data")).withSizes(8 << 20, 1 << 20, 1 << 20, 1 << 20), StoreListener.NONE);
+        StoreOptions options = StoreOptions.of(directory.resolve("data")).withCores(Loops.COUNT);
+        store = Store.open(options.withSizes(8 << 20, 1 << 20, 1 << 20, 1 << 20), StoreListener.NONE);
         execution = Execution.alone(new LocalCoordinator(store, System::currentTimeMillis), true);
         tester = new CommandTester(execution);
     }

@@ -13,6 +13,7 @@ import io.ringtail.engine.StoreOptions;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.clients.LocalCluster;
+import io.ringtail.server.process.Loops;
 import io.ringtail.server.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,10 +77,12 @@ class TypesDifferentialTest {
 
     @Test
     void inTinyPagesThatAreReadFromTables() throws IOException {
-        StoreOptions options = StoreOptions.of(directory.resolve("data")).withSizes(1 << 20, 1 << 20, 1 << 20, 1 << 20);
+        StoreOptions options = StoreOptions.of(directory.resolve("data"))
+                .withCores(Loops.COUNT)
+                .withSizes(1 << 20, 1 << 20, 1 << 20, 1 << 20);
         try (Store store = Store.open(options, StoreListener.NONE)) {
             WallClock time = System::currentTimeMillis;
-            NodeClock clock = new NodeClock(time, store.writeLock(), 0, NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
+            NodeClock clock = new NodeClock(time, 0, NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
             for (int done = 0; done < COMMANDS; done += 5 * BATCH) {
                 // A new coordinator has no pages in its cache.
                 LocalCoordinator node = new LocalCoordinator(store, time, clock, _ -> false, Set.of(), 3);
@@ -99,6 +102,7 @@ class TypesDifferentialTest {
     void inResidentTreesWithATinyBudgetAndThroughPowerCuts() throws IOException {
         SimulatedFileSystem files = new SimulatedFileSystem();
         StoreOptions options = StoreOptions.of(Path.of("/data"))
+                .withCores(Loops.COUNT)
                 .withFileSystem(files)
                 .withoutThreads()
                 .withSizes(128 << 10, 8 << 10, 1 << 20, 64 << 10);
@@ -107,7 +111,7 @@ class TypesDifferentialTest {
             Store store = Store.open(options, StoreListener.NONE);
             WallClock time = System::currentTimeMillis;
             NodeClock clock = new NodeClock(
-                    time, store.writeLock(), store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
+                    time, store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
             LocalCoordinator node = new LocalCoordinator(store, time, clock, _ -> false, Set.of(), 3);
             try (Execution loop = Execution.alone(node, false); Execution worker = Execution.alone(node, true)) {
                 CommandTester onLoop = new CommandTester(loop);

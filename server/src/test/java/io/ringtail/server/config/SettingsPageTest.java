@@ -42,6 +42,8 @@ class SettingsPageTest {
             Setting setting = setting(row);
             if (setting == Settings.MEMORY_LIMIT) {
                 assertThat(row.defaultText).isEqualTo("a quarter of the memory");
+            } else if (setting == Settings.IO_THREADS) {
+                assertThat(row.defaultText).isEqualTo("half of the cores; 1 to 16");
             } else {
                 assertThat(setting.parse(row.defaultText.equals("none") && setting.defaultText().isEmpty() ? "" : row.defaultText))
                         .isEqualTo(setting.defaultText());

@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
@@ -45,6 +46,43 @@ class IoThreadsTest {
                 assertThat(Long.parseLong(jedis.get("left")) + Long.parseLong(jedis.get("right"))).isEqualTo(2000);
                 assertThat(jedis.strlen("log")).isEqualTo(CLIENTS * ROUNDS);
             }
+        }
+    }
+
+    @Test
+    void scriptsThatDoNotNameTheirKeysAreAtomicAndSurviveAKill(@TempDir Path directory) throws Exception {
+        String transfer = "redis.call('HINCRBY', KEYS[1], 'n', -1) redis.call('RPUSH', ARGV[1], 'coin')";
+        String total = "local n = 0 for i = 0, 39 do n = n + redis.call('LLEN', 'purse' .. i)"
+                + " + (redis.call('HGET', 'bank' .. i, 'n') or 0) end return n";
+        String[] options = {"--io-threads", "16", "--memory-limit", "64mb"};
+        try (ServerProcess server = ServerProcess.start(directory, options);
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            List<Future<?>> clients = new ArrayList<>();
+            for (int client = 0; client < CLIENTS; client++) {
+                int step = 2 * client + 1;
+                clients.add(threads.submit(() -> {
+                    try (Jedis jedis = new Jedis("127.0.0.1", server.port(), Patience.MILLIS)) {
+                        for (int round = 0; round < ROUNDS; round++) {
+                            Pipeline pipeline = jedis.pipelined();
+                            for (int i = 0; i < PIPELINED; i++) {
+                                pipeline.eval(transfer, 1, "bank" + (round + i) % 40, "purse" + i * step % 40);
+                            }
+                            pipeline.sync();
+                            assertThat(jedis.eval(total)).isEqualTo(0L);
+                        }
+                    }
+                }));
+            }
+            for (Future<?> client : clients) {
+                client.get();
+            }
+            server.kill();
+        }
+        try (ServerProcess server = ServerProcess.start(directory, options);
+                Jedis jedis = new Jedis("127.0.0.1", server.port(), Patience.MILLIS)) {
+            assertThat(jedis.eval(total)).isEqualTo(0L);
+            assertThat(IntStream.range(0, 40).mapToLong(i -> jedis.llen("purse" + i)).sum())
+                    .isEqualTo(CLIENTS * ROUNDS * PIPELINED);
         }
     }
 

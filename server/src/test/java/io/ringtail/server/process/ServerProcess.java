@@ -127,6 +127,9 @@ public final class ServerProcess implements AutoCloseable {
         if (!Arrays.asList(options).contains("--node-port")) {
             command.addAll(List.of("--node-port", "0"));
         }
+        if (Loops.COUNT > 1 && !Arrays.asList(options).contains("--io-threads")) {
+            command.addAll(List.of("--io-threads", Integer.toString(Loops.COUNT)));
+        }
         command.addAll(Arrays.asList(options));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);

@@ -129,6 +129,7 @@ final class RunningNode implements SimulatedNode {
                 .withSizes(MEMTABLE_BYTES, 0, MEMTABLE_BYTES, SEGMENT_BYTES)
                 .withTombstoneRule(TombstoneRule.KEEP)
                 .withMemtableAge(MEMTABLE_AGE_MILLIS)
+                .withCores(setup.dataLoops())
                 .withSources(new StoreSources(
                         machine.clock()::millis, machine.world()::nowNanos, machine.random()::nextLong))
                 .withoutThreads();

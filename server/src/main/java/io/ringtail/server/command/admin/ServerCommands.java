@@ -161,7 +161,7 @@ final class ServerCommands {
         // Nothing waits within a transaction or a script.
         long patienceMillis = !call.job().isInTransaction() && !call.inScript() ? timeoutMillis : -1;
         call.reply().integer(
-                call.execution().awaitReplicas(replicas, patienceMillis, call.job()::resume));
+                call.execution().acknowledgements().awaitReplicas(replicas, patienceMillis, call.job()::resume));
     }
 
     private static long timeout(Call call, int index) {
@@ -188,6 +188,7 @@ final class ServerCommands {
         }
         long timeoutMillis = timeout(call, 3);
         SyncedCopies synced = call.execution()
+                .acknowledgements()
                 .awaitSynced(
                         local == 1,
                         replicas,

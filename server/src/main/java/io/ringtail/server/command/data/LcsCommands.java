@@ -4,6 +4,7 @@ import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
@@ -70,7 +71,7 @@ final class LcsCommands {
         for (int i = 1; i <= 2 && call.execution().worksAhead(); i++) {
             boolean ignored = call.data().read(call.key(i), call.record(), ValuePart.WARM);
         }
-        boolean hasEntered = call.execution().enter();
+        boolean hasEntered = call.execution().enter(Stripes.ALL);
         try {
             a = value(call, 1);
             b = value(call, 2);

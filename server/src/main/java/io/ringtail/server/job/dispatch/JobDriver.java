@@ -76,7 +76,7 @@ final class JobDriver {
             case CALLBACK -> job.parts() == null ? State.WAITING : State.IN_PARTS;
             case LATER ->
                 job.findings().retries() ? State.POSTPONED : runner.fail(job, job.command(), reply, RING_CHANGES);
-            case FETCH, LOCK, PARTS, ORDER, LONG_WORK, BACKGROUND ->
+            case FETCH, LOCK, PARTS, ORDER, LONG_WORK, BACKGROUND, STRIPES ->
                 throw new IllegalStateException(job.command().fullName() + ": " + reason);
         };
     }
@@ -219,7 +219,7 @@ final class JobDriver {
             case LOCK -> placement.writes() ? placeAtReplica(job, followers) : begin(job, followers);
             case ORDER -> begin(job, followers);
             case PARTS -> inParts(job, followers);
-            case WORKER, CALLBACK, LATER, LONG_WORK, BACKGROUND, BUSY, SUSPENDED -> await(reason, job, reply);
+            case WORKER, CALLBACK, LATER, LONG_WORK, BACKGROUND, STRIPES, BUSY, SUSPENDED -> await(reason, job, reply);
         };
     }
 

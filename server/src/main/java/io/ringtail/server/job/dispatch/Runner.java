@@ -16,6 +16,7 @@ import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.CommandErrors;
+import io.ringtail.server.job.run.JobStripes;
 import io.ringtail.server.job.run.MonitorFeed;
 import io.ringtail.server.job.run.Preparation;
 import io.ringtail.server.job.run.RunContext;
@@ -50,6 +51,7 @@ final class Runner implements StepRunner {
     private final RunContext context;
     private final Messaging messaging;
     private final Execution execution;
+    private final JobStripes stripes;
     /** The time that the followers of the current job have taken. */
     private long followersNanos;
 
@@ -60,6 +62,7 @@ final class Runner implements StepRunner {
         this.call = context.call();
         this.execution = call.execution();
         this.statistics = context.statistics();
+        this.stripes = new JobStripes(execution.section().isStriped());
         this.section = new SharedSection(execution);
         this.scripts = new ScriptRuns(context);
     }
@@ -76,7 +79,7 @@ final class Runner implements StepRunner {
         String error = null;
         followersNanos = 0;
         try {
-            while (!attempt(job, reply, followers)) {
+            while (!attemptWithStripes(job, reply, followers)) {
                 reply.rollback(mark);
             }
         } catch (Restart e) {
@@ -120,6 +123,18 @@ final class Runner implements StepRunner {
     }
 
     /** Returns false when another attempt has to follow at once, as after long work. */
+    private boolean attemptWithStripes(Job job, ReplyWriter reply, Followers followers) {
+        try {
+            return attempt(job, reply, followers);
+        } catch (Restart e) {
+            if (e.reason() != Restart.Reason.STRIPES) {
+                throw e;
+            }
+            job.findings().add(Need.ALL_STRIPES);
+            return false;
+        }
+    }
+
     private boolean attempt(Job job, ReplyWriter reply, Followers followers) {
         Command command = job.command();
         begin(job, reply);
@@ -157,7 +172,7 @@ final class Runner implements StepRunner {
 
     private boolean read(Job job, Command command) {
         if (command.has(CommandFlag.READONLY)) {
-            section.beginRead(command.has(CommandFlag.FAST));
+            section.beginRead(command.has(CommandFlag.FAST), stripes.of(job));
         } else {
             section.leave();
         }
@@ -179,7 +194,7 @@ final class Runner implements StepRunner {
 
     /** What is left of {@link #attemptExclusive} for most writes of an event loop: small enough to be inlined. */
     private boolean writePlainly(Job job, Command command) {
-        section.beginJob();
+        section.beginJob(stripes.of(job));
         try {
             execution.admit(true);
             command.handler().run(call);
@@ -214,7 +229,7 @@ final class Runner implements StepRunner {
             // What a client tracks depends on the order in which the store hears of changes.
             section.leave();
         }
-        section.beginJob();
+        section.beginJob(stripes.of(job));
         long afterHlc = tracker != null && tracker.noLoop && writes
                 ? messaging.tracking().writes(tracker)
                 : -1;

@@ -1,11 +1,13 @@
 package io.ringtail.server.job.pipeline;
 
+import io.netty.buffer.ByteBuf;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.metrics.ErrorCounts.Access;
 import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,9 +46,18 @@ public final class ClientReplies implements HeldReply.Owner {
 
     /** Answers a request that was too large to be kept. */
     public void refuseRequest(String error) {
+        Transaction transaction = session == null ? null : session.transaction();
+        if (transaction != null) {
+            transaction.fail();
+        }
         int mark = writer.mark();
         writeError(error, Access.NONE);
         countReply(mark);
+    }
+
+    /** Puts pushed messages behind all replies that are held. */
+    public void hold(ByteBuf pushed, @Nullable HeldTurn turn) {
+        queue.hold(pushed, turn);
     }
 
     void countReply(int mark) {

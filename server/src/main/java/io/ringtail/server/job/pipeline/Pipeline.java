@@ -427,11 +427,6 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         return ready;
     }
 
-    /** Puts pushed messages behind all replies that are held. */
-    public void hold(ByteBuf pushed, @Nullable HeldTurn turn) {
-        replies.hold(pushed, turn);
-    }
-
     @Override
     public Runnable holdReply(Job job) {
         HeldTurn.Waiter gate = replies.closeGate();

@@ -3,7 +3,8 @@ package io.ringtail.server.job.run;
 import io.ringtail.cluster.execution.Execution;
 
 /**
- * Lets the jobs that an event loop runs one after the other share the exclusive section. That is a group on a node
+ * Lets the jobs that an event loop runs one after the other share the exclusive section, while their keys lie in
+ * its stripes. That is a group on a node
  * alone: each job commits by itself, and a tree that several jobs change is saved once, when the section is left.
  * Confined to its thread.
  */
@@ -32,8 +33,11 @@ public final class SharedSection {
         }
     }
 
-    public void beginJob() {
-        isHeld = isHeld || execution.enter();
+    public void beginJob(long stripes) {
+        if (isHeld && !execution.section().suits(stripes)) {
+            leave();
+        }
+        isHeld = isHeld || execution.enter(stripes);
     }
 
     /** Drops what the job has not committed. Returns whether it has committed anything. */
@@ -48,10 +52,13 @@ public final class SharedSection {
     }
 
     /** A quick read may look at a tree that is open. Any other read lets other threads go on. */
-    public void beginRead(boolean isQuick) {
-        if (!isHeld || !isQuick || !execution.hasOpenTree()) {
+    public void beginRead(boolean isQuick, long stripes) {
+        if (!isHeld
+                || !isQuick
+                || !execution.hasOpenTree()
+                || !execution.section().suits(stripes)) {
             leave();
-            execution.awaitExclusive();
+            execution.awaitExclusive(stripes);
         }
     }
 

@@ -3,6 +3,7 @@ package io.ringtail.server.job.script;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Suspension;
+import io.ringtail.engine.record.Stripes;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
@@ -153,7 +154,7 @@ final class LongScript extends ScriptCalls {
             if (command.has(CommandFlag.WRITE)) {
                 here.call.begin(command, called, here.replies, database());
                 Preparation.prepare(here.call, command, null);
-                hasEntered = execution.enter();
+                hasEntered = execution.enter(Stripes.ALL);
                 afterHlc = tracker != null && tracker.noLoop ? services.messaging().tracking().writes(tracker) : -1;
                 execution.admit(false);
             }

@@ -1,0 +1,98 @@
+package io.ringtail.engine;
+
+import io.ringtail.engine.commitlog.CommitLog;
+import io.ringtail.engine.commitlog.EntryBatch;
+import io.ringtail.engine.lock.WriteLock;
+import io.ringtail.engine.memtable.MemtableWriter;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+
+/**
+ * Finds the {@link StoreWriter} of the thread that holds the write lock. Whoever holds the whole store adds to the
+ * log's frame directly. A thread that holds stripes has a batch, which the frame gets when it unlocks. Safe for
+ * concurrent use.
+ */
+final class StoreWriters implements AutoCloseable {
+
+    private final class OfThread {
+        final Thread thread = Thread.currentThread();
+        final EntryBatch batch = new EntryBatch();
+        final StoreWriter writer = new StoreWriter(batch, MemtableWriter::beside);
+        final Runnable publisher = this::publish;
+
+        /** Of the frame, when this thread added to it last. */
+        int frameBytes;
+
+        private void publish() {
+            lock.lockFrame();
+            try {
+                log.addAll(batch);
+                frameBytes = log.pendingBytes();
+            } finally {
+                lock.frameLock().unlock();
+            }
+        }
+    }
+
+    private final WriteLock lock;
+    private final CommitLog log;
+    private final StoreWriter ofWhole;
+
+    /** Weak, because a thread may outlive the store and must not keep it from being collected. */
+    private final ThreadLocal<WeakReference<OfThread>> own =
+            ThreadLocal.withInitial(() -> new WeakReference<>(register()));
+
+    /** Guarded by this. */
+    private final List<OfThread> all = new ArrayList<>();
+
+    StoreWriters(WriteLock lock, CommitLog log) {
+        this.lock = lock;
+        this.log = log;
+        ofWhole = new StoreWriter(log, UnaryOperator.identity());
+    }
+
+    private synchronized OfThread register() {
+        List<OfThread> ended =
+                all.stream().filter(each -> !each.thread.isAlive()).toList();
+        ended.forEach(each -> each.batch.close());
+        all.removeAll(ended);
+        all.add(new OfThread());
+        return all.getLast();
+    }
+
+    private OfThread own() {
+        return Objects.requireNonNull(own.get().get(), "the store is closed");
+    }
+
+    /** Comes before each write. */
+    StoreWriter current() {
+        if (lock.holdsWhole()) {
+            return ofWhole;
+        }
+        assert lock.isHeldByCurrentThread();
+        OfThread mine = own();
+        lock.beginWriting(mine.publisher);
+        return mine.writer;
+    }
+
+    /** About how many bytes wait for an append. The caller holds the lock. */
+    int pendingBytes() {
+        if (lock.holdsWhole()) {
+            return log.pendingBytes();
+        }
+        OfThread mine = own();
+        int bytes = mine.frameBytes + mine.batch.size();
+        // The frame may be gone by the next time.
+        mine.frameBytes = 0;
+        return bytes;
+    }
+
+    @Override
+    public synchronized void close() {
+        all.forEach(each -> each.batch.close());
+        all.clear();
+    }
+}

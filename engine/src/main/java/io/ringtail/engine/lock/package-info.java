@@ -1,0 +1,8 @@
+/**
+ * The write lock of a store, which is striped by ranges of hash slots. Uses {@code record}. Start at {@link
+ * io.ringtail.engine.lock.WriteLock}.
+ */
+@NullMarked
+package io.ringtail.engine.lock;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,565 @@
+package io.ringtail.engine.memtable;
+
+import static io.ringtail.engine.memtable.Memtable.CELL_BYTES;
+import static io.ringtail.engine.memtable.Memtable.CELL_CAPACITY;
+import static io.ringtail.engine.memtable.Memtable.CELL_SIZE;
+import static io.ringtail.engine.memtable.Memtable.COPY_BYTES;
+import static io.ringtail.engine.memtable.Memtable.ENTRY_OVERHEAD;
+import static io.ringtail.engine.memtable.Memtable.GENERATION_SHIFT;
+import static io.ringtail.engine.memtable.Memtable.HAS_ALL;
+import static io.ringtail.engine.memtable.Memtable.LARGE_BODY;
+import static io.ringtail.engine.memtable.Memtable.LARGE_CAPACITY;
+import static io.ringtail.engine.memtable.Memtable.LARGE_START;
+import static io.ringtail.engine.memtable.Memtable.SMALL_SIZE_MAX;
+import static io.ringtail.engine.memtable.Memtable.nestNameOffset;
+import static io.ringtail.engine.memtable.Memtable.nestNameSize;
+import static io.ringtail.engine.memtable.Memtable.spareFor;
+import static io.ringtail.engine.memtable.Memtable.tableNameSize;
+
+import io.ringtail.engine.io.Region;
+import io.ringtail.engine.memtable.Memtable.Outcome;
+import io.ringtail.engine.memtable.Memtable.Room;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.ValuePatch;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the records of a {@link Memtable}, whose header has their layout. Several writers work at the same time, each
+ * on keys of the stripes that its thread has locked. Confined to one thread at a time.
+ */
+public final class MemtableWriter {
+
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    // Other threads read these through a fence.
+    long maxHlc;
+    long minHlc = -1L;
+    int entryCount;
+
+    private final Memtable memtable;
+    private final Region region;
+    private final NodeIndex index;
+    private final NodeWriter nodes;
+    private final long limitBytes;
+    private final Record existing = new Record();
+    private final byte[] scratch = new byte[Record.MAX_HEADER_SIZE];
+    private final byte[] base = new byte[LARGE_CAPACITY];
+    private int baseSize;
+    private long nestFound;
+    private long refusedHlc;
+    private long refusedActor;
+
+    /** The cell that a merge has written last, and whether it got the {@link #existing} record. */
+    private long writtenCell;
+
+    private boolean wroteMerged;
+
+    /** @param isAlone whether it writes only under the whole write lock */
+    MemtableWriter(Memtable memtable, boolean isAlone) {
+        this.memtable = memtable;
+        region = memtable.region;
+        index = memtable.index;
+        nodes = new NodeWriter(region, index, isAlone);
+        limitBytes = isAlone ? memtable.capacityBytes() : region.size();
+    }
+
+    /** Another writer of the same memtable, for a thread that locks stripes. It may go beyond the capacity. */
+    public MemtableWriter beside() {
+        return memtable.addWriter();
+    }
+
+    /** Whether a key and a record of these sizes surely still fit. */
+    private boolean hasRoom(int keySize, long recordSize) {
+        return index.used() + keySize + recordSize + ENTRY_OVERHEAD <= limitBytes;
+    }
+
+    /** Merges {@code incoming} into what {@code key} holds; false, and nothing done, when there is no room for it. */
+    public boolean merge(Key key, Record incoming) {
+        return put(key, incoming, false);
+    }
+
+    /**
+     * {@link #merge} of a record that has in it all that {@code key} holds here: it takes its place, and nothing is
+     * read.
+     */
+    public boolean replace(Key key, Record whole) {
+        return put(key, whole, true);
+    }
+
+    private boolean put(Key key, Record incoming, boolean isWhole) {
+        long node = find(key);
+        if (node != 0) {
+            return isWhole
+                    ? store(node, NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD)), incoming, HAS_ALL)
+                    : mergeAt(node, incoming);
+        }
+        if (!hasRoom(key.size(), incoming.size())) {
+            return false;
+        }
+        insert(key, incoming, 0, isWhole ? HAS_ALL : 0);
+        return true;
+    }
+
+    /**
+     * Begins with the header that the last merge of a header has overwritten, if that was {@linkplain #keepAsBase kept
+     * as a base}. For the writer.
+     */
+    public byte[] base() {
+        return base;
+    }
+
+    /** Of the {@link #base}; 0 if there is none. */
+    public int baseSize() {
+        return baseSize;
+    }
+
+    /**
+     * Makes the header that was merged last the {@link #base} of its key's next merge. Does nothing if the key holds
+     * other bytes than the header's, or has a large cell.
+     */
+    public void keepAsBase(Record header) {
+        if (region.getInt(writtenCell + CELL_CAPACITY) < LARGE_CAPACITY && (!wroteMerged || isExisting(header))) {
+            long at = writtenCell + CELL_SIZE;
+            region.putInt(at, region.getInt(at) | memtable.generation << GENERATION_SHIFT);
+        }
+    }
+
+    private boolean isExisting(Record header) {
+        return existing.isCausal()
+                && Arrays.equals(existing.encoded(), 0, existing.size(), header.encoded(), 0, header.size());
+    }
+
+    /**
+     * {@link #merge} of a value that is likely to be {@linkplain #patch patched}: it gets room to grow by half, if
+     * there is that much. False when there is not even room for the value.
+     */
+    public boolean mergeGrowing(Key key, Record incoming) {
+        int spare = spareFor(incoming.valueSize());
+        long node = find(key);
+        if (node != 0 || !hasRoom(key.size(), incoming.size() + (long) spare)) {
+            return put(key, incoming, false);
+        }
+        insert(key, incoming, spare, 0);
+        return true;
+    }
+
+    /**
+     * Changes a large value in its place, if that is held here in just the version that is changed; what it costs
+     * depends on the change alone, but for each time that a value outgrows its room.
+     *
+     * @return false, and nothing done, when something else is held or there is no room
+     */
+    public boolean patch(Key key, ValuePatch patch) {
+        return patch(key, patch, Integer.MAX_VALUE);
+    }
+
+    /**
+     * @param copiedMax how many bytes may be written beside those of the patch: of a value that outgrows its room, or
+     * zeros before the patch. False when there would be more
+     */
+    public boolean patch(Key key, ValuePatch patch, int copiedMax) {
+        long node = find(key);
+        if (node == 0) {
+            return false;
+        }
+        long cell = NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
+        if (region.getInt(cell + CELL_CAPACITY) < LARGE_CAPACITY) {
+            return false;
+        }
+        memtable.loadCell(cell, existing, ValuePart.NONE);
+        if (!patch.isOf(existing)
+                || Record.compareVersion(patch.hlc(), patch.actor(), existing.hlc(), existing.actor()) <= 0) {
+            return false;
+        }
+        int before = existing.wholeValueSize();
+        int after = patch.sizeAfter(before);
+        if (patch.start() - before > copiedMax) {
+            return false;
+        }
+        patch.headerInto(existing);
+        if (after <= region.getInt(cell + CELL_CAPACITY) - LARGE_BODY) {
+            int sequence = beginChange(cell);
+            writePatch(cell, patch, before, after);
+            region.putIntRelease(cell, sequence + 2);
+        } else {
+            long body = (long) after + spareFor(after);
+            if (after > copiedMax || !hasRoom(0, body)) {
+                return false;
+            }
+            long grown = newLargeCell(body);
+            copyValue(cell, grown, before);
+            writePatch(grown, patch, before, after);
+            region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(grown));
+        }
+        noteHlc(existing);
+        return true;
+    }
+
+    /** Takes room for a value that is to become so long, and to grow by half; null when there is not so much. */
+    public @Nullable Room takeRoom(Key key, int size) {
+        long body = (long) size + spareFor(size);
+        if (!hasRoom(key.size(), body)) {
+            return null;
+        }
+        long cell = newLargeCell(body);
+        return new Room(cell, region.getInt(cell + CELL_CAPACITY) - LARGE_BODY);
+    }
+
+    /**
+     * Changes the value that is in a room, which is the newest of its key, and has readers find it there.
+     *
+     * @return false, and nothing done, when there is no room for what it becomes
+     */
+    public boolean patch(Key key, ValuePatch patch, Room room) {
+        int after = patch.sizeAfter(room.valueSize);
+        long node = find(key);
+        if (after > room.capacity || node == 0 && !hasRoom(key.size(), 0)) {
+            return false;
+        }
+        patch.headerInto(existing);
+        writePatch(room.cell, patch, room.filledSize, after);
+        noteHlc(existing);
+        if (node == 0) {
+            link(makeNode(key), room.cell);
+        } else {
+            region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(room.cell));
+        }
+        return true;
+    }
+
+    /**
+     * Has a key hold the value that is in a room, in place of all that it holds here.
+     *
+     * @param header the record but for its value
+     * @return false, and nothing done, when a part of what the key holds is later, or there is no room for the key
+     */
+    public boolean merge(Key key, Record header, Room room) {
+        long node = find(key);
+        boolean canBe = node == 0
+                ? hasRoom(key.size(), 0)
+                : supersedes(header, NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD)));
+        if (!canBe) {
+            return false;
+        }
+        int ignored = writeLargeHeader(room.cell, header, room.valueSize);
+        noteHlc(header);
+        if (node == 0) {
+            link(makeNode(key), room.cell);
+        } else {
+            region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(room.cell));
+        }
+        return true;
+    }
+
+    /** Writes the header, which {@link #existing} has, and the bytes that change. */
+    private void writePatch(long cell, ValuePatch patch, int before, int after) {
+        int ignored = writeLargeHeader(cell, existing, after);
+        memtable.writeZeros(cell, before, patch.start());
+        region.write(cell + LARGE_BODY + patch.start(), patch.array(), patch.offset(), patch.size());
+    }
+
+    private void copyValue(long from, long to, int size) {
+        byte[] copied = new byte[Math.min(size, COPY_BYTES)];
+        for (int at = 0; at < size; at += copied.length) {
+            int part = Math.min(copied.length, size - at);
+            region.read(from + LARGE_BODY + at, copied, 0, part);
+            region.write(to + LARGE_BODY + at, copied, 0, part);
+        }
+    }
+
+    /**
+     * {@link #merge} that tells whether what this memtable holds hides {@code incoming}: as {@link Record#isHiddenBy}
+     * has it, in one probe. When it does, {@link #refusedHlc} and {@link #refusedActor} say by which version.
+     */
+    public Outcome accept(Key key, Record incoming) {
+        long node = find(key);
+        if (node != 0) {
+            return acceptAt(node, incoming);
+        }
+        if (!hasRoom(key.size(), incoming.size())) {
+            return Outcome.NO_ROOM;
+        }
+        insert(key, incoming, 0, 0);
+        return Outcome.MERGED;
+    }
+
+    /** The hybrid time of what hid the record that {@link #accept} refused last; for the writer. */
+    public long refusedHlc() {
+        return refusedHlc;
+    }
+
+    /** The actor of what hid the record that {@link #accept} refused last; for the writer. */
+    public long refusedActor() {
+        return refusedActor;
+    }
+
+    private Outcome acceptAt(long node, Record incoming) {
+        long cell = NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
+        if (supersedes(incoming, cell)) {
+            return store(node, cell, incoming) ? Outcome.MERGED : Outcome.NO_ROOM;
+        }
+        loadToMerge(cell, incoming);
+        boolean hidden = incoming.isHiddenBy(existing);
+        if (hidden) {
+            refusedHlc = existing.hidingHlc(incoming);
+            refusedActor = existing.hidingActor(incoming);
+        }
+        if (existing.covers(incoming)) {
+            return hidden ? Outcome.REFUSED : Outcome.UNCHANGED;
+        }
+        if (!store(node, cell, existing.merge(incoming))) {
+            return Outcome.NO_ROOM;
+        }
+        return hidden ? Outcome.REFUSED_MERGED : Outcome.MERGED;
+    }
+
+    /** The node of a key, or 0; for the writer, who may {@link #insert} it then. */
+    private long find(Key key) {
+        long node = nodes.find(
+                index.tableSlot(key.token()),
+                index.tableBits(),
+                key.token(),
+                key.bytes(),
+                Key.DATABASE_OFFSET,
+                tableNameSize(key));
+        nestFound = node;
+        return node != 0 && key.hasSubkey() ? findInNest(node, key) : node;
+    }
+
+    private long findInNest(long nest, Key key) {
+        return nodes.find(
+                nest + NodeIndex.RECORD,
+                NodeIndex.NEST_BITS,
+                key.subkeyPlace(),
+                key.bytes(),
+                nestNameOffset(key),
+                nestNameSize(key));
+    }
+
+    /** Puts in what was just looked for in vain. */
+    private void insert(Key key, Record incoming, int spare, int hasAll) {
+        noteHlc(incoming);
+        long node = makeNode(key);
+        baseSize = 0;
+        wroteMerged = false;
+        writtenCell = newCell(incoming, incoming.size(), spare, hasAll);
+        link(node, writtenCell);
+    }
+
+    private void link(long node, long cell) {
+        region.putInt(node + NodeIndex.RECORD, NodeIndex.units(cell));
+        if (!memtable.hasEntries) {
+            memtable.hasEntries = true;
+        }
+        nodes.link(node);
+        entryCount++;
+    }
+
+    private long makeNode(Key key) {
+        long place = key.token();
+        int offset = Key.DATABASE_OFFSET;
+        int size = tableNameSize(key);
+        if (key.hasSubkey()) {
+            if (nestFound == 0) {
+                long nest = nodes.make(place, key.bytes(), offset, size, true);
+                region.putInt(nest + NodeIndex.RECORD, 0);
+                nodes.link(nest);
+                long none = findInNest(nest, key);
+                assert none == 0 : none;
+            }
+            place = key.subkeyPlace();
+            offset = nestNameOffset(key);
+            size = nestNameSize(key);
+        }
+        return nodes.make(place, key.bytes(), offset, size, false);
+    }
+
+    private boolean mergeAt(long node, Record incoming) {
+        long cell = NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
+        if (supersedes(incoming, cell)) {
+            return store(node, cell, incoming);
+        }
+        loadToMerge(cell, incoming);
+        return store(node, cell, existing.merge(incoming));
+    }
+
+    /**
+     * Whether {@code incoming} takes the place of all that the cell holds, told from the versions alone, which siblings
+     * do not do.
+     */
+    private boolean supersedes(Record incoming, long cell) {
+        long record = memtable.recordAt(cell);
+        if (!incoming.hasValue() || incoming.isCausal() || region.getByte(record) != Record.KIND_REGISTER) {
+            return false;
+        }
+        int flags = region.getByte(record + 1);
+        long at = record + 2;
+        if ((flags & Record.FLAG_VALUE) != 0) {
+            if (Record.compareVersion(incoming.hlc(), incoming.actor(), region.getLong(at), region.getLong(at + 8))
+                    <= 0) {
+                return false;
+            }
+            at += 16;
+        }
+        return (flags & Record.FLAG_EXPIRY) == 0
+                || Record.compareVersion(
+                                incoming.hlc(), incoming.actor(), region.getLong(at + 8), region.getLong(at + 16))
+                        > 0;
+    }
+
+    /**
+     * Has {@link #existing} be what the cell holds, as far as a merge with {@code incoming} looks at it: values only
+     * when it may compare them.
+     */
+    private void loadToMerge(long cell, Record incoming) {
+        if (region.getInt(cell + CELL_CAPACITY) >= LARGE_CAPACITY && !incoming.isCausal()) {
+            memtable.loadCell(cell, existing, ValuePart.NONE);
+            boolean isSameVersion = incoming.hasValue()
+                    && existing.hasValue()
+                    && incoming.hlc() == existing.hlc()
+                    && incoming.actor() == existing.actor();
+            if (!isSameVersion) {
+                return;
+            }
+        }
+        memtable.loadCell(cell, existing, ValuePart.ALL);
+    }
+
+    private boolean store(long node, long cell, Record record) {
+        // What it had all of it still has.
+        return store(node, cell, record, region.getInt(cell + CELL_SIZE) & HAS_ALL);
+    }
+
+    private boolean store(long node, long cell, Record record, int hasAll) {
+        int size = record.size();
+        int capacity = region.getInt(cell + CELL_CAPACITY);
+        boolean isLarge = capacity >= LARGE_CAPACITY;
+        boolean inPlace = isLarge ? largeBodySize(record) <= capacity - LARGE_BODY : size <= capacity;
+        assert inPlace || !record.isPart();
+        // Headers of collections grow again and again, by a little. So do sparse HyperLogLogs.
+        int spare = !inPlace && (record.isCausal() || size - capacity <= capacity >>> 5) ? size >>> 2 : 0;
+        if (size <= SMALL_SIZE_MAX) {
+            // Only a small cell can hold a base.
+            spare = Math.min(spare, SMALL_SIZE_MAX - size);
+        }
+        if (!inPlace && !hasRoom(0, size + spare)) {
+            return false;
+        }
+        noteHlc(record);
+        baseSize = !isLarge && record.isCausal() && memtable.isBase(cell) ? memtable.copySmall(cell, base) : 0;
+        wroteMerged = record == existing;
+        writtenCell = inPlace ? cell : newCell(record, size, spare, hasAll);
+        if (inPlace) {
+            int sequence = beginChange(cell);
+            if (isLarge) {
+                writeLarge(cell, record);
+            } else {
+                region.putInt(cell + CELL_SIZE, size | hasAll);
+                writeRecord(cell + CELL_BYTES, record);
+            }
+            region.putIntRelease(cell, sequence + 2);
+        } else {
+            region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(writtenCell));
+        }
+        return true;
+    }
+
+    /**
+     * Has readers see that what they read of the cell is no good; they go on once the sequence is two more than what is
+     * returned.
+     */
+    private int beginChange(long cell) {
+        int sequence = region.getInt(cell);
+        region.putIntRelease(cell, sequence + 1);
+        VarHandle.storeStoreFence();
+        return sequence;
+    }
+
+    /** @param spare bytes that the record may grow by in its place */
+    private long newCell(Record record, int size, int spare, int hasAll) {
+        // What alignment would waste is capacity instead.
+        int capacity = (int) (((CELL_BYTES + (long) size + spare + 7) & ~7) - CELL_BYTES);
+        if (capacity < 0 || capacity >= LARGE_CAPACITY) {
+            long cell = newLargeCell((long) largeBodySize(record) + spare);
+            writeLarge(cell, record);
+            return cell;
+        }
+        long cell = nodes.allocate(CELL_BYTES + capacity);
+        region.putInt(cell, 0);
+        region.putInt(cell + CELL_CAPACITY, capacity);
+        region.putInt(cell + CELL_SIZE, size | hasAll);
+        writeRecord(cell + CELL_BYTES, record);
+        return cell;
+    }
+
+    /** A cell's capacity counts from its start when it is large. */
+    private long newLargeCell(long bodySize) {
+        int capacity = (int) Math.min(Integer.MAX_VALUE & ~7, (LARGE_BODY + bodySize + 7) & ~7L);
+        long cell = nodes.allocate(capacity);
+        region.putInt(cell, 0);
+        region.putInt(cell + CELL_CAPACITY, capacity);
+        return cell;
+    }
+
+    /** Bytes of a record behind its header, which has room of its own in a large cell. */
+    private static int largeBodySize(Record record) {
+        return record.isCausal() ? record.size() : record.valueSize();
+    }
+
+    private void writeLarge(long cell, Record record) {
+        if (record.isCausal()) {
+            region.putInt(cell + LARGE_START, LARGE_BODY);
+            region.putInt(cell + CELL_SIZE, record.size());
+            region.write(cell + LARGE_BODY, record.encoded(), 0, record.size());
+            return;
+        }
+        int headerSize = writeLargeHeader(cell, record, record.wholeValueSize());
+        assert headerSize <= Record.MAX_HEADER_SIZE;
+        if (!record.isPart()) {
+            region.write(cell + LARGE_BODY, record.valueArray(), record.valueOffset(), record.valueSize());
+        }
+        // Else the value is the cell's own, of which the merge has read no more than it needed.
+    }
+
+    private int writeLargeHeader(long cell, Record record, int valueSize) {
+        int headerSize = record.encodeHeader(scratch, 0);
+        region.putInt(cell + LARGE_START, LARGE_BODY - headerSize);
+        region.putInt(cell + CELL_SIZE, headerSize + valueSize);
+        region.write(cell + LARGE_BODY - headerSize, scratch, 0, headerSize);
+        return headerSize;
+    }
+
+    private void writeRecord(long offset, Record record) {
+        if (record.isCausal()) {
+            region.write(offset, record.encoded(), 0, record.size());
+            return;
+        }
+        int headerSize = record.encodeHeader(scratch, 0);
+        // Field by field: a wide copy of bytes that were just written would wait until all earlier writes have ended.
+        region.putByte(offset, scratch[0]);
+        region.putByte(offset + 1, scratch[1]);
+        for (int at = 2; at < headerSize; at += Long.BYTES) {
+            region.putLong(offset + at, (long) LONG.get(scratch, at));
+        }
+        if (record.valueSize() > 0) {
+            region.write(offset + headerSize, record.valueArray(), record.valueOffset(), record.valueSize());
+        }
+    }
+
+    private void noteHlc(Record record) {
+        long max = record.maxHlc();
+        long min = record.minHlc();
+        if (Long.compareUnsigned(max, maxHlc) > 0) {
+            maxHlc = max;
+        }
+        if (Long.compareUnsigned(min, minHlc) < 0) {
+            minHlc = min;
+        }
+    }
+}

@@ -1,0 +1,308 @@
+package io.ringtail.engine.resident;
+
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TreeHeader;
+import io.ringtail.engine.tree.TreeMemory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Residents} of one stripe of the write lock, or of a store that is not striped.
+ *
+ * <p>Guarded by that stripe, which the methods take that say so. Memory is freed only between commands.
+ *
+ * <ol>
+ *   <li>A resident tree is the root in its header, and the deltas that were logged behind it. {@link DirtyTrees} makes
+ *       records of them before the log may go.
+ *   <li>A record that takes the root out of a header ends the resident, dirty or not.
+ *   <li>All else that a header says is always in the store. So only who needs a tree's entries, or the time of its
+ *       last change, has to ask here.
+ * </ol>
+ */
+final class ResidentStripe {
+    /** What a resident counts for beside its nodes. It is more than its objects take, to keep their number small. */
+    private static final int RESIDENT_BYTES = 1024;
+
+    /** A smaller budget is for tests, whose trees should have several levels. */
+    private static final long TINY_BUDGET_BYTES = 1 << 20;
+
+    private static final int BUCKETS_PER_STEP = 1024;
+
+    /** A step passes at most this part of the buckets, so that the hands of all stripes go round together. */
+    private static final int STEPS_PER_ROUND = 8;
+
+    /** The other stripes may be mistaken about this one by so small a part of the budget. */
+    private static final int UNREPORTED_SHARE = 2048;
+
+    final ResidentHost host;
+    final TreeMemory memory;
+    final DirtyTrees dirty;
+    final ElementPacker packer;
+
+    /** Of the names that {@link KeptElements} have noted. */
+    long changedBytes;
+
+    private final Residents all;
+    private final long stripe;
+    private final long budgetBytes;
+    private final ResidentTable table;
+
+    /** Residents that have ended, and that the running command may still be reading. */
+    private final List<Resident> retired = new ArrayList<>();
+
+    private long keyBytes;
+
+    /** Counts the times that records have gone without a write of their keys. */
+    private long generation;
+
+    /** Eviction is the clock algorithm over the buckets. It has passed so many since it began; 0 while it rests. */
+    private long bucketsPassed;
+
+    private int hand;
+
+    /** Whether cleared residents may be left. */
+    private boolean hasCleared;
+
+    private boolean hasWoken;
+    private long reportedBytes;
+    private volatile int shownCount;
+
+    ResidentStripe(Residents all, ResidentHost host, long stripe, long seed) {
+        this.all = all;
+        this.host = host;
+        this.stripe = stripe;
+        this.budgetBytes = all.budgetBytes;
+        this.memory = new TreeMemory(budgetBytes < TINY_BUDGET_BYTES ? TreeMemory.Shape.TINY : TreeMemory.Shape.USUAL);
+        this.table = new ResidentTable(seed);
+        this.dirty = new DirtyTrees(this, budgetBytes);
+        this.packer = new ElementPacker(this);
+    }
+
+    void lock() {
+        all.lock.lock(stripe);
+    }
+
+    void unlock() {
+        all.lock.unlock();
+    }
+
+    /** Whether this thread holds any part of the write lock. */
+    boolean isInSection() {
+        return all.lock.isHeldByCurrentThread();
+    }
+
+    // ---- the table
+
+    /** The resident that a key, or the key of a member, belongs to. */
+    @Nullable
+    Resident find(Key key) {
+        Resident found = table.find(key);
+        if (found != null && isCleared(found)) {
+            remove(found);
+            return null;
+        }
+        return found;
+    }
+
+    private boolean isCleared(Resident resident) {
+        return resident.isClearedBy(host.floor(resident.database()));
+    }
+
+    void add(Resident resident) {
+        table.add(resident);
+        keyBytes += resident.keySize();
+        shownCount = table.count();
+        grown();
+    }
+
+    void remove(Resident resident) {
+        table.remove(resident);
+        keyBytes -= resident.keySize();
+        shownCount = table.count();
+        if (resident instanceof KeptTree tree) {
+            dirty.forget(tree);
+        }
+        retired.add(resident);
+    }
+
+    /** No command is using a resident. */
+    void freeRetired() {
+        while (!retired.isEmpty()) {
+            retired.removeLast().free();
+        }
+    }
+
+    /** The store has merged a record. */
+    void changed(Key key, Record written) {
+        Resident resident = find(key);
+        if (resident != null && !resident.follow(key, written)) {
+            remove(resident);
+        }
+    }
+
+    long generation() {
+        return generation;
+    }
+
+    /** A database has been cleared, or ranges of keys are dropped. Residents end when somebody comes to them. */
+    void cleared() {
+        generation++;
+        hasCleared = true;
+        bucketsPassed = 0;
+        host.wake();
+    }
+
+    /**
+     * Gives a header that was read from the store the time of the last change of its tree. The root in it stays the
+     * stored one. Takes the lock.
+     */
+    void showLastChange(Key key, Record header) {
+        lock();
+        try {
+            if (find(key) instanceof KeptTree kept && kept.tree.hlc() != kept.storedHlc && kept.continues(header)) {
+                TreeHeader.replaceRoot(header, kept.tree.hlc(), TreeHeader.root(header));
+            }
+        } finally {
+            unlock();
+        }
+    }
+
+    /**
+     * The {@linkplain SortedElements#digest digest} of a set or a hash, if its elements are packed. Takes the lock.
+     *
+     * @param header live at that moment, and with elements that have records of their own
+     */
+    OptionalLong digestOf(Key key, Record header, long nowMillis) {
+        lock();
+        try {
+            KeptElements kept = packer.find(key, header, nowMillis);
+            return kept == null ? OptionalLong.empty() : OptionalLong.of(kept.digest);
+        } finally {
+            unlock();
+        }
+    }
+
+    // ---- the budget
+
+    /** Of all stripes. */
+    long usedBytes() {
+        return all.reportedBytes.get() - reportedBytes + ownBytes();
+    }
+
+    private void report() {
+        long own = ownBytes();
+        all.reportedBytes.addAndGet(own - reportedBytes);
+        reportedBytes = own;
+    }
+
+    private long ownBytes() {
+        return memory.usedBytes() + keyBytes + 2 * changedBytes + (long) RESIDENT_BYTES * table.count();
+    }
+
+    /** Whether another collection may become resident. */
+    boolean hasRoom() {
+        return usedBytes() < budgetBytes;
+    }
+
+    /** Whether eviction is so far behind that commands have to do without more memory. */
+    boolean isOverdrawn() {
+        return usedBytes() > budgetBytes + budgetBytes / 8;
+    }
+
+    private boolean needsEviction() {
+        return usedBytes() > budgetBytes - budgetBytes / (bucketsPassed == 0 ? 8 : 4);
+    }
+
+    /** Residents may take more memory than before. */
+    void grown() {
+        if (Math.abs(ownBytes() - reportedBytes) > budgetBytes / UNREPORTED_SHARE) {
+            report();
+        }
+        if (!hasWoken && needsEviction()) {
+            hasWoken = true;
+            host.wake();
+        }
+    }
+
+    /** Whether trees may be changed in place. */
+    boolean takesChanges() {
+        return all.takesChanges();
+    }
+
+    /** Any thread may ask. */
+    int count() {
+        return shownCount;
+    }
+
+    // ---- maintenance
+
+    /** See {@link Residents#maintain}. Takes the lock. */
+    boolean maintain(boolean lacksDisk) {
+        boolean hasEvicted;
+        lock();
+        try {
+            hasWoken = false;
+            hasEvicted = !dirty.isWriting() && evictSome();
+            freeRetired();
+            report();
+        } finally {
+            unlock();
+        }
+        boolean hasWritten = dirty.writeBackSome(lacksDisk);
+        return packer.packNext() || hasWritten || hasEvicted;
+    }
+
+    private boolean evictSome() {
+        if (!needsEviction() && !(hasCleared && bucketsPassed < table.bucketCount())) {
+            hasCleared = false;
+            bucketsPassed = 0;
+            return false;
+        }
+        int buckets = Math.min(BUCKETS_PER_STEP, table.bucketCount() / STEPS_PER_ROUND);
+        for (int i = 0; i < buckets && (hasCleared || needsEviction()); i++) {
+            hand = (hand + 1) % table.bucketCount();
+            for (Resident resident = table.firstOf(hand); resident != null; resident = resident.next) {
+                visit(resident);
+            }
+            bucketsPassed++;
+            freeRetired();
+            if (dirty.isWriting()) {
+                break;
+            }
+        }
+        return table.count() > 0 || forgetCleared();
+    }
+
+    private boolean forgetCleared() {
+        hasCleared = false;
+        return false;
+    }
+
+    private void visit(Resident resident) {
+        // When all residents are in use all the time, a second chance only puts the choice off.
+        boolean hasChance = resident.isUsed && bucketsPassed < 2L * table.bucketCount();
+        if (isCleared(resident)) {
+            remove(resident);
+        } else if (hasChance || !needsEviction()) {
+            resident.isUsed = false;
+        } else if (resident instanceof KeptTree tree && tree.isDirty()) {
+            tree.isEvicted = true;
+            dirty.begin(tree);
+        } else {
+            remove(resident);
+        }
+    }
+
+    /** A write-back has ended. If eviction has waited for it, only what has changed meanwhile stays in memory. */
+    void written(KeptTree kept) {
+        if (kept.isEvicted && kept.isDirty()) {
+            kept.tree.shed();
+        } else if (kept.isEvicted) {
+            remove(kept);
+        }
+        kept.isEvicted = false;
+    }
+}
