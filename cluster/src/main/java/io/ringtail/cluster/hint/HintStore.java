@@ -122,6 +122,7 @@ public final class HintStore implements Closeable {
     public static HintStore open(StoreOptions node, HintOptions options, StoreListener listener) throws IOException {
         StoreOptions own = node.withDirectory(node.directory().resolve(DIRECTORY))
                 .withTombstoneRule(TombstoneRule.ALONE)
+                .withCores(1)
                 .withSizes(
                         Math.min(node.memtableBytes(), MEMTABLE_BYTES_MAX),
                         0,

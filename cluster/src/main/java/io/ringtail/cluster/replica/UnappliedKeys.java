@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * nobody sees half of an entry, and reads need no leader.
  *
  * <p>A reader asks here before it reads the store; a mark is removed after the store has changed. One for each node.
- * Safe for concurrent use; marks are added and removed under the store's write lock.
+ * Safe for concurrent use; marks are added and removed under a stripe of the store's write lock.
  */
 public final class UnappliedKeys {
 

@@ -4,9 +4,8 @@ import io.ringtail.cluster.execution.Execution;
 
 /**
  * Lets the jobs that an event loop runs one after the other share the exclusive section, while their keys lie in
- * its stripes. That is a group on a node
- * alone: each job commits by itself, and a tree that several jobs change is saved once, when the section is left.
- * Confined to its thread.
+ * its stripes. That is a group on a node alone: each job commits by itself, and a tree that several jobs change is
+ * saved once, when the section is left. Confined to its thread.
  */
 public final class SharedSection {
 
