@@ -89,7 +89,8 @@ public final class ProtocolVersion {
 
     /**
      * The newest that this process speaks: {@link #LATEST}, unless {@code -Dringtail.protocol.version} holds it to an
-     * older one, to have a node of the version before beside newer ones, or to keep a way back.
+     * older one. Tests do that to have an older node beside newer ones. It keeps no way back to an older program,
+     * because the files are still written in the newest formats.
      *
      * <p>A server gives this to its node as an option. The nodes of a simulation differ, so code that runs in a node
      * asks the node or the link for its version.
