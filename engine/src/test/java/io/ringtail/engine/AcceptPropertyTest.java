@@ -41,7 +41,7 @@ class AcceptPropertyTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 25, 200})
     void acceptsWhatReadersWillSee(int stepsPerUpheaval) throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         Store store = Store.open(options(), StoreListener.NONE);
         StoreSession session = store.session();

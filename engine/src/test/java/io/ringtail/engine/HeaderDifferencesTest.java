@@ -30,7 +30,7 @@ class HeaderDifferencesTest {
     private static final Path LOG = DIRECTORY.resolve("log");
     private static final int KEYS = 12;
 
-    private final long seed = System.nanoTime();
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
     private final List<String> failures = new ArrayList<>();
     private SimulatedFileSystem files = new SimulatedFileSystem();

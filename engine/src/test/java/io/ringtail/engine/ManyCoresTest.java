@@ -81,7 +81,7 @@ final class ManyCoresTest {
 
     @Test
     void transfersOfSeveralThreadsSurviveAPowerCutWholeOrNotAtAll() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         SplittableRandom random = new SplittableRandom(seed);
         for (int round = 0; round < 15; round++) {
             SimulatedFileSystem files = new SimulatedFileSystem();

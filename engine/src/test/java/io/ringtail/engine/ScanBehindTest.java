@@ -46,7 +46,7 @@ class ScanBehindTest {
 
     @Test
     void meetsWhatLiesBehindAKeyWhereverThatIs() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         try (Store store = Store.open(
                         StoreOptions.of(directory).withSizes(8 << 20, 1 << 20, 1 << 20, 1 << 20), StoreListener.NONE);

@@ -37,7 +37,7 @@ class StoreCrashTest {
 
     @Test
     void whatWasDurableSurvivesAndTurnsSurviveWholeOrNotAtAll() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         for (int round = 0; round < 60; round++) {
             headBytes = round % 4 == 3 ? LARGE_HEAD_BYTES : HEAD_BYTES;

@@ -57,7 +57,7 @@ class StorePropertyTest {
     @ParameterizedTest
     @MethodSource("optionSets")
     void behavesLikeASortedMap(Options options) throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         StoreOptions storeOptions = StoreOptions.of(DIRECTORY)
                 .withFileSystem(files)

@@ -70,7 +70,7 @@ class StoreWithoutThreadsTest {
 
     @Test
     void holdsWhatAStoreWithThreadsHolds() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Map<String, String> alone = run(options(), seed);
         Map<String, String> threaded = run(
                 StoreOptions.of(DIRECTORY)

@@ -19,7 +19,7 @@ class LargeBuffersTest {
 
     @Test
     void pooledWriterWritesTheSameBytesAndGivesAllBuffersBack() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         byte[] source = new byte[1 << 21];
         random.nextBytes(source);

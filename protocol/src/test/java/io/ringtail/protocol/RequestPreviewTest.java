@@ -19,7 +19,7 @@ class RequestPreviewTest {
 
     @Test
     void seesTheFirstTwoArgumentsOfEachOfTheNextRequests() throws ProtocolException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         for (int round = 0; round < 300; round++) {
             RequestDecoder fresh = new RequestDecoder(ProtocolLimits.DEFAULT);
@@ -65,7 +65,7 @@ class RequestPreviewTest {
 
     @Test
     void garbageIsNeverReadBeyondItsEnd() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         String alphabet = "*$0123456789\r\nab";
         for (int round = 0; round < 20_000; round++) {

@@ -11,9 +11,9 @@ import java.util.List;
 final class Wire {
     private Wire() {}
 
-    /** For a random test: another one each run, or {@code -Dseed=…} to see a failure again. */
+    /** For a random test: another one each run, or {@code -Dringtail.seed=…} to see a failure again. */
     static long seed() {
-        return Long.getLong("seed", System.nanoTime());
+        return Long.getLong("ringtail.seed", System.nanoTime());
     }
 
     static byte[] bytes(String text) {

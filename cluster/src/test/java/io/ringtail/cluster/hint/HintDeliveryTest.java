@@ -304,7 +304,7 @@ class HintDeliveryTest {
     /** Adds, answers, refusals, outages, power cuts, in any order: in the end all that was durable has arrived. */
     @Test
     void whateverHappensAllArrives() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         Set<String> durable = new TreeSet<>();
         Set<String> added = new TreeSet<>();

@@ -35,7 +35,7 @@ class HintStoreTest {
 
     @Test
     void givesBackWhatWasAddedForEachTargetInBatchesOfAnySize() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         Map<Long, List<String>> added = new HashMap<>();
         try (HintStore store = fixture.open(HintOptions.DEFAULT)) {
@@ -108,7 +108,7 @@ class HintStoreTest {
 
     @Test
     void whatWasDurableSurvivesAPowerCutWithItsCountsAndWhatWasDeletedDoesNotComeBack() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         List<String> expected = new ArrayList<>();
         HintStore store = fixture.open(HintOptions.DEFAULT);

@@ -47,7 +47,7 @@ class CausalDigestTest {
 
     @Test
     void areEqualJustWhenTheRecordsAre() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         List<Record> records = new ArrayList<>();
         for (int i = 0; i < 400; i++) {

@@ -92,7 +92,7 @@ class HostileConfirmationsTest {
 
     @Test
     void anyBytesLeaveNothingPending() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         for (QuorumWorld.Node node : world.nodes) {
             node.put(key("k"), hlc(0), "v");

@@ -199,7 +199,7 @@ class ReplicaTest {
 
     @Test
     void damagedRequestsEndInAnAnswerOrAreMalformed() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         MessageWriter scan = Calls.begin(new MessageWriter(), MessageType.SCAN).writeLong(1).writeLong(hlc(0));
         new ReplicaScan.Request(0, 0, -1, new byte[0], 10, 1000).write(scan);

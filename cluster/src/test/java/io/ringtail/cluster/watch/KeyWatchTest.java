@@ -40,7 +40,7 @@ class KeyWatchTest implements KeyWatch.Listener {
     @ParameterizedTest
     @ValueSource(ints = {5700, 1 << 20})
     void everyKeyThatExpiresIsReportedOnceAndNoOther(int bytesMax) throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         StoreOptions options = StoreOptions.of(Path.of("/store"))
                 .withFileSystem(new SimulatedFileSystem())
@@ -57,7 +57,7 @@ class KeyWatchTest implements KeyWatch.Listener {
             loop.pass(10_000);
         }
         ends.forEach((key, end) -> expected.add(key + " at " + end));
-        assertThat(expired).as("-Dseed=" + seed).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(expired).as("-Dringtail.seed=" + seed).containsExactlyInAnyOrderElementsOf(expected);
     }
 
     private void write(Store store, int key, Random random) {

@@ -9,7 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class AbridgementTest {
-    private final long seed = System.nanoTime();
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
     private final Abridgement abridgement = new Abridgement();
     private final byte[][] held = new byte[4][];

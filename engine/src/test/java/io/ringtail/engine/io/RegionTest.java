@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RegionTest {
     @Test
     void bothImplementationsHoldTheSameBytesAfterTheSameWrites() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         int size = 1000;
         byte[] model = new byte[size];

@@ -29,7 +29,7 @@ class MemtableLargeValuesTest {
 
     @Test
     void mergesPatchesAndPartsAreThoseOfWholeRecords() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         Map<Integer, Record> model = new HashMap<>();
         try (Memtable memtable = new Memtable(256 << 20)) {

@@ -99,7 +99,7 @@ class MemtableMembersTest {
 
     @Test
     void membersAreFoundWalkedAndWalkedFromAnywhereAsInASortedMap() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         String context = "seed " + seed;
         Random random = new Random(seed);
         TreeMap<byte[], Long> model = new TreeMap<>(ORDER);
@@ -142,7 +142,7 @@ class MemtableMembersTest {
 
     @Test
     void aWalkMeetsAllThatWasThereWhenItBeganHoweverManyComeMeanwhile() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         String context = "seed " + seed;
         Random random = new Random(seed);
         TreeMap<byte[], Long> model = new TreeMap<>(ORDER);

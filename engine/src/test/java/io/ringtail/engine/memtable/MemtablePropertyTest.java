@@ -21,7 +21,7 @@ class MemtablePropertyTest {
     @ParameterizedTest
     @ValueSource(strings = {"key:%d", "{tag}:%d", "{tag}%d and a much longer name, so that keys differ in size", "%0200d"})
     void behavesLikeASortedMapOfMergedRecords(String pattern) {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         TreeMap<byte[], Record> model = new TreeMap<>(
                 (a, b) -> Key.compare(a, 0, a.length, b, 0, b.length));

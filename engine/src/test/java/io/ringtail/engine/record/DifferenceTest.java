@@ -9,7 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class DifferenceTest {
-    private final long seed = System.nanoTime();
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
     private final Difference encoder = new Difference();
     private final byte[] into = new byte[Difference.RECORD_BYTES_MAX];

@@ -29,7 +29,7 @@ class KeyTest {
 
     @Test
     void aSlotIsTheRemainderOfTheKeysPolynomialWhateverItsLength() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         RandomGenerator random = new SplittableRandom(seed);
         for (int size = 0; size < 300; size++) {
             byte[] key = new byte[size + 3];

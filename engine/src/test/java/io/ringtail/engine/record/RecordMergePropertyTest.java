@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class RecordMergePropertyTest {
     @Test
     void isCommutativeAssociativeIdempotentAndNeverGoesBack() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         for (int step = 0; step < 200_000; step++) {
             Record a = random(random);

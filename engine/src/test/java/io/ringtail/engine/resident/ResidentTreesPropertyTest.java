@@ -62,7 +62,7 @@ class ResidentTreesPropertyTest {
         public void checkMayWait() {}
     };
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
     private final SimulatedFileSystem files = new SimulatedFileSystem();
     private final List<String> failures = new ArrayList<>();
@@ -83,7 +83,7 @@ class ResidentTreesPropertyTest {
     @ParameterizedTest
     @CsvSource({"24000, 40, 4000", "600000, 40, 4000", "1100000, 1500, 3000"})
     void treesAreWhatTheirChangesMakeThem(long budget, int valueSize, int steps) throws IOException {
-        System.out.println("ResidentTreesPropertyTest: -Dseed=" + seed);
+        System.out.println("ResidentTreesPropertyTest: -Dringtail.seed=" + seed);
         budgetBytes = budget;
         valueSizeMax = valueSize;
         open();

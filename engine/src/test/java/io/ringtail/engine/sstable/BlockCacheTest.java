@@ -27,7 +27,7 @@ class BlockCacheTest {
     @TempDir
     Path directory;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
 
     @Test
     void blockThatIsHitOutlivesManyLaps() {

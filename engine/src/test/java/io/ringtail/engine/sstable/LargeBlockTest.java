@@ -41,7 +41,7 @@ class LargeBlockTest {
 
     @Test
     void partsAreThoseOfTheWholeValue() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         for (int round = 0; round < 6; round++) {
             int least = round % 2 == 0 ? 1 << 20 : 24_000;

@@ -57,7 +57,7 @@ class OfflineStoreTest {
 
     @Test
     void aFlippedBitInAnyFileOfTheStoreIsFoundByTheCheckAndStopsTheStartOrTheRead() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         for (String place : new String[] {"", "tables", "log"}) {
             Path file = files.list(DIRECTORY.resolve(place)).stream()

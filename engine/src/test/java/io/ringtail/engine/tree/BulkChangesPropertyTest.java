@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Trees that are loaded and cut in bulk, against a sorted map. */
 final class BulkChangesPropertyTest {
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
     private final MemoryPages pages = new MemoryPages();
     private final NavigableMap<String, String> model = new TreeMap<>();

@@ -60,7 +60,7 @@ final class RangeRemovalTest {
         }
     }
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
     private final List<PageId> readLeaves = new ArrayList<>();
     private final MemoryPages pages = new MemoryPages() {

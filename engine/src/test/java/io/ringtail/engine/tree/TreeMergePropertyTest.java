@@ -75,7 +75,7 @@ class TreeMergePropertyTest {
 
     @Test
     void replicasShowWhatTheirEventsAddUpTo() {
-        long first = Long.getLong("seed", System.nanoTime());
+        long first = Long.getLong("ringtail.seed", System.nanoTime());
         for (long seed = first; seed < first + Integer.getInteger("histories", 10); seed++) {
             try {
                 run(new Random(seed));

@@ -101,7 +101,7 @@ class GroupedChangesTest {
             "INCR K",
             "SET n N");
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
     private final MemoryStore data = new MemoryStore(NOW_MILLIS);
     private final CommandTester model = new CommandTester();

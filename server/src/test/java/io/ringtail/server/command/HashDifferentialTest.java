@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Random commands on hashes, sets and strings under the same few keys, given to the handlers here over a real store and
  * to a real Redis, are answered alike: small hashes in the same order. Runs where Redis is on PATH. More of it:
- * {@code -Dringtail.differential.commands=100000 -Dringtail.differential.seed=…}.
+ * {@code -Dringtail.differential.commands=100000 -Dringtail.seed=…}.
  */
 class HashDifferentialTest {
     private static final int COMMANDS = Integer.getInteger("ringtail.differential.commands", 6000);
@@ -32,7 +32,7 @@ class HashDifferentialTest {
     private static final Set<String> IN_PAIRS = Set.of("HGETALL");
     private static final Set<String> UNORDERED = Set.of("HKEYS", "HVALS", "SMEMBERS", "KEYS");
 
-    private final long seed = Long.getLong("ringtail.differential.seed", System.nanoTime());
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
     private long nowMillis = 1_700_000_000_000L;
 

@@ -30,7 +30,7 @@ class MessageOrderTest {
     private static final String[] SETTINGS = {
         "io-threads", "2", "partitions", "16", "warm-up-max", "0", "peer-timeout", "20000", "write-timeout", "40000"
     };
-    private static final long SEED = Long.getLong("seed", System.nanoTime());
+    private static final long SEED = Long.getLong("ringtail.seed", System.nanoTime());
     private static final int STEPS = 120;
     private static final String COUNT = "return(redis.call('publish','count',redis.call('incr',KEYS[1])))";
     private static final String TELL = "return(redis.call('publish','told',ARGV[1]))";
@@ -53,7 +53,7 @@ class MessageOrderTest {
 
     @BeforeAll
     static void start() throws IOException {
-        System.out.println("MessageOrderTest: -Dseed=" + SEED);
+        System.out.println("MessageOrderTest: -Dringtail.seed=" + SEED);
         cluster = LocalCluster.start(directory.resolve("cluster"), 3, SETTINGS);
         try (Clients setUp = new Clients()) {
             setUp.open(cluster.port(0), "RT.KEYSPACE SET sloppy: quorum sloppy FORCE");

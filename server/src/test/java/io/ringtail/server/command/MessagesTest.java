@@ -239,8 +239,8 @@ class MessagesTest {
 
     @Test
     void garbageFromAnotherNodeIsRefusedAsMalformed() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("MessagesTest: -Dseed=" + seed);
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
+        System.out.println("MessagesTest: -Dringtail.seed=" + seed);
         try (LocalCluster victim = LocalCluster.start(directory.resolve("victim"), 1, "warm-up-max", "0")) {
             DataLoop links = victim.node(0).dataLoops().getFirst();
             CompletableFuture.runAsync(() -> sendGarbage(links, new Random(seed)), links.loop()).get();

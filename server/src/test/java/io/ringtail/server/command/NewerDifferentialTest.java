@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Random commands, those that came after Redis 7.4 among them, are answered as a {@link NewerServer} answers them. The
  * first half of a run speaks RESP2, and the second RESP3. More of it: {@code -Dringtail.differential.commands=100000},
- * with {@code -Dringtail.differential.seed=…} for other commands.
+ * with {@code -Dringtail.seed=…} for other commands.
  */
 class NewerDifferentialTest {
     private static final int COMMANDS = Integer.getInteger("ringtail.differential.commands", 3000);
@@ -41,7 +41,7 @@ class NewerDifferentialTest {
 
     private static final Map<Integer, LocalCluster> CLUSTERS = new TreeMap<>();
 
-    private final long seed = Long.getLong("ringtail.differential.seed", 1);
+    private final long seed = Long.getLong("ringtail.seed", 1);
     private final Random random = new Random(seed);
     private final Map<String, String> differences = new TreeMap<>();
 

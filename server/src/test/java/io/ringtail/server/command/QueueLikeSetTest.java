@@ -90,7 +90,7 @@ class QueueLikeSetTest {
 
     @Test
     void whatBecomesOfSuchSetsIsSeenAtOnce() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         String[] keys = {"a", "b"};
         TreeSet<?>[] expected = {new TreeSet<String>(), new TreeSet<String>()};

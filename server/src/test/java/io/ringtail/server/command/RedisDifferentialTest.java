@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random commands, given to the handlers here and to a real Redis, are answered alike. Runs where Redis or its tools
- * are on PATH. More of it: {@code -Dringtail.differential.commands=100000 -Dringtail.differential.seed=…}.
+ * are on PATH. More of it: {@code -Dringtail.differential.commands=100000 -Dringtail.seed=…}.
  */
 class RedisDifferentialTest {
     private static final int COMMANDS = Integer.getInteger("ringtail.differential.commands", 6000);
@@ -54,7 +54,7 @@ class RedisDifferentialTest {
 
     @Test
     void randomCommandsAreAnsweredAsRedisAnswersThem() throws IOException {
-        seed = Long.getLong("ringtail.differential.seed", System.nanoTime());
+        seed = Long.getLong("ringtail.seed", System.nanoTime());
         random = new Random(seed);
         List<String> differences = new ArrayList<>();
         for (int i = 0; i < COMMANDS && differences.size() < 20; i++) {
@@ -95,7 +95,7 @@ class RedisDifferentialTest {
 
     @Test
     void floatsAreAddedAsRedisAddsThem() throws IOException {
-        seed = Long.getLong("ringtail.differential.seed", System.nanoTime());
+        seed = Long.getLong("ringtail.seed", System.nanoTime());
         random = new Random(seed);
         for (int i = 0; i < COMMANDS / 4; i++) {
             List<String> set = List.of("SET", "f", number());
@@ -110,7 +110,7 @@ class RedisDifferentialTest {
 
     @Test
     void dumpedValuesTravelBothWays() throws IOException {
-        seed = Long.getLong("ringtail.differential.seed", System.nanoTime());
+        seed = Long.getLong("ringtail.seed", System.nanoTime());
         random = new Random(seed);
         for (int i = 0; i < 400; i++) {
             String value = dumpable(i);

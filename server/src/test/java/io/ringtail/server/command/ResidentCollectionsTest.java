@@ -190,8 +190,8 @@ class ResidentCollectionsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void packedFieldsFollowAllWrites(int nodes) throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("ResidentCollectionsTest: -Dseed=" + seed);
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
+        System.out.println("ResidentCollectionsTest: -Dringtail.seed=" + seed);
         Random random = new Random(seed);
         LocalCluster cluster = nodes == 1 ? single : three;
         RespSocket reader = clients.open(cluster.port(0));

@@ -108,9 +108,9 @@ class ScriptsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void transfersBetweenSlotsLoseNothingBesideOtherCommands(int nodes) throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         int rounds = Integer.getInteger("transfers", 40);
-        System.out.println("ScriptsTest: -Dseed=" + seed);
+        System.out.println("ScriptsTest: -Dringtail.seed=" + seed);
         RespSocket reader = clients.open(port(nodes, 0), "MSET k0 0 k1 0 k2 0 k3 0 k4 0");
         reader.ask(eval("for i = 0, 99 do R('rpush', 'list:k' .. i % 5, ('e'):rep(500)) end"));
         List<Callable<Boolean>> writers = new ArrayList<>();

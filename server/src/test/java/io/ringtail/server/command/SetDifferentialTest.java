@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Random commands on sets, and on sets and strings under the same few keys, given to the handlers here over a real
  * store and to a real Redis, are answered alike. Runs where Redis or its tools are on PATH. More of it:
- * {@code -Dringtail.differential.commands=100000 -Dringtail.differential.seed=…}.
+ * {@code -Dringtail.differential.commands=100000 -Dringtail.seed=…}.
  */
 class SetDifferentialTest {
     private static final int COMMANDS = Integer.getInteger("ringtail.differential.commands", 6000);
@@ -69,7 +69,7 @@ class SetDifferentialTest {
 
     @Test
     void randomCommandsAreAnsweredAsRedisAnswersThem() throws IOException {
-        seed = Long.getLong("ringtail.differential.seed", System.nanoTime());
+        seed = Long.getLong("ringtail.seed", System.nanoTime());
         random = new Random(seed);
         List<String> differences = new ArrayList<>();
         for (int i = 0; i < COMMANDS && differences.size() < 20; i++) {
@@ -210,7 +210,7 @@ class SetDifferentialTest {
 
     @Test
     void aScanMeetsWhatIsThereThroughoutExactlyOnce() {
-        seed = System.nanoTime();
+        seed = Long.getLong("ringtail.seed", System.nanoTime());
         random = new Random(seed);
         List<String> stays = new ArrayList<>();
         for (int i = 0; i < 3000; i++) {

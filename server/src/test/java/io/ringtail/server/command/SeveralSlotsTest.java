@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Commands and transactions over keys of any slots, given to the nodes of a cluster, are answered as by one Redis when
  * nobody else writes. More of the comparison: {@code -Dringtail.differential.commands=100000
- * -Dringtail.differential.seed=…}.
+ * -Dringtail.seed=…}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = Patience.SECONDS, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -34,7 +34,7 @@ class SeveralSlotsTest {
     private static final int PIPELINE = 30;
     private static final Set<String> UNORDERED = Set.of("SMEMBERS", "SUNION", "SINTER", "SDIFF", "KEYS");
 
-    private final long seed = Long.getLong("ringtail.differential.seed", System.nanoTime());
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
     private final List<RespSocket> clients = new ArrayList<>();
     private LocalCluster cluster;

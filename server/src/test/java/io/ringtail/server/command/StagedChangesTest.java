@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A command reads its own changes and commits all of them or none, on one node and on three. More of the comparison
- * with Redis: {@code -Dringtail.differential.commands=100000 -Dringtail.differential.seed=…}.
+ * with Redis: {@code -Dringtail.differential.commands=100000 -Dringtail.seed=…}.
  */
 @ParameterizedClass(name = "{0} nodes")
 @ValueSource(ints = {1, 3})
@@ -38,7 +38,7 @@ class StagedChangesTest {
     private static final AtomicInteger ATTEMPTS = new AtomicInteger();
     private static LocalCluster cluster;
 
-    private final long seed = Long.getLong("ringtail.differential.seed", System.nanoTime());
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
 
     @Parameter

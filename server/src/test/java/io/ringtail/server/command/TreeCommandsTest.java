@@ -30,7 +30,7 @@ class TreeCommandsTest {
 
     private static LocalCluster node;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
     private RespSocket client;
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Random commands of all types are answered as a real Redis answers them, and values move between the two as dumps.
  * Runs where Redis is on PATH. More of it: {@code -Dringtail.differential.commands=1000000}, with
- * {@code -Dringtail.differential.seed=…} for other commands.
+ * {@code -Dringtail.seed=…} for other commands.
  */
 class TypesDifferentialTest {
     private static final int COMMANDS = Integer.getInteger("ringtail.differential.commands", 6000);
@@ -49,7 +49,7 @@ class TypesDifferentialTest {
         List<String> askAll(List<List<String>> requests) throws IOException;
     }
 
-    private final long seed = Long.getLong("ringtail.differential.seed", 1);
+    private final long seed = Long.getLong("ringtail.seed", 1);
     private final Random random = new Random(seed);
     private final Map<String, String> differences = new TreeMap<>();
 

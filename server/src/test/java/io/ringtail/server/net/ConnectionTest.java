@@ -33,7 +33,7 @@ class ConnectionTest {
 
     @Test
     void pipelineSplitAnywhereIsAnsweredInOrder() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         ByteArrayOutputStream requests = new ByteArrayOutputStream();
         int count = 2000;

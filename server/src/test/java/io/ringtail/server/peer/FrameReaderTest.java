@@ -27,7 +27,7 @@ class FrameReaderTest {
 
     @Test
     void framesComeOutWholeHoweverTheyAreCut() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         for (int round = 0; round < 50; round++) {
             List<byte[]> sent = new ArrayList<>();

@@ -89,7 +89,7 @@ class HandshakeTest {
 
     @Test
     void randomBytesAreReadOrRefusedAndNothingElse() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         List<byte[]> good = List.of(
                 Handshake.encode(HELLO), Handshake.encode(CHALLENGE), Handshake.encodeProof(new byte[32]),

@@ -60,7 +60,7 @@ class ScanCommandsTest {
 
     @Test
     void keysThatStayAreMetOnceWhateverComesAndGoes() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         for (int round = 0; round < 20; round++) {
             tester.run("FLUSHALL");

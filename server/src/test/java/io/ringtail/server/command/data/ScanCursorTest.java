@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class ScanCursorTest {
     @Test
     void everyCursorFitsIntoADoubleAndNeitherSkipsNorStandsStill() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         for (int i = 0; i < 100_000; i++) {
             long place = random.nextLong() >>> random.nextInt(64);

@@ -68,7 +68,7 @@ public class SerializationCommandsTest {
 
     @Test
     void valuesComeBack() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         for (String fixed : new String[] {"", "0", "-1", "127", "128", "-129", "32767", "32768", "2147483647",
             "-2147483648", "2147483648", "007", "x".repeat(63), "x".repeat(64), "x".repeat(20), "x".repeat(21),
@@ -159,7 +159,7 @@ public class SerializationCommandsTest {
 
     @Test
     void randomBodiesUnderARightChecksumDoNoHarm() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         for (int i = 0; i < 5000; i++) {
             byte[] body = new byte[random.nextInt(40)];

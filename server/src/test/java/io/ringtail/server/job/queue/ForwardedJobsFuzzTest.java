@@ -182,8 +182,8 @@ class ForwardedJobsFuzzTest {
 
     @Test
     void damagedMessageIsMalformedOrAnswered() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("-Dseed=" + seed);
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
+        System.out.println("-Dringtail.seed=" + seed);
         SplittableRandom random = new SplittableRandom(seed);
         List<Sent> samples = List.of(
                 Sent.command("HSET @hash f v"),

@@ -92,8 +92,8 @@ class JobRepliesFuzzTest {
 
     @Test
     void damagedAnswerIsMalformedOrCanBeDelivered() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("-Dseed=" + seed);
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
+        System.out.println("-Dringtail.seed=" + seed);
         SplittableRandom random = new SplittableRandom(seed);
         int delivered = 0;
         for (int i = 0; i < 20_000; i++) {
