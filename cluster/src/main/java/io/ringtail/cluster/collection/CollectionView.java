@@ -5,7 +5,6 @@ import io.ringtail.cluster.scan.MemberCursor;
 import io.ringtail.cluster.scan.MemberOrder;
 import io.ringtail.cluster.scan.NameCursor;
 import io.ringtail.cluster.scan.PausingCursor;
-import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.ElementTracker;
 import io.ringtail.cluster.view.Overlay;
@@ -61,7 +60,7 @@ public final class CollectionView implements ElementTracker {
 
     /** Sends a command to the background that is about to walk a set or a hash, if that may be long. */
     public void maybeTakeLong(Record header) {
-        if (BulkWrites.mayBeLong(header, section.nowMillis())) {
+        if (overlay.bulk.mayBeLong(header, section.nowMillis())) {
             overlay.bulk.takeLong();
         }
     }

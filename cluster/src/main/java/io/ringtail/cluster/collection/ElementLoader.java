@@ -65,7 +65,7 @@ public final class ElementLoader {
             return;
         }
         gathered.putCopy(name, nameOffset, nameSize, value, offset, size, endMillis);
-        if (count > BulkWrites.LONG_COUNT || gathered.bytes() + count * key.size() > BulkWrites.LONG_BYTES) {
+        if (overlay.bulk.isLong(count, gathered.bytes() + count * key.size())) {
             overlay.bulk.takeLong();
             if (overlay.bulk.isInBackground()) {
                 beginWriting();

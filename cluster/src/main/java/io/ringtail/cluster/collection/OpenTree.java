@@ -1,6 +1,5 @@
 package io.ringtail.cluster.collection;
 
-import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.engine.record.CollectionType;
@@ -222,7 +221,7 @@ public abstract class OpenTree {
 
     /** Sends a command that writes to the background if it is about to go over many entries. */
     public final void maybeTakeLong(long entries) {
-        if (entries > BulkWrites.LONG_COUNT) {
+        if (overlay.bulk.isLong(entries, 0)) {
             overlay.bulk.takeLong();
         }
     }
@@ -260,7 +259,7 @@ public abstract class OpenTree {
         for (long i = 0; i < samples; i++) {
             bytes += other.tree.seek(from + i * (to - from) / samples).entrySize() * (to - from) / samples;
         }
-        if (bytes > BulkWrites.LONG_BYTES) {
+        if (overlay.bulk.isLong(0, bytes)) {
             overlay.bulk.takeLong();
         }
         TreeBuilder.copy(other.tree, from, to, current.tree());

@@ -13,9 +13,10 @@ public final class Orphans {
     /**
      * Deletes an inode with its back pointer, if that names a key which does not hold the inode's elements.
      *
+     * @param trustsSearch {@link io.ringtail.cluster.flaw.Flaw#ORPHAN_UNCHECKED}
      * @return whether it was deleted
      */
-    public static boolean collect(DataView data, CollectionView elements, Key name, Key inode) {
+    public static boolean collect(DataView data, CollectionView elements, Key name, Key inode, boolean trustsSearch) {
         Key back = Inodes.backPointerKey(inode);
         Record record = new Record();
         boolean isOfName = inode.slot() == name.slot()
@@ -25,7 +26,7 @@ public final class Orphans {
         if (!isOfName) {
             return false;
         }
-        boolean pointsThere = data.readRecord(name, record) && Inodes.pointsTo(record, inode);
+        boolean pointsThere = !trustsSearch && data.readRecord(name, record) && Inodes.pointsTo(record, inode);
         if (pointsThere && !(elements.overlay.source().gathersAll(inode) && data.isEmptied(name, record))) {
             return false;
         }

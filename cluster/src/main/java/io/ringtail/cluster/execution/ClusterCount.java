@@ -103,6 +103,6 @@ record ClusterCount(
                 answer.complete(Optional.empty());
             }
         });
-        return ClusterWalk.await(answer, timeoutMillis);
+        return ClusterWalk.await(peers.loop(), answer, timeoutMillis);
     }
 }

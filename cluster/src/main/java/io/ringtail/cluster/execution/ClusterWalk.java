@@ -14,7 +14,6 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -163,7 +162,7 @@ public final class ClusterWalk extends PausingScan {
         asked = null;
         // A page that fails ends the walk.
         atEnd = true;
-        WalkPage taken = await(answer == null ? ask() : answer, timeoutMillis);
+        WalkPage taken = await(loop, answer == null ? ask() : answer, timeoutMillis);
         atEnd = false;
         pagesTaken++;
         byte[] horizon = taken.horizon();
@@ -198,9 +197,9 @@ public final class ClusterWalk extends PausingScan {
     }
 
     /** Waits for what an event loop was asked for. */
-    static <T> T await(CompletableFuture<T> answer, long timeoutMillis) {
+    static <T> T await(Loop loop, CompletableFuture<T> answer, long timeoutMillis) {
         try {
-            return answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
+            return loop.await(answer, timeoutMillis);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof QuorumException known ? known : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {

@@ -86,7 +86,8 @@ public final class Execution implements AutoCloseable {
         aloneCommit = storeCommit;
         clusterSource = storeSource;
         clusterCommit = storeCommit;
-        overlay = new Overlay(section, reader.residents(), node.store().spills(), storeSource, storeCommit);
+        overlay = new Overlay(
+                section, reader.residents(), node.store().spills(), node.bulkOptions(), storeSource, storeCommit);
         context = new RunContext(node.store(), node.clock(), node::keepsSiblings, reader, storeCommit, overlay);
         readCheck = new ReadCheck(node, peers, context);
         ahead = new WorkAhead(context, store, storeSource);

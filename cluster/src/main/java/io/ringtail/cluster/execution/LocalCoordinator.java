@@ -6,6 +6,7 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.scan.KeyspaceCensus;
 import io.ringtail.cluster.scan.KnownMembers;
+import io.ringtail.cluster.view.BulkOptions;
 import io.ringtail.cluster.view.Claims;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.SectionLock;
@@ -38,6 +39,7 @@ public final class LocalCoordinator {
     private final List<DataView> views = new CopyOnWriteArrayList<>();
     private final LongAdder closedHits = new LongAdder();
     private final LongAdder closedMisses = new LongAdder();
+    private volatile BulkOptions bulkOptions = BulkOptions.DEFAULT;
 
     /** Over a store that no other node has a part in. */
     public LocalCoordinator(Store store, WallClock wallClock) {
@@ -66,6 +68,15 @@ public final class LocalCoordinator {
         this.clock = clock;
         this.census = new KeyspaceCensus(store, wallClock);
         this.collections = new NodeCollections(store, clock, heldElementsMax);
+    }
+
+    /** Holds for the executions that are made afterwards. */
+    public void bulkOptions(BulkOptions options) {
+        bulkOptions = options;
+    }
+
+    BulkOptions bulkOptions() {
+        return bulkOptions;
     }
 
     void opened(DataView view) {

@@ -51,7 +51,7 @@ final class QuorumSource implements Source {
                 answer.completeExceptionally(e);
             }
         });
-        into.clear().merge(ClusterWalk.await(answer, timeoutMillis));
+        into.clear().merge(ClusterWalk.await(peers.loop(), answer, timeoutMillis));
     }
 
     @Override

@@ -119,6 +119,13 @@ public enum Flaw {
 
     /** A leader goes on in its term after an entry or a loan has ended with an unknown outcome. */
     TERM_OUTLIVES_DOUBT,
+
+    /** A node alone commits a spill that it has not synced. */
+    SPILL_NOT_SYNCED,
+
+    /** An inode is freed because one replica takes it for an orphan, without a look at its key under the lock. */
+    ORPHAN_UNCHECKED,
+
     /** The jobs of a group are answered as soon as they have run, whatever becomes of their entry. */
     REPLY_BEFORE_ENTRY,
     /** A job that cannot end in its group leaves its changes there. */

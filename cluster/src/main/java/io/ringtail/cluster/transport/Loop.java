@@ -1,6 +1,10 @@
 package io.ringtail.cluster.transport;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A thread that runs one thing at a time, with timers: an event loop, or the one thread of a simulation. Safe for
@@ -43,5 +47,11 @@ public interface Loop extends Executor {
      */
     default void runUnhurried(Runnable blocking) {
         blocking.run();
+    }
+
+    /** Waits for the answer to a task that was given to the loop. Never called on the loop. */
+    default <T> T await(CompletableFuture<T> answer, long timeoutMillis)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        return answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
     }
 }

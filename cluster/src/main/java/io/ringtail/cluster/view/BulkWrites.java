@@ -1,5 +1,6 @@
 package io.ringtail.cluster.view;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.engine.Spill;
 import io.ringtail.engine.Spills;
 import io.ringtail.engine.io.ChunkFile;
@@ -26,9 +27,7 @@ public final class BulkWrites {
 
     public static final int LONG_BYTES = 1 << 20;
 
-    /** What is staged on the heap before a spill pays. */
-    private static final int STAGED_BYTES_MAX = 512 << 10;
-
+    private final BulkOptions options;
     private final RecordSink staging;
     private final BooleanSupplier mayLeave;
     private final Spills spills;
@@ -39,7 +38,8 @@ public final class BulkWrites {
      * @param staging takes the records that go to no spill
      * @param mayLeave whether the command can start again in the background
      */
-    BulkWrites(RecordSink staging, BooleanSupplier mayLeave, Spills spills) {
+    BulkWrites(RecordSink staging, BooleanSupplier mayLeave, Spills spills, BulkOptions options) {
+        this.options = options;
         this.staging = staging;
         this.mayLeave = mayLeave;
         this.spills = spills;
@@ -64,12 +64,17 @@ public final class BulkWrites {
         }
     }
 
+    /** Whether a command on so many elements, or one that stores so many bytes, belongs in the background. */
+    public boolean isLong(long count, long bytes) {
+        return count > options.longCount() || bytes > options.longBytes();
+    }
+
     /** Whether a header is of a set or a hash with many elements, or with an unknown number. */
-    public static boolean mayBeLong(Record header, long nowMillis) {
+    public boolean mayBeLong(Record header, long nowMillis) {
         long outside = header.hasElementsOutside()
                 ? new ShownElements().of(header, nowMillis).outside()
                 : 0;
-        return outside < 0 || outside > LONG_COUNT;
+        return outside < 0 || isLong(outside, 0);
     }
 
     public boolean isInBackground() {
@@ -86,7 +91,8 @@ public final class BulkWrites {
         Spill spill = spill();
         if (spill != null) {
             spill.endCommand();
-            if (!Objects.requireNonNull(suspension).isDistributed()) {
+            if (!Objects.requireNonNull(suspension).isDistributed()
+                    && !options.flaws().contains(Flaw.SPILL_NOT_SYNCED)) {
                 spill.sync();
             }
         }
@@ -149,7 +155,7 @@ public final class BulkWrites {
         if (!isInBackground || suspension == null) {
             return null;
         }
-        if (suspension.spill() == null && suspension.changes.bytes(true) + moreBytes > STAGED_BYTES_MAX) {
+        if (suspension.spill() == null && suspension.changes.bytes(true) + moreBytes > options.stagedBytesMax()) {
             suspension.keep(spills.create());
         }
         return suspension.spill();

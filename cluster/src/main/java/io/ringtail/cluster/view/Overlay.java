@@ -49,8 +49,14 @@ public final class Overlay implements RecordSink {
     private boolean holdsChanges;
     private boolean hasCommitted;
 
-    public Overlay(CriticalSection section, ResidentSession residents, Spills spills, Source source, Commit commit) {
-        this.bulk = new BulkWrites(this, this::mayGoToBackground, spills);
+    public Overlay(
+            CriticalSection section,
+            ResidentSession residents,
+            Spills spills,
+            BulkOptions bulkOptions,
+            Source source,
+            Commit commit) {
+        this.bulk = new BulkWrites(this, this::mayGoToBackground, spills, bulkOptions);
         this.section = section;
         this.residents = residents;
         this.inPlace = new InPlaceChanges(residents);

@@ -6,6 +6,7 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.conversation.EventLoopContext;
 import io.ringtail.server.conversation.Limits;
 import io.ringtail.server.job.wiring.ClientMemory;
+import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.job.wiring.WorkerPool;
 import io.ringtail.server.session.Session;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -35,6 +36,10 @@ public final class DirectClients {
         SocketWire handler = new SocketWire(context, channel, true);
         channel.pipeline().addLast(handler);
         return handler.session();
+    }
+
+    public OwnCommands ownCommands() {
+        return context.ownCommands();
     }
 
     /** To be called once a second, as a listener does: waiting clients renew their places then. */

@@ -1,6 +1,7 @@
 package io.ringtail.server.orphan;
 
 import io.ringtail.cluster.collection.Orphans;
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.watch.OrphanSearch;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;
@@ -31,7 +32,8 @@ public final class CollectCommand {
 
     private static void collect(Call call) {
         Key inode = call.key(Key.HIDDEN_DATABASE, 2, call.otherKey());
-        boolean isCollected = Orphans.collect(call.data(), call.elements(), call.key(1), inode);
+        boolean trustsSearch = call.execution().has(Flaw.ORPHAN_UNCHECKED);
+        boolean isCollected = Orphans.collect(call.data(), call.elements(), call.key(1), inode, trustsSearch);
         call.reply().integer(isCollected ? 1 : 0);
     }
 }

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees the inodes that this node holds and no key points to. Confined to its own thread, except {@link #start} and
- * {@link #close}.
+ * Frees the inodes that this node holds and no key points to. The search is confined to the collector's own thread.
+ * The public methods are safe for concurrent use.
  */
 public final class OrphanCollector implements AutoCloseable {
     private static final TroubleLog TROUBLES = new TroubleLog(LoggerFactory.getLogger(OrphanCollector.class));
@@ -56,24 +56,35 @@ public final class OrphanCollector implements AutoCloseable {
         } catch (UncheckedIOException e) {
             TROUBLES.warn(TROUBLE, String.valueOf(e.getMessage()));
         }
-        for (int from = 0; from < suspects.size() && node.isMember(); from += BATCH_COUNT) {
-            collect(suspects.subList(from, Math.min(suspects.size(), from + BATCH_COUNT)));
-        }
+        Void ignored = chore.await(collect(suspects));
         return Math.max(REST_MILLIS_MIN, REST * searchMillis);
     }
 
-    /** A command that fails is given again after the next search. */
-    private void collect(List<OrphanSearch.Suspect> batch) {
-        List<CompletableFuture<byte[]>> replies = batch.stream()
-                .map(suspect -> commands.run(suspect.name().database(), CollectCommand.request(suspect)))
-                .toList();
-        for (CompletableFuture<byte[]> reply : replies) {
-            byte[] bytes = chore.await(reply);
-            if (Parts.isError(bytes)) {
-                TROUBLES.warn(TROUBLE, new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8).strip());
-            } else {
-                TROUBLES.isOver(TROUBLE);
-            }
+    /**
+     * Has each suspect checked under its lock, and freed if it is an orphan. A command that fails is given again after
+     * the next search. Does not wait, so that a simulation can call it without a thread.
+     */
+    public CompletableFuture<Void> collect(List<OrphanSearch.Suspect> suspects) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < suspects.size(); from += BATCH_COUNT) {
+            List<OrphanSearch.Suspect> batch = suspects.subList(from, Math.min(suspects.size(), from + BATCH_COUNT));
+            done = done.thenCompose(_ -> collectBatch(node.isMember() && !chore.isClosed() ? batch : List.of()));
+        }
+        return done;
+    }
+
+    private CompletableFuture<Void> collectBatch(List<OrphanSearch.Suspect> batch) {
+        return CompletableFuture.allOf(batch.stream()
+                .map(suspect -> commands.run(suspect.name().database(), CollectCommand.request(suspect))
+                        .thenAccept(OrphanCollector::noteReply))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private static void noteReply(byte[] reply) {
+        if (Parts.isError(reply)) {
+            TROUBLES.warn(TROUBLE, new String(reply, 1, reply.length - 1, StandardCharsets.UTF_8).strip());
+        } else {
+            TROUBLES.isOver(TROUBLE);
         }
     }
 

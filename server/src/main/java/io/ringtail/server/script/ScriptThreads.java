@@ -9,17 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The threads that run long scripts, and the scripts that have one. Safe for concurrent use. */
 public final class ScriptThreads {
     private static final int COUNT = 8;
-    private static final int CLOSE_SECONDS = 10;
 
     /** A script that has a thread. */
     public interface Running {
@@ -42,14 +37,24 @@ public final class ScriptThreads {
 
     private final Set<Running> running = new CopyOnWriteArraySet<>();
     private final List<Execution> executions = new CopyOnWriteArrayList<>();
-    private final AtomicInteger started = new AtomicInteger();
-    private final ExecutorService threads =
-            Executors.newFixedThreadPool(COUNT, task -> new Thread(task, "script-" + started.incrementAndGet()));
+    private volatile ScriptScheduler scheduler = new SystemScheduler(COUNT);
     private volatile long busyMillis;
+
+    /** Guarded by this. */
+    private boolean isClosed;
 
     ScriptThreads(Configuration configuration) {
         configuration.whenChanged(
                 Settings.BUSY_REPLY_THRESHOLD, now -> busyMillis = now.number(Settings.BUSY_REPLY_THRESHOLD));
+    }
+
+    /** Before the first script. */
+    void scheduler(ScriptScheduler other) {
+        scheduler = other;
+    }
+
+    public ScriptScheduler scheduler() {
+        return scheduler;
     }
 
     /**
@@ -57,12 +62,12 @@ public final class ScriptThreads {
      * locks that the others may need.
      */
     public synchronized boolean enter(Running script) {
-        return running.size() < COUNT && !threads.isShutdown() && running.add(script);
+        return running.size() < COUNT && !isClosed && running.add(script);
     }
 
     public synchronized void start(Runnable script) {
-        if (!threads.isShutdown()) {
-            threads.execute(script);
+        if (!isClosed) {
+            scheduler.start(script);
         }
     }
 
@@ -113,10 +118,10 @@ public final class ScriptThreads {
 
     public void close() throws InterruptedException {
         synchronized (this) {
-            threads.shutdown();
+            isClosed = true;
         }
         running.forEach(script -> script.abort("ERR the server is stopping"));
-        if (threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+        if (scheduler.stop()) {
             executions.forEach(Execution::close);
         }
     }

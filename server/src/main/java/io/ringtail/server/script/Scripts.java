@@ -91,10 +91,11 @@ public final class Scripts {
     }
 
     /**
-     * No script leaves its event loop for the time that it takes. A simulation calls this before it opens loops,
-     * because its runs must not depend on the speed of the processor.
+     * A simulation calls this before it opens loops, because its runs must not depend on the speed of the processor. A
+     * script then leaves its event loop for the steps that it takes, and never for their time.
      */
-    public void ignoreTime() {
+    public void simulate(ScriptScheduler scheduler) {
+        threads.scheduler(scheduler);
         ignoresTime = true;
         isWarm = true;
     }

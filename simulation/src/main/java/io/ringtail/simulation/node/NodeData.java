@@ -12,6 +12,7 @@ import io.ringtail.server.command.service.DataStatistics;
 import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.peer.PeerFaults;
 import io.ringtail.server.peer.PeerMetrics;
+import io.ringtail.simulation.world.SimulatedThread;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -62,10 +63,13 @@ final class NodeData implements DataSource, ClusterView {
         return Long.MAX_VALUE;
     }
 
-    /** Workers would wait for other nodes: only commands of a node that is alone come to one. */
+    /**
+     * The threads of long commands can wait for other nodes. Workers run on the world's thread and cannot: only commands
+     * of a node that is alone come to one.
+     */
     @Override
     public Execution workerExecution() {
-        return Execution.alone(node.local(), true);
+        return SimulatedThread.current() != null ? node.workerExecution() : Execution.alone(node.local(), true);
     }
 
     /** The loops are told by the {@link RunningNode}. */

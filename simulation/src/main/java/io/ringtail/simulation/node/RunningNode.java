@@ -112,6 +112,7 @@ final class RunningNode implements SimulatedNode {
     private final HintStore hints;
     private final ClusterNode node;
     private final List<NodeClients> loops = new ArrayList<>();
+    private final Services services;
     private final StoreSession reader;
     private boolean syncing;
     private @Nullable Topology fingerprinted;
@@ -190,8 +191,8 @@ final class RunningNode implements SimulatedNode {
         Configuration configuration = new Configuration();
         configuration.start("repair-interval", Long.toString(repair.intervalMillis() / 1000));
         configuration.start("repair-rate", Long.toString(repair.bytesPerSecond()));
-        Services services = Server.services(configuration, data, DataCommands::register, flush -> {});
-        services.scripts().ignoreTime();
+        services = Server.services(configuration, data, DataCommands::register, flush -> {});
+        services.scripts().simulate(new SimulatedScheduler(controlLoop, machine.random()));
         for (int i = 0; i < setup.dataLoops(); i++) {
             loops.add(new NodeClients(setup, versions, node, store, data, services, machine.newLoop("data-" + i), i + 1, this::syncSoon));
         }
@@ -349,6 +350,7 @@ final class RunningNode implements SimulatedNode {
             if (!dead) {
                 node.stop();
             }
+            services.scripts().threads().close();
             loops.forEach(NodeClients::close);
             reader.close();
             hints.store().abandon();
@@ -357,6 +359,8 @@ final class RunningNode implements SimulatedNode {
             if (!dead) {
                 throw new UncheckedIOException(e);
             }
+        } catch (InterruptedException e) {
+            throw new AssertionError("simulated threads end without a wait", e);
         }
     }
 

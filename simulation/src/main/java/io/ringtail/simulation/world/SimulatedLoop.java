@@ -3,6 +3,10 @@ package io.ringtail.simulation.world;
 import io.ringtail.cluster.transport.Loop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
 /**
@@ -118,6 +122,23 @@ public final class SimulatedLoop implements Loop {
             blocking.run();
         });
         return true;
+    }
+
+    /** Only a {@link SimulatedThread} can wait. */
+    @Override
+    public <T> T await(CompletableFuture<T> answer, long timeoutMillis)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        SimulatedThread thread = Objects.requireNonNull(SimulatedThread.current(), "the world's thread would wait");
+        if (!answer.isDone()) {
+            thread.await(HANDOVER_NANOS, wakeUp -> {
+                var unused = answer.whenComplete((_, _) -> wakeUp.run());
+                world.afterMillis(timeoutMillis, wakeUp);
+            });
+        }
+        if (!answer.isDone()) {
+            throw new TimeoutException();
+        }
+        return answer.get();
     }
 
     /** Holds up the loop for so long: what it does next comes later. */

@@ -1,7 +1,6 @@
 package io.ringtail.server.job.run;
 
 import io.ringtail.cluster.quorum.QuorumException;
-import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -68,8 +67,8 @@ public final class Preparation {
         }
         if (record.showsCollection() && record.hasElementsOutside()) {
             int wanted = elementsWanted(command, request);
-            boolean goesToBackground =
-                    command.has(CommandFlag.MAY_TAKE_LONG) && BulkWrites.mayBeLong(record, call.data().nowMillis());
+            boolean goesToBackground = command.has(CommandFlag.MAY_TAKE_LONG)
+                    && call.data().bulk().mayBeLong(record, call.data().nowMillis());
             if (!goesToBackground && (wanted > 1 || (wanted == 1 && !record.isSurelyFilled()))) {
                 boolean takes = command.has(CommandFlag.PICKS) && command.has(CommandFlag.WRITE);
                 call.execution().ahead().gather(key, record, wanted, takes);

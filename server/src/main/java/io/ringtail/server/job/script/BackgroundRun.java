@@ -12,8 +12,8 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.ScriptAbort;
+import io.ringtail.server.script.ScriptScheduler;
 import io.ringtail.server.script.ScriptThreads;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +42,7 @@ final class BackgroundRun implements ScriptThreads.Running {
     private final Request request;
     private final Work work;
     private final ReplyWriter reply = new ReplyWriter();
-    private final Semaphore handedBack = new Semaphore(0);
+    private final ScriptScheduler.Signal handedBack;
     private final long startNanos = System.nanoTime();
 
     /** Stands for the client on the script thread, because the client may go at any time. */
@@ -67,6 +67,7 @@ final class BackgroundRun implements ScriptThreads.Running {
         this.work = work;
         services = here.services();
         threads = services.scripts().threads();
+        handedBack = threads.scheduler().newSignal();
         reply.protocolVersion(here.call().reply().protocolVersion());
         deputy = job.deputy(request, here.call().database());
         deputyState = job.client().deputy();
@@ -156,7 +157,7 @@ final class BackgroundRun implements ScriptThreads.Running {
     /** Has the job run again on its own thread, and waits for {@link #handBack}. */
     void handOver() {
         suspension.comeBack();
-        handedBack.acquireUninterruptibly();
+        handedBack.await();
         checkNotAborted();
     }
 

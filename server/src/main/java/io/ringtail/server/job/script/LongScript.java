@@ -12,10 +12,10 @@ import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.run.Preparation;
 import io.ringtail.server.job.run.ScriptAbort;
-import io.ringtail.server.script.GivingWay;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,7 @@ final class LongScript extends ScriptCalls {
     private final StagedMessages messages;
     private final long randomSeed;
 
-    private @Nullable GivingWay givingWay;
+    private @Nullable LongConsumer yieldPoint;
     private @Nullable HandedOver handedOver;
 
     /** To the command that was handed over; null if it is too long for the loop. */
@@ -180,10 +180,10 @@ final class LongScript extends ScriptCalls {
                             + " it has changed nothing");
         }
         background.checkNotAborted();
-        if (givingWay == null) {
-            givingWay = new GivingWay();
+        if (yieldPoint == null) {
+            yieldPoint = services.scripts().threads().scheduler().newYieldPoint();
         }
-        givingWay.maybeGiveWay(nowNanos);
+        yieldPoint.accept(nowNanos);
     }
 
     @Override
