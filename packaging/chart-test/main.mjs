@@ -50,6 +50,44 @@ async function values() {
     refuses({backup: {to: 's3://bucket/a'}}, /encryptionKeySecret/);
     refuses({s3, restore: {from: 's3://bucket/a'}}, /needs replicas: 1/);
     refuses({s3, replicas: 1, restore: {from: 's3://bucket/a'}, backup: {to: 's3://bucket/a/'}}, /another backup.to/);
+    refuses({replicas: 2}, /allow.twoReplicas/);
+    refuses({auth: {enabled: false}, service: {type: 'LoadBalancer'}}, /allow.exposedWithoutPassword/);
+    refuses({auth: {enabled: false}, service: {type: 'NodePort'}}, /allow.exposedWithoutPassword/);
+    refuses({service: {loadBalancerSourceRanges: ['10.0.0.0/8']}}, /limits nothing/);
+    refuses({tls: {authClients: true}}, /needs tls.existingSecret/);
+    refuses({config: 'timeout 1\n Leave-On-Shutdown yes'}, /leave-on-shutdown/);
+    refuses({config: 'daemonize yes'}, /daemonize/);
+    refuses({drainSeconds: 120}, /above drainSeconds/);
+  });
+
+  await step('the optional values reach their objects', () => {
+    const nodeAffinity = {preferredDuringSchedulingIgnoredDuringExecution: []};
+    const objects = render('db', 'shop', {
+      replicas: 2,
+      allow: {twoReplicas: true},
+      fullnameOverride: 'store',
+      image: {digest: `sha256:${'0'.repeat(64)}`},
+      service: {type: 'LoadBalancer', loadBalancerSourceRanges: ['10.0.0.0/8']},
+      placement: {affinity: {nodeAffinity}},
+      extraVolumes: [{name: 'users', secret: {secretName: 'users'}}],
+      extraVolumeMounts: [{name: 'users', mountPath: '/etc/users'}],
+      console: {enabled: true},
+      networkPolicy: {enabled: true},
+      metrics: {prometheusRule: {enabled: true}},
+    });
+    const spec = kind => objects.find(each => each.kind === kind && each.metadata.name === 'store').spec;
+    const {affinity, volumes, containers: [node]} = spec('StatefulSet').template.spec;
+    assert.deepEqual(Object.keys(affinity), ['nodeAffinity', 'podAntiAffinity']);
+    assert.match(node.image, /@sha256:0+$/);
+    assert.deepEqual([volumes.at(-1).name, node.volumeMounts.at(-1).name], ['users', 'users']);
+    assert.equal(node.ports.at(-1).name, 'console');
+    assert.deepEqual(spec('Service').loadBalancerSourceRanges, ['10.0.0.0/8']);
+    assert.equal(spec('PodDisruptionBudget').maxUnavailable, 0);
+    assert.deepEqual(spec('NetworkPolicy').ingress[1].from, [{podSelector: {}}]);
+    for (const {expr} of spec('PrometheusRule').groups[0].rules) {
+      assert.match(expr, /\{job="db",namespace="shop"/);
+      assert.doesNotMatch(expr, /ringtail_\w+\b(?!\{job="db")/);
+    }
   });
 }
 
@@ -114,6 +152,15 @@ async function restarts() {
     return longest;
   });
 
+  await step('while the first pod is down, an upgrade that would restart the others is refused', async () => {
+    const others = release.pods.slice(1);
+    await release.pods[0].terminate();
+    await assert.rejects(release.apply(SMALL), /ringtail-0 is not ready/);
+    assert.deepEqual(release.pods.slice(1), others);
+    await release.createPod(0);
+    await release.allReady();
+  });
+
   await step('while a machine is silent, the other pods stay ready', async () => {
     const others = release.pods.slice(0, 2);
     await release.pods[2].crash();
@@ -145,7 +192,7 @@ async function sizes() {
   }
 
   await step('an upgrade to fewer nodes than replicas of a key fails, and changes nothing', async () => {
-    await assert.rejects(release.apply({...SMALL, replicas: 2}), /too few nodes would stay/);
+    await assert.rejects(release.apply({...SMALL, replicas: 2, allow: {twoReplicas: true}}), /too few nodes would stay/);
     assert.equal((await oneCluster(release, login)).length, 4);
   });
   await release.uninstall();

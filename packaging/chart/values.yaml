@@ -3,11 +3,26 @@
 # The number of nodes. Change it with helm upgrade, and not with kubectl scale: a hook moves the data before pods go.
 replicas: 3
 
+# The name of the stateful set, its pods and its Services. Empty makes it from the name of the release. Set it at the
+# installation only: another name is another cluster, with other volumes.
+fullnameOverride: ""
+
+# What the chart refuses unless it is allowed here.
+allow:
+  # Two nodes serve only while both are up, so they survive less than one node does. No drain may take either.
+  twoReplicas: false
+  # A LoadBalancer or NodePort that asks for no password, certificate or source address.
+  exposedWithoutPassword: false
+  # An upgrade that restarts ready pods while another pod is not ready.
+  restartWhilePodsAreDown: false
+
 image:
   # Where you have put the image that ./ringtail package image makes.
   repository: ringtail
   # Empty is the version of the chart.
   tag: ""
+  # As in sha256:0123... With it, the tag is only a label.
+  digest: ""
   pullPolicy: IfNotPresent
   # Names of Secrets.
   pullSecrets: []
@@ -36,8 +51,23 @@ service:
   # Of the Service for clients.
   type: ClusterIP
   annotations: {}
+  # The networks that a LoadBalancer takes clients from, as in 10.0.0.0/8. Empty is all.
+  loadBalancerSourceRanges: []
 
-# The volume of each node. Kubernetes does not let an upgrade change these two.
+# The browser console, on port 8080 of each pod.
+console:
+  enabled: false
+
+# Lets only the nodes and jobs of this release, and the peers below, connect to the pods. The lists have the form of a
+# NetworkPolicy's "from".
+networkPolicy:
+  enabled: false
+  # They reach the ports of clients and of Sentinel. Empty is all pods of the namespace.
+  clients: []
+  # They reach the metrics and the console. Empty is nobody.
+  monitors: []
+
+# The volume of each node. An upgrade alone cannot change these two: docs/kubernetes.md says how to enlarge volumes.
 persistence:
   size: 10Gi
   # Empty is the default class.
@@ -51,10 +81,16 @@ resources:
 # Further variables of each node, such as RINGTAIL_JAVA_OPTS, in the form that a container has.
 env: []
 
+# Further volumes of each node and their mounts, in the form that a pod has: for an aclfile, say.
+extraVolumes: []
+extraVolumeMounts: []
+
 placement:
   # With false these two are wishes. With true a pod waits until they can be met.
   requireSeparateMachines: false
   requireEvenZones: false
+  # Of the nodes' pods. A podAntiAffinity replaces the chart's own, which keeps them on separate machines.
+  affinity: {}
   nodeSelector: {}
   tolerations: []
   priorityClassName: ""
@@ -86,6 +122,10 @@ metrics:
     enabled: false
     interval: 30s
     labels: {}
+  # The alert rules, for the metrics that the PodMonitor collects.
+  prometheusRule:
+    enabled: false
+    labels: {}
 
 # The S3 service of backup and restore.
 s3:
@@ -110,7 +150,7 @@ restore:
   # As in 2030-01-31T14:05:00Z. Empty is the latest moment.
   at: ""
 
-# Of the pods that take a backup or shrink the cluster.
+# Of the pods that take a backup or prepare an upgrade.
 jobResources:
   requests: {cpu: 100m, memory: 256Mi}
   limits: {memory: 1Gi}

@@ -1,6 +1,7 @@
 {{/* Short enough for the suffixes of pods and jobs. A Service's name begins with a letter and has no dots. */}}
 {{- define "ringtail.name" -}}
 {{- $name := contains "ringtail" .Release.Name | ternary .Release.Name (printf "%s-ringtail" .Release.Name) -}}
+{{- $name = .Values.fullnameOverride | default $name -}}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,44}$" $name) -}}
 {{- fail (printf "the name %s must begin with a letter, and have no dots and at most 45 characters" $name) -}}
 {{- end -}}
@@ -61,6 +62,9 @@ port 6379
 sentinel-port 26379
 sentinel-master-name {{ join " " .Values.sentinel.masterNames }}
 {{- end }}
+{{- if (.Values.console).enabled }}
+console-port 8080
+{{- end }}
 {{- if not .Values.auth.enabled }}
 protected-mode no
 {{- end }}
@@ -91,9 +95,34 @@ priorityClassName: {{ quote . }}
 {{- end }}
 {{- end }}
 
+{{/* Keeps the nodes on separate machines. */}}
+{{- define "ringtail.affinity" -}}
+podAntiAffinity:
+  {{- if .Values.placement.requireSeparateMachines }}
+  requiredDuringSchedulingIgnoredDuringExecution:
+    - topologyKey: kubernetes.io/hostname
+      labelSelector:
+        matchLabels: {{- include "ringtail.nodeLabels" . | nindent 10 }}
+  {{- else }}
+  preferredDuringSchedulingIgnoredDuringExecution:
+    - weight: 100
+      podAffinityTerm:
+        topologyKey: kubernetes.io/hostname
+        labelSelector:
+          matchLabels: {{- include "ringtail.nodeLabels" . | nindent 12 }}
+  {{- end }}
+{{- end }}
+
+{{/* Changes exactly when an upgrade restarts the pods of the nodes. */}}
+{{- define "ringtail.podChecksum" -}}
+{{ (include (print .Template.BasePath "/statefulset.yaml") . | fromYaml).spec.template | toJson | sha256sum }}
+{{- end }}
+
 {{/* What all containers share. */}}
 {{- define "ringtail.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+{{- $image := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) }}
+{{- with .Values.image.digest }}{{ $image = printf "%s@%s" $image . }}{{ end -}}
+image: {{ quote $image }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:

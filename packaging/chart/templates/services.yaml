@@ -13,6 +13,9 @@ spec:
     - {name: redis, port: 6379, targetPort: redis}
     - {name: redis-cluster, port: 11379, targetPort: redis-cluster}
     - {name: metrics, port: 9121, targetPort: metrics}
+    {{- if (.Values.console).enabled }}
+    - {name: console, port: 8080, targetPort: console}
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service
@@ -24,6 +27,9 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
+  {{- with .Values.service.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges: {{- toYaml . | nindent 4 }}
+  {{- end }}
   selector: {{- include "ringtail.nodeLabels" . | nindent 4 }}
   ports:
     - {name: redis, port: 6379, targetPort: redis}

@@ -3,7 +3,7 @@
 {{- range until (int .Values.replicas) }}
 {{- $kept = append $kept (printf "%s-%d.%s" $name . (include "ringtail.nodesDomain" $)) }}
 {{- end -}}
-# Removes the nodes whose pods the upgrade is about to delete. If this fails, Helm changes nothing.
+# Refuses to restart pods while another is down, and removes the nodes whose pods the upgrade is about to delete.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -25,13 +25,10 @@ spec:
       containers:
         - name: shrink
           {{- include "ringtail.container" . | nindent 10 }}
-          # Only an upgrade to fewer replicas needs the cluster. Any other must pass, since it may mend a broken one.
           command:
             - bash
             - -c
-            - |
-              if ((${FORMER_REPLICAS:-0} > REPLICAS)); then exec ringtail shrink "$@"; fi
-              echo 'The number of replicas does not fall, so no node is removed.'
+            - {{ .Files.Get "scripts/before-upgrade.sh" | toYaml | indent 12 | trim }}
             - shrink
           args:
             - --keep={{ join "," $kept }}
@@ -41,7 +38,17 @@ spec:
           env:
             - name: REPLICAS
               value: {{ .Values.replicas | int | quote }}
-            # The hook runs before the upgrade, so the ConfigMap still has the former number.
+            - name: NAME
+              value: {{ $name }}
+            - name: NODES_DOMAIN
+              value: {{ include "ringtail.nodesDomain" . }}
+            - name: POD_CHECKSUM
+              value: {{ include "ringtail.podChecksum" . | quote }}
+            - name: RESTARTS_WHILE_DOWN
+              value: {{ (.Values.allow).restartWhilePodsAreDown | default false | quote }}
+            # The hook runs before the upgrade, so the ConfigMap still has the former values.
+            - name: FORMER_POD_CHECKSUM
+              valueFrom: {configMapKeyRef: {name: {{ $name }}, key: pod-checksum, optional: true}}
             - name: FORMER_REPLICAS
               valueFrom: {configMapKeyRef: {name: {{ $name }}, key: replicas, optional: true}}
             {{- if .Values.auth.enabled }}

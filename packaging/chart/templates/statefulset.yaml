@@ -1,8 +1,7 @@
 {{- if and .Values.restore.from (ne (int .Values.replicas) 1) }}
 {{- /* A pod of a larger cluster that lost its volume would restore the backup, and be a second cluster. */}}
 {{- fail "restore.from needs replicas: 1. Restore one node, then set more replicas and an empty restore.from" }}
-{{- end }}
-{{- $settings := print (include "ringtail.conf" .) (.Files.Get "scripts/start.sh") -}}
+{{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -11,9 +10,11 @@ metadata:
 spec:
   replicas: {{ .Values.replicas | int }}
   serviceName: {{ include "ringtail.name" . }}-nodes
-  # No node is ready without the others, so they must start together. Updates still go one by one.
+  # No node is ready without the others, so they must start together. An update then waits only for pods of a higher
+  # number. The hook looks at the others.
   podManagementPolicy: Parallel
-  updateStrategy: {type: RollingUpdate}
+  # Without a partition, a pod that is deleted during an update may come back with the old template.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
   # With Delete, a kubectl scale to 0 would delete all data. The container "recycle" makes old volumes fit for use.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
@@ -24,27 +25,15 @@ spec:
         {{- include "ringtail.nodeLabels" . | nindent 8 }}
         {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
-        checksum/settings: {{ sha256sum $settings | quote }}
+        checksum/settings: {{ print (include "ringtail.conf" .) (.Files.Get "scripts/start.sh") | sha256sum | quote }}
         kubectl.kubernetes.io/default-container: ringtail
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- include "ringtail.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | int }}
-      affinity:
-        podAntiAffinity:
-          {{- if .Values.placement.requireSeparateMachines }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {{- include "ringtail.nodeLabels" . | nindent 18 }}
-          {{- else }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {{- include "ringtail.nodeLabels" . | nindent 20 }}
-          {{- end }}
+      {{- $affinity := include "ringtail.affinity" . | fromYaml }}
+      {{- range $kind, $given := .Values.placement.affinity }}{{ $_ := set $affinity $kind $given }}{{ end }}
+      affinity: {{- toYaml $affinity | nindent 8 }}
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
@@ -126,6 +115,9 @@ spec:
             {{- if .Values.sentinel.enabled }}
             - {name: sentinel, containerPort: 26379}
             {{- end }}
+            {{- if (.Values.console).enabled }}
+            - {name: console, containerPort: 8080}
+            {{- end }}
           # The port opens when the log has been replayed.
           startupProbe:
             httpGet: {path: /livez, port: metrics}
@@ -149,11 +141,13 @@ spec:
             - {name: data, mountPath: /data}
             - {name: chart, mountPath: /etc/chart, readOnly: true}
             {{- include "ringtail.mounts" . | nindent 12 }}
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: chart
           configMap: {name: {{ include "ringtail.name" . }}}
         {{- include "ringtail.volumes" . | nindent 8 }}
         {{- if .Values.restore.from }}{{ include "ringtail.s3Volume" . | nindent 8 }}{{ end }}
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
     - metadata:
         name: data
