@@ -70,6 +70,7 @@ public final class Spills {
     /** What may wait for the disk: deleting files. */
     private final Queue<Runnable> chores = new ConcurrentLinkedQueue<>();
 
+    private final MergeListeners listeners = new MergeListeners(this::isMerging);
     private final @Nullable ThreadFactory threads;
     private @Nullable Thread thread;
     private volatile long[] mergingTokens = NONE;
@@ -170,6 +171,11 @@ public final class Spills {
             }
         }
         return false;
+    }
+
+    /** Calls a listener once, when {@link #isMerging} is false. It may be called under the write lock. */
+    public void whenMerged(long token, Runnable listener) {
+        listeners.add(token, listener);
     }
 
     /** Merges all that is committed on this thread, while everybody waits: for who cannot wait for it otherwise. */
@@ -314,6 +320,7 @@ public final class Spills {
         if (merges.remove(merge)) {
             changed();
             later(() -> deleteWhenDurable(merge.file));
+            merge.tokens.forEach(listeners::maybeTell);
         }
         return true;
     }

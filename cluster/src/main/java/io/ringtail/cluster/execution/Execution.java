@@ -17,6 +17,7 @@ import io.ringtail.cluster.store.StoreSource;
 import io.ringtail.cluster.strict.BorrowedLocks;
 import io.ringtail.cluster.strict.EntryCommit;
 import io.ringtail.cluster.strict.SnapshotCheck;
+import io.ringtail.cluster.view.Claimant;
 import io.ringtail.cluster.view.Commit;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.DataView;
@@ -360,7 +361,7 @@ public final class Execution implements AutoCloseable {
 
     /** Lets go of what is fetched and locked for a client that is gone. */
     public void abandon(ClientState gone) {
-        gone.endSuspension();
+        gone.letGo();
         gone.endWait();
         if (fetcher != null) {
             fetcher.release(gone);
@@ -400,6 +401,11 @@ public final class Execution implements AutoCloseable {
         if (client().findings().isLong()) {
             attach(client().suspend(node.claims(), section.nowMillis(), isDistributed));
         }
+    }
+
+    /** Of the job that is being run. */
+    public Claimant claimant() {
+        return client().findings().claimant(node.claims());
     }
 
     /** Goes on with the changes of a suspended command, until {@link #exit} or {@link #detach}. */

@@ -207,7 +207,7 @@ public final class ClientState {
     /** The suspension of a long job; a new one unless the job has one. */
     public Suspension suspend(Claims claims, long nowMillis, boolean isDistributed) {
         if (suspension == null) {
-            suspension = new Suspension(claims, findings.scripts().touched, nowMillis, isDistributed);
+            suspension = new Suspension(findings.claimant(claims), nowMillis, isDistributed);
         }
         return suspension;
     }
@@ -246,6 +246,12 @@ public final class ClientState {
             suspension = null;
             ended.end();
         }
+    }
+
+    /** The job has ended, or will not run for a while. Its suspension ends, and others get its claims and thread. */
+    public void letGo() {
+        endSuspension();
+        findings.releaseClaims();
     }
 
     /** Whether records have been read, for the command or ahead of it. */

@@ -1,9 +1,12 @@
 package io.ringtail.cluster.fetch;
 
+import io.ringtail.cluster.view.Claimant;
+import io.ringtail.cluster.view.Claims;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.WriteKind;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,7 @@ public final class JobFindings {
 
     private long extraMillis;
     private @Nullable ScriptFindings scripts;
+    private @Nullable Claimant claimant;
 
     /** The job's object stands for the next job from now on. */
     public void clear() {
@@ -45,6 +49,7 @@ public final class JobFindings {
         leaderDueNanos = 0;
         extraMillis = 0;
         scripts = null;
+        claimant = null;
     }
 
     public void add(Need need) {
@@ -122,6 +127,25 @@ public final class JobFindings {
             scripts = new ScriptFindings();
         }
         return scripts;
+    }
+
+    public Claimant claimant(Claims claims) {
+        if (claimant == null) {
+            claimant = claims.newClaimant();
+        }
+        return claimant;
+    }
+
+    /** See {@link Claimant#await}. */
+    public void awaitObstacle(Runnable whenOver) {
+        Objects.requireNonNull(claimant).await(whenOver);
+    }
+
+    /** See {@link Claimant#release}. */
+    void releaseClaims() {
+        if (claimant != null) {
+            claimant.release();
+        }
     }
 
     /** Adds what the job's scripts have done to the size of the stores. */

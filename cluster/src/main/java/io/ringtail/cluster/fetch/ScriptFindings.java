@@ -3,19 +3,14 @@ package io.ringtail.cluster.fetch;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.WriteKind;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The part of the {@link JobFindings} that only a job with scripts has. */
 public final class ScriptFindings {
     /** Of {@code math.random}, so that each run chooses the same keys. */
     public final long randomSeed = ThreadLocalRandom.current().nextLong();
-
-    /** Tokens of the keys that the job has touched while suspended. */
-    final Set<Long> touched = new HashSet<>();
 
     /** One key of each slot that the job has come upon without the lock, in that order. */
     private final Map<LockGrant.Request, Key> undeclared = new LinkedHashMap<>();

@@ -2,6 +2,7 @@ package io.ringtail.cluster.store;
 
 import io.ringtail.cluster.scan.MemberCursor;
 import io.ringtail.cluster.view.CriticalSection;
+import io.ringtail.cluster.view.Obstacle;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.Spills;
 import io.ringtail.engine.StoreSession;
@@ -42,7 +43,8 @@ public final class StoreReader {
             return;
         }
         if (!section.isPinned()) {
-            throw Restart.Reason.BUSY.restart();
+            long token = key.token();
+            throw Restart.at(new Obstacle.Work(listener -> spills.whenMerged(token, listener)));
         }
         spills.finish();
     }

@@ -1,10 +1,12 @@
 package io.ringtail.cluster.view;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Ends an attempt at a command that cannot go on here and now. The staged changes and the reply are dropped, and the
  * command starts again when its reason is dealt with. Handlers neither throw nor catch it.
  *
- * <p>Immutable: there is one instance for each reason, without a stack trace.
+ * <p>Immutable, and without a stack trace. There is one instance for each reason, unless it names an obstacle.
  */
 public final class Restart extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -30,13 +32,15 @@ public final class Restart extends RuntimeException {
         LATER,
         /** It waits for something that will call it back. */
         CALLBACK,
-        /** A long script or command has a key or a thread that it needs. It is tried again until that has ended. */
+        /** It has met an {@link Obstacle}, such as a long job that has a key or a thread that it needs. */
+        IN_LINE,
+        /** What it needs will soon be there, and nothing will announce that. It is tried again until then. */
         BUSY,
         /** Another thread is to go on with it. Its locks and its {@link Suspension} stay. */
         SUSPENDED;
 
         @SuppressWarnings("ImmutableEnumChecker") // it has no stack trace, cause or suppressed exceptions
-        private final Restart restart = new Restart(this);
+        private final Restart restart = new Restart(this, null);
 
         public Restart restart() {
             return restart;
@@ -44,10 +48,21 @@ public final class Restart extends RuntimeException {
     }
 
     private final Reason reason;
+    private final transient @Nullable Obstacle obstacle;
 
-    private Restart(Reason reason) {
+    private Restart(Reason reason, @Nullable Obstacle obstacle) {
         super(reason.name(), null, false, false);
         this.reason = reason;
+        this.obstacle = obstacle;
+    }
+
+    public static Restart at(Obstacle obstacle) {
+        return new Restart(Reason.IN_LINE, obstacle);
+    }
+
+    /** Null unless the reason is {@link Reason#IN_LINE}. */
+    public @Nullable Obstacle obstacle() {
+        return obstacle;
     }
 
     public Reason reason() {

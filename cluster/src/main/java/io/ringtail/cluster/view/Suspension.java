@@ -3,9 +3,7 @@ package io.ringtail.cluster.view;
 import io.ringtail.engine.Spill;
 import io.ringtail.engine.record.Key;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,19 +14,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It belongs to one thread at a time: the client's, or, from {@link #leave} to {@link #comeBack}, that of its
  * script. The client's thread may {@link #end} it at any time.
- *
- * <p>No command waits while it has claims. One that meets another's claim starts again, and then claims at once all
- * that it has touched. So there is no deadlock, and each start gets further.
  */
-public final class Suspension implements KeyGuard, Claims.Owner {
+public final class Suspension implements KeyGuard {
     /** A command that touches more keys claims all keys instead, so that its claims take bounded memory. */
-    private static final long TOKENS_MAX = Runtime.getRuntime().maxMemory() / 2048;
+    private static final long TOKENS_MAX = Runtime.getRuntime().maxMemory() / 4096;
 
     final Changes changes = new Changes();
     final long nowMillis;
 
-    private final Claims claims;
-    private final Set<Long> tokens;
+    private final Claimant claimant;
     private final Map<Class<?>, Object> parts = new HashMap<>();
     private final boolean isDistributed;
     private @Nullable Runnable errand;
@@ -39,13 +33,12 @@ public final class Suspension implements KeyGuard, Claims.Owner {
     private volatile boolean isInterrupted;
 
     /** In the exclusive section. */
-    public Suspension(Claims claims, Set<Long> touched, long nowMillis, boolean isDistributed) {
-        this.claims = claims;
-        this.tokens = touched;
+    public Suspension(Claimant claimant, long nowMillis, boolean isDistributed) {
+        this.claimant = claimant;
         this.nowMillis = nowMillis;
         this.isDistributed = isDistributed;
         if (!isDistributed) {
-            claims.add(this, touched);
+            claimant.claims().begin(claimant);
         }
     }
 
@@ -106,16 +99,16 @@ public final class Suspension implements KeyGuard, Claims.Owner {
         isInterrupted = true;
     }
 
-    @Override
+    /** Throws if the command has been ended. */
     public void checkAlive() {
         if (isInterrupted) {
             throw Restart.Reason.BUSY.restart();
         }
     }
 
+    /** The claims stay with the job's {@link Claimant}. */
     public void end() {
         interrupt();
-        claims.remove(this);
         whenEnded.run();
         closeSpill();
     }
@@ -149,17 +142,23 @@ public final class Suspension implements KeyGuard, Claims.Owner {
 
     @Override
     public void reads(Key key) {
-        writes(key);
+        claim(key.token(), ClaimMode.READ);
     }
 
     @Override
     public void writes(@Nullable Key key) {
-        if (isDistributed || tokens.contains(Claims.ALL_KEYS)) {
+        claim(key == null ? Claims.ALL_KEYS : key.token(), ClaimMode.WRITE);
+    }
+
+    private void claim(long token, ClaimMode mode) {
+        if (isDistributed || claimant.modes.get(Claims.ALL_KEYS) == ClaimMode.WRITE) {
             return;
         }
-        long token = key == null || tokens.size() >= TOKENS_MAX ? Claims.ALL_KEYS : key.token();
-        if (tokens.add(token)) {
-            claims.add(this, List.of(token));
+        ClaimMode held = claimant.modes.get(token);
+        if (token == Claims.ALL_KEYS || (held == null && claimant.modes.size() >= TOKENS_MAX)) {
+            claimant.claims().add(this, claimant, Claims.ALL_KEYS, ClaimMode.WRITE);
+        } else if (held != mode && held != ClaimMode.WRITE) {
+            claimant.claims().add(this, claimant, token, mode);
         }
     }
 }

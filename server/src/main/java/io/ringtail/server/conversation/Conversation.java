@@ -238,8 +238,9 @@ public final class Conversation
 
     private void afterJob() {
         Job.State state = pipeline.state();
-        session.postponed(state == Job.State.POSTPONED);
-        if (state == Job.State.POSTPONED || state == Job.State.FOR_WORKER) {
+        boolean isPostponed = state == Job.State.POSTPONED || state == Job.State.IN_LINE;
+        session.postponed(isPostponed);
+        if (isPostponed || state == Job.State.FOR_WORKER) {
             wire.reads(false);
         } else if (state == Job.State.ANSWERED) {
             stage = stage == Stage.SERVING && session.isClosing() ? Stage.ENDING : stage;

@@ -36,6 +36,8 @@ public final class Job implements CurrentJob {
         BEHIND,
         /** Records, locks, replicas or a script's thread; they {@linkplain #resume resume} it. */
         WAITING,
+        /** Keys or a thread that long jobs have, or the merge of a spill. It is woken in the order of its age. */
+        IN_LINE,
         /** A moment has to pass, or {@code CLIENT PAUSE} has to end. */
         POSTPONED,
         /** It writes, and the {@link WriteGate} is closed. */
@@ -51,7 +53,12 @@ public final class Job implements CurrentJob {
         BLOCKED,
         /** The same, but it has not looked yet. */
         BLOCKED_UNTRIED,
-        ANSWERED
+        ANSWERED;
+
+        /** Whether a job that was woken in line keeps what it was given. Other waits would hold up that line. */
+        public boolean keepsClaims() {
+            return this == WAITING || this == IN_LINE || this == FOR_WORKER;
+        }
     }
 
     /** The pipeline or the slot's queue that runs a job. */

@@ -1,6 +1,7 @@
 package io.ringtail.server.script;
 
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.view.ThreadPermits;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
@@ -36,6 +37,7 @@ public final class ScriptThreads {
     }
 
     private final Set<Running> running = new CopyOnWriteArraySet<>();
+    private final ThreadPermits permits = new ThreadPermits(COUNT);
     private final List<Execution> executions = new CopyOnWriteArrayList<>();
     private volatile ScriptScheduler scheduler = new SystemScheduler(COUNT);
     private volatile long busyMillis;
@@ -57,12 +59,14 @@ public final class ScriptThreads {
         return scheduler;
     }
 
-    /**
-     * Reserves a thread until {@link #leave}; false when there is none. There is no queue: a script in it would hold
-     * locks that the others may need.
-     */
+    /** A job takes a permit before its script enters. It waits for one without locks, which others may need. */
+    public ThreadPermits permits() {
+        return permits;
+    }
+
+    /** Counts a script as running until {@link #leave}. Returns false when the server is stopping. */
     public synchronized boolean enter(Running script) {
-        return running.size() < COUNT && !isClosed && running.add(script);
+        return !isClosed && running.add(script);
     }
 
     public synchronized void start(Runnable script) {

@@ -174,6 +174,28 @@ class ScriptsTest {
         assertThat(listener.read() + listener.read()).containsSubsequence("yes", "last");
     }
 
+    @Test
+    void longScriptsShareAKeyThatTheyReadUntilAWriterWaits() throws IOException {
+        RespSocket other = clients.open(port(1, 0), "SET shared 1");
+        RespSocket endless = clients.open(port(1, 0), "MULTI", "GET shared");
+        endless.ask(eval("while true do end"));
+        endless.send("EXEC");
+        Clients.await(other, "INFO clients", "long_scripts:1");
+        List<String> longRead = eval(LONG + "return R('get', 'shared')");
+        assertThat(other.ask(longRead)).isEqualTo("\"1\"");
+
+        RespSocket writer = clients.open(port(1, 0));
+        writer.send("INCR shared");
+        Clients.await(other, "INFO clients", "blocked_clients:1");
+        RespSocket reader = clients.open(port(1, 0), "MULTI");
+        reader.ask(longRead);
+        reader.send("EXEC");
+        Clients.await(other, "INFO clients", "blocked_clients:2");
+        assertThat(other.ask("SCRIPT KILL")).isEqualTo("OK");
+
+        assertThat(writer.read() + reader.read()).isEqualTo(":2[\"2\"]");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void aBlockedClientIsServedAfterTheWholeScriptAndBeforeItsInvalidation(int nodes) throws IOException {

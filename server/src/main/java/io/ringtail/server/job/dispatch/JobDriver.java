@@ -66,11 +66,12 @@ final class JobDriver {
     }
 
     private State await(Restart.Reason reason, Job job, ReplyWriter reply) {
-        if (reason == Restart.Reason.BUSY || reason == Restart.Reason.LATER) {
+        if (reason == Restart.Reason.IN_LINE || reason == Restart.Reason.BUSY || reason == Restart.Reason.LATER) {
             job.client().endSuspension();
         }
         return switch (reason) {
             case WORKER -> State.FOR_WORKER;
+            case IN_LINE -> State.IN_LINE;
             case BUSY -> State.POSTPONED;
             case SUSPENDED -> leave(job);
             case CALLBACK -> job.parts() == null ? State.WAITING : State.IN_PARTS;
@@ -219,7 +220,8 @@ final class JobDriver {
             case LOCK -> placement.writes() ? placeAtReplica(job, followers) : begin(job, followers);
             case ORDER -> begin(job, followers);
             case PARTS -> inParts(job, followers);
-            case WORKER, CALLBACK, LATER, LONG_WORK, BACKGROUND, STRIPES, BUSY, SUSPENDED -> await(reason, job, reply);
+            case WORKER, CALLBACK, LATER, LONG_WORK, BACKGROUND, STRIPES, IN_LINE, BUSY, SUSPENDED ->
+                await(reason, job, reply);
         };
     }
 

@@ -3,6 +3,7 @@ package io.ringtail.server.job.dispatch;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.view.Obstacle;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Suspension;
@@ -87,6 +88,10 @@ final class Runner implements StepRunner {
             if (e.reason() == Restart.Reason.WORKER) {
                 services.metrics().coldReads.increment();
             }
+            Obstacle obstacle = e.obstacle();
+            if (obstacle != null) {
+                execution.claimant().met(obstacle);
+            }
             return e.reason();
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             reply.rollback(mark);
@@ -101,7 +106,7 @@ final class Runner implements StepRunner {
         } finally {
             releaseLargeValue();
         }
-        job.client().endSuspension();
+        job.client().letGo();
         call.startClock();
         long nanos = call.clockNanos() - startNanos - followersNanos;
         context.count(job, countedAs, command, job.request(), nanos, reply.mark() - mark, error);
@@ -372,7 +377,7 @@ final class Runner implements StepRunner {
 
     /** Answers a job that cannot be run. */
     Job.State fail(Job job, @Nullable Command command, ReplyWriter reply, String error) {
-        job.client().endSuspension();
+        job.client().letGo();
         statistics.rejected(command);
         if (job.session() != null) {
             statistics.error(command, error);

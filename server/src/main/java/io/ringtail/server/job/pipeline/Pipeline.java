@@ -156,9 +156,13 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
             owner.fetchAhead(job, lanes::mayWrite);
         }
         job.keep(owner.keep(job.request()));
+        if (!job.state().keepsClaims() && client.suspension() == null) {
+            client.letGo();
+        }
         switch (job.state()) {
             case FOR_OWNER -> leave(job);
             case BEHIND -> lookBehindSoon();
+            case IN_LINE -> LineWait.begin(turns, job, () -> runAgainIf(State.IN_LINE));
             case POSTPONED -> postpone(job);
             case THROTTLED -> executor.writeGate().await(() -> runAgainIf(State.THROTTLED));
             case IN_PARTS ->
@@ -174,6 +178,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     }
 
     private void answered(Job job, int mark) {
+        client.letGo();
         if (session != null && job.queued() != null) {
             session.endTransaction();
         }

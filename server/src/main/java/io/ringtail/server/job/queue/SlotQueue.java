@@ -16,6 +16,7 @@ import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.dispatch.Followers;
 import io.ringtail.server.job.pipeline.HeldTurn;
 import io.ringtail.server.job.pipeline.JobBatch;
+import io.ringtail.server.job.pipeline.LineWait;
 import io.ringtail.server.job.pipeline.TurnMember;
 import io.ringtail.server.job.pipeline.Turns;
 import io.ringtail.server.waiting.BlockedClients;
@@ -178,7 +179,12 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
                 stage = Stage.WAITING;
                 sendReadsBack();
             }
+            case IN_LINE -> {
+                stage = Stage.WAITING;
+                LineWait.begin(context.turns, job, this::resume);
+            }
             case POSTPONED, BEHIND -> {
+                client.letGo();
                 stage = Stage.WAITING;
                 context.turns.schedule(this::resume, job.findings().retryMillis());
             }

@@ -71,6 +71,7 @@ final class BackgroundRun implements ScriptThreads.Running {
         reply.protocolVersion(here.call().reply().protocolVersion());
         deputy = job.deputy(request, here.call().database());
         deputyState = job.client().deputy();
+        here.call().execution().claimant().takeThread(threads.permits());
         if (!threads.enter(this)) {
             throw Restart.Reason.BUSY.restart();
         }
