@@ -48,7 +48,7 @@ enum Effect {
         };
     }
 
-    private static boolean isJsonRoot(byte[] path) {
+    static boolean isJsonRoot(byte[] path) {
         return path.length == 1 && (path[0] == '$' || path[0] == '.');
     }
 

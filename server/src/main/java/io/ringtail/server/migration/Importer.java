@@ -75,7 +75,7 @@ public final class Importer implements Closeable {
             }
 
             @Override
-            public boolean takes(byte[] key, ModuleId id) {
+            public boolean takes(byte[] key, ModuleId id) throws IOException {
                 return replay.takes(key, id);
             }
 
@@ -138,7 +138,7 @@ public final class Importer implements Closeable {
             try {
                 replay.apply(words);
             } catch (CommandException e) {
-                progress.leaveOut(Words.subject(words), replay.database, name + ": " + e.getMessage());
+                destination.refuse(replay.database, words, name + ": " + e.getMessage());
             }
         }
     }
@@ -152,5 +152,6 @@ public final class Importer implements Closeable {
     public void close() throws IOException {
         expiries.releaseAll();
         destination.drain();
+        progress.tellSoundKeys(destination.leftOutKeys());
     }
 }

@@ -1,70 +1,157 @@
 package io.ringtail.server.migration;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import java.util.HashSet;
+import io.ringtail.server.migration.KeyFlow.Role;
+import io.ringtail.server.migration.KeyFlow.Use;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The keys whose values an import has left out because they belong to a module, as long as the source has them. Later
- * commands of modules on such a key are left out too: {@code BF.ADD} would make a new filter, which denies all items
- * that the source's filter had before. Confined to one thread.
+ * The keys whose content at the source an import does not know. It follows the source's commands as a taint analysis
+ * does: a command that uses such a key spoils every key that it writes, and a key that is replaced or deleted is sound
+ * again. Without that, {@code BF.ADD} would make a new filter, which denies all items that the source's filter had.
+ *
+ * <p>The rules distribute over a union of sets. So {@link Destination} may follow a refusal through the commands that
+ * were under way in a second instance, and {@link #absorb} that one afterwards. Confined to one thread.
  */
 final class LeftOutKeys {
-    private record Name(long database, String key) {
-        Name(long database, byte[] key) {
-            this(database, new String(key, ISO_8859_1));
+    /** What is unknown of a key. A command that replaces only the value cures the first. */
+    private enum Loss {
+        VALUE,
+        VALUE_AND_EXPIRY
+    }
+
+    private final Progress progress;
+    private final Map<KeyName, Loss> losses = new HashMap<>();
+
+    /** Each key is reported when it is left out. */
+    LeftOutKeys(Progress progress) {
+        this.progress = progress;
+    }
+
+    boolean isEmpty() {
+        return losses.isEmpty();
+    }
+
+    Set<KeyName> names() {
+        return losses.keySet();
+    }
+
+    void add(KeyName name, String reason) {
+        add(name, Loss.VALUE_AND_EXPIRY, reason);
+    }
+
+    private void add(KeyName name, Loss loss, String reason) {
+        if (losses.putIfAbsent(name, loss) == null) {
+            progress.leaveOut(name, reason);
+        } else if (loss == Loss.VALUE_AND_EXPIRY) {
+            loseExpiry(name);
         }
     }
 
-    private Set<Name> names = new HashSet<>();
-
-    void add(long database, byte[] key) {
-        names.add(new Name(database, key));
+    void loseExpiry(KeyName name) {
+        losses.replace(name, Loss.VALUE_AND_EXPIRY);
     }
 
-    /** Follows a command of the source. Returns false if the command must not be sent. */
-    boolean admits(long database, String command, List<byte[]> words) {
-        if (names.isEmpty()) {
-            return true;
+    /** Takes over the keys of another instance, which is empty afterwards. */
+    void absorb(LeftOutKeys other) {
+        other.losses.forEach((name, loss) -> losses.merge(name, loss, (a, b) -> a == b ? a : Loss.VALUE_AND_EXPIRY));
+        other.losses.clear();
+    }
+
+    /**
+     * Follows a command that the source has run.
+     *
+     * @return null if the command gives the right result here. Otherwise the keys to delete in its place
+     */
+    @Nullable
+    List<KeyName> follow(long database, List<byte[]> words) {
+        if (losses.isEmpty()) {
+            return null;
         }
-        switch (command) {
-            case "DEL", "UNLINK" -> words.stream().skip(1).forEach(key -> names.remove(new Name(database, key)));
-            case "RESTORE", "RESTORE-ASKING" -> names.remove(new Name(database, Words.at(words, 1)));
-            case "RENAME", "RENAMENX" -> pass(database, words, new Name(database, Words.at(words, 2)), false);
-            case "MOVE" -> pass(database, words, new Name(Words.number(words, 2), words.get(1)), false);
-            case "COPY" -> {
-                int option = Words.find(words, 3, "DB");
-                long to = option < 0 ? database : Words.number(words, option + 1);
-                pass(database, words, new Name(to, Words.at(words, 2)), true);
-            }
-            case "FLUSHALL" -> names.clear();
-            case "FLUSHDB" -> names.removeIf(name -> name.database == database);
+        KeyFlow flow = new KeyFlow(database, words);
+        KeyName cause = cause(flow);
+        if (cause != null) {
+            return spoil(flow, cause);
+        }
+        flow.uses().forEach(use -> losses.remove(use.name()));
+        switch (flow.command()) {
+            case "FLUSHALL" -> losses.clear();
+            case "FLUSHDB" -> losses.keySet().removeIf(name -> name.database() == database);
             case "SWAPDB" -> swap(Words.number(words, 1), Words.number(words, 2));
-            default -> {
-                return command.indexOf('.') < 0 || !names.contains(new Name(database, Words.at(words, 1)));
-            }
+            default -> {}
         }
-        return true;
+        return null;
     }
 
-    /** The value of the command's first key replaces that of another key. */
-    private void pass(long database, List<byte[]> words, Name to, boolean keepsSource) {
-        Name from = new Name(database, words.get(1));
-        if (keepsSource ? names.contains(from) : names.remove(from)) {
-            names.add(to);
-        } else {
-            names.remove(to);
+    /** A key that is left out, and on which the result of a command depends. */
+    private @Nullable KeyName cause(KeyFlow flow) {
+        for (Use use : flow.uses()) {
+            Loss loss = losses.get(use.name());
+            boolean depends =
+                    switch (use.role()) {
+                        case READS, CHANGES -> loss != null;
+                        case SETS_VALUE -> loss == Loss.VALUE_AND_EXPIRY;
+                        case OVERWRITES, DELETES -> false;
+                    };
+            if (depends) {
+                return use.name();
+            }
+        }
+        return flow.hasPatterns()
+                ? losses.keySet().stream().filter(flow::mayRead).findAny().orElse(null)
+                : null;
+    }
+
+    private List<KeyName> spoil(KeyFlow flow, KeyName cause) {
+        List<KeyName> stale = new ArrayList<>();
+        for (Use use : flow.uses()) {
+            boolean isPresent = !losses.containsKey(use.name());
+            if (use.role() == Role.DELETES) {
+                losses.remove(use.name());
+            } else if (use.role() != Role.READS && isPresent) {
+                add(use.name(), flow.command() + " has used " + cause + ", which is left out");
+            } else if (use.role() != Role.READS && flow.mayGiveExpiry()) {
+                loseExpiry(use.name());
+            }
+            if (use.role() != Role.READS && isPresent) {
+                stale.add(use.name());
+            }
+        }
+        return stale;
+    }
+
+    /**
+     * Follows a command that the source has run and that has failed here. The caller deletes the keys, and tells of
+     * those that had an expiry by {@link #loseExpiry}.
+     */
+    void refuse(long database, List<byte[]> words, String reason) {
+        KeyFlow flow = new KeyFlow(database, words);
+        List<Use> written =
+                flow.uses().stream().filter(use -> use.role() != Role.READS).toList();
+        if (written.isEmpty()) {
+            progress.leaveOut(Words.subject(words), database, reason);
+        }
+        for (Use use : written) {
+            // A key that the command should have deleted is stale, unless it is missing here anyway.
+            if (use.role() == Role.DELETES && (reason.endsWith("no such key") || use.name().isTooLong())) {
+                losses.remove(use.name());
+            } else {
+                add(use.name(), flow.mayGiveExpiry() ? Loss.VALUE_AND_EXPIRY : Loss.VALUE, reason);
+            }
         }
     }
 
     private void swap(long one, long other) {
-        Set<Name> swapped = new HashSet<>();
-        for (Name name : names) {
-            swapped.add(
-                    new Name(name.database == one ? other : name.database == other ? one : name.database, name.key));
-        }
-        names = swapped;
+        Map<KeyName, Loss> before = new HashMap<>(losses);
+        losses.keySet().removeIf(name -> name.database() == one || name.database() == other);
+        before.forEach((name, loss) -> {
+            if (name.database() == one || name.database() == other) {
+                add(new KeyName(one + other - name.database(), name.key()), loss, "SWAPDB has moved " + name);
+            }
+        });
     }
 }

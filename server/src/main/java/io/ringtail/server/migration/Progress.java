@@ -3,6 +3,8 @@ package io.ringtail.server.migration;
 import io.ringtail.server.command.dump.RdbFile;
 import java.io.PrintStream;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -20,6 +22,7 @@ public final class Progress {
     private boolean hasSimplifiedStream;
     private boolean hasTrimmedAcknowledged;
     private final Set<String> usersLeftOut = new HashSet<>();
+    private final Set<KeyName> namedKeys = new LinkedHashSet<>();
 
     long keys;
     long commands;
@@ -40,6 +43,23 @@ public final class Progress {
 
     void leaveOut(byte[] key, long database, String reason) {
         leaveOut(RdbFile.printable(key) + " in database " + database, reason);
+    }
+
+    /** For a key that an import keeps out of Ringtail. A key that is named already is not named again. */
+    void leaveOut(KeyName name, String reason) {
+        if (leftOut < NAMED_MAX ? namedKeys.add(name) : !namedKeys.contains(name)) {
+            leaveOut(name.toString(), reason);
+        }
+    }
+
+    /** Tells which of the named keys are not among those that are left out now. */
+    void tellSoundKeys(Set<KeyName> stillLeftOut) {
+        for (KeyName name : List.copyOf(namedKeys)) {
+            if (!stillLeftOut.contains(name)) {
+                namedKeys.remove(name);
+                say("sound again: " + name + ": the source has replaced, moved or deleted it");
+            }
+        }
     }
 
     void leaveOut(String what, String reason) {

@@ -39,18 +39,17 @@ final class Repetition {
 
     private Repetition() {}
 
-    /** @param sent in their order, from the first that has met a passing error to the last that was sent */
-    static Plan plan(List<Write> sent) {
-        List<Write> writes =
-                sent.stream().flatMap(write -> byKey(write).stream()).toList();
-        int changingCount = changingCount(writes);
+    /** @param writes in their order, from the first that has failed to the last that was sent; split {@link #byKey} */
+    static Plan plan(List<Write> writes) {
+        int first = (int) writes.stream().takeWhile(write -> !write.outcome.mayPass()).count();
+        int changingCount = Math.max(first, changingCount(writes));
         BitSet repeated = new BitSet();
         repeated.set(changingCount, writes.size());
         Map<Name, List<Integer>> indexesOfFailedKeys = new LinkedHashMap<>();
-        for (int i = 0; i < changingCount; i++) {
+        for (int i = first; i < changingCount; i++) {
             Write write = writes.get(i);
             if (Effect.of(write.request) == Effect.UNBOUNDED) {
-                return new Stop(sent.getFirst());
+                return new Stop(writes.get(first));
             }
             List<Name> names = names(write);
             if (write.outcome.mayPass() || names.stream().anyMatch(indexesOfFailedKeys::containsKey)) {
@@ -119,6 +118,10 @@ final class Repetition {
     }
 
     /** A command that overwrites several keys counts as one command for each. */
+    static List<Write> byKey(List<Write> sent) {
+        return sent.stream().flatMap(write -> byKey(write).stream()).toList();
+    }
+
     private static List<Write> byKey(Write write) {
         List<byte[]> words = write.request;
         String name = Words.upperCase(words, 0);

@@ -13,6 +13,7 @@ import io.ringtail.server.remote.Replies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,6 @@ final class Replay {
     private final HeldExpiries expiries;
     private final Progress progress;
     private final boolean mayFlush;
-    private final LeftOutKeys leftOut = new LeftOutKeys();
 
     long database;
 
@@ -39,9 +39,6 @@ final class Replay {
     /** @throws CommandException if the command is malformed */
     void apply(List<byte[]> words) throws IOException {
         String name = Words.upperCase(words, 0);
-        if (!leftOut.admits(database, name, words)) {
-            return;
-        }
         switch (name) {
             case "SELECT" -> database = Words.number(words, 1);
             case "EXPIRE" -> expire(words, "EX");
@@ -167,19 +164,19 @@ final class Replay {
         if (Words.at(words, 3).length <= DumpPayload.FOOTER_SIZE) {
             throw new CommandException("ERR Bad data format");
         }
-        if (ModuleId.ofPayload(words.get(3)).map(id -> takes(words.get(1), id)).orElse(true)) {
+        Optional<ModuleId> module = ModuleId.ofPayload(words.get(3));
+        if (module.isEmpty() || takes(words.get(1), module.get())) {
             restore(words.get(1), end, words.get(3));
         }
     }
 
     /** Whether the value of a module can be restored. If not, the key is reported as left out. */
-    boolean takes(byte[] key, ModuleId id) {
+    boolean takes(byte[] key, ModuleId id) throws IOException {
         if (ModuleTypes.readerOf(id).isPresent()) {
             return true;
         }
-        leftOut.add(database, key);
-        progress.leaveOut(key, database, "Ringtail cannot read this value of a module (type " + id.name()
-                + ", version " + id.version() + ")");
+        destination.leaveOut(new KeyName(database, key), "Ringtail cannot read this value of a module (type "
+                + id.name() + ", version " + id.version() + ")");
         return false;
     }
 
@@ -206,8 +203,7 @@ final class Replay {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } catch (CommandException e) {
-            progress.leaveOut(key, database, String.valueOf(e.getMessage()));
-            send(request("DEL", key));
+            destination.leaveOut(new KeyName(database, key), String.valueOf(e.getMessage()));
         }
         if (endMillis != 0) {
             send(request("PEXPIREAT", key, endMillis));

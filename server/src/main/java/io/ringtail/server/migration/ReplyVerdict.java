@@ -26,12 +26,14 @@ enum ReplyVerdict {
         String text = failure.text();
         return switch (failure.prefix()) {
             case "ERR" -> text.startsWith("ERR too many commands wait") ? POSTPONED : REJECTED;
-            case "WRONGTYPE", "NOGROUP", "BUSYGROUP", "BUSYKEY" -> REJECTED;
             case "CLUSTERDOWN", "OOM", "BUSY", "LOADING", "TRYAGAIN" -> POSTPONED;
             case "NOREPLICAS" ->
                 text.endsWith("nothing was written") || text.contains(" are needed to ") ? POSTPONED : UNKNOWN;
             case "TIMEOUT", "MISCONF" -> UNKNOWN;
-            default -> FATAL;
+            case "NOAUTH", "NOPERM", "WRONGPASS", "DENIED", "NOSCRIPT", "EXECABORT", "IOERR" -> FATAL;
+            case "MOVED", "ASK", "CROSSSLOT", "READONLY", "MASTERDOWN", "NOTREADY" -> FATAL;
+            // Errors about the data have all sorts of prefixes, such as "CMS:", and a script chooses its own.
+            default -> REJECTED;
         };
     }
 

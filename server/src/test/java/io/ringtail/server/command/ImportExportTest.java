@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -211,6 +212,94 @@ class ImportExportTest {
         ToolRun run = ToolRun.of("import", log("BITOP NOSUCH result a b", "ARSET list 0 a"), "-p", ours.port());
         assertThat(run.exitCode()).isEqualTo(3);
         assertThat(run.output()).contains("left out: \"result\"", "left out: \"list\"", "left out: users");
+    }
+
+    /**
+     * The source has changed {@code x} in a way that Ringtail refuses. Each line runs twice: while its commands are
+     * under way behind the refusal, and when the refusal is known before they are sent.
+     */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                // before the refusal | after it | keys that exist | keys that are left out
+                "BF.ADD x a | BF.ADD x b | | x",
+                "CMS.INITBYDIM x 9 2; CMS.INITBYDIM y 9 2 | CMS.MERGE y 1 x; CMS.INCRBY y a 1; SET z 1 | z | x y",
+                "TDIGEST.CREATE x; TDIGEST.CREATE z | TDIGEST.MERGE y 2 z x; TDIGEST.ADD y 1 | z | x y",
+                "TDIGEST.CREATE z | CMS.MERGE y 1 none; TOPK.ADD t a | z | x y t",
+                "BF.RESERVE y 0.001 1 NONSCALING | BF.MADD y a b c | | x y",
+                "SET y 1 | RENAME x y; APPEND y 2; SET x 3; APPEND x 4 | x | y",
+                "SET y 1 | RENAME x y; RPUSH x a | x | y",
+                "SET y 1; SET x 1 | COPY x y REPLACE; COPY y z; INCR z | | x y z",
+                "SET x 1 | MOVE x 1; SELECT 1; INCR x; SELECT 0; INCR x | x | 1x",
+                "SET x 1 | SWAPDB 0 1; INCR x; SELECT 1; INCR x | x | 1x",
+                "SADD x a; SADD z b | SUNIONSTORE y z x; SMOVE z x b; SADD z c | | x y z",
+                "ZADD z 1 a | ZUNIONSTORE y 2 z x; ZRANGESTORE t y 0 -1; ZUNIONSTORE x 1 z | x z | y t",
+                "RPUSH y a b | LMOVE x y LEFT LEFT; DEL x; RPUSH x a | x | y",
+                "SET z a | BITOP OR y z x; PFMERGE t y; MSET x 1 y 2 | x y z | t",
+                "RPUSH z x | SORT z BY nosort GET * STORE y; SORT z ALPHA STORE t | z t | x y",
+                "GEOADD x 1 1 a | GEORADIUS x 1 1 9 km STORE y; GEOSEARCHSTORE z x FROMMEMBER a BYRADIUS 1 m | | x y z",
+                "SET y 1 | EVAL return(1) 2 x y | | x y",
+                "SADD y a | MULTI; SINTERSTORE y y x; SET z 1; EXEC | z | x y",
+                "SET y 1 | FT.CREATE y SCHEMA a TEXT; FLUSHDB; INCR x | x |",
+                "SET y 1 | FT.CREATE y SCHEMA a TEXT; LPUSH y a; RESTORE z 0 short; INCR z | y | x z",
+                "SET y 1 | RENAME y x; INCR x | x |",
+                "JSON.SET y $ 1 | JSON.SET y $ [; JSON.NUMINCRBY y $ 1; JSON.SET y $ 2 | y | x",
+                "JSON.SET y $ 1 | JSON.SET y $ [; PEXPIREAT y 9999999999000; JSON.SET y $ 2 | | x y",
+            })
+    void whatBuildsOnALeftOutKeyIsLeftOutToo(String before, String after, String present, String leftOut)
+            throws IOException {
+        // The import waits for all replies before it loads a script.
+        for (String pause : List.of("", "SCRIPT LOAD return(1); ")) {
+            empty();
+            Path file = log((before + "; NOSUCH x; " + pause + after).split("; "));
+            ToolRun run = ToolRun.of("import", file, "-p", ours.port());
+            assertThat(run.exitCode()).as(run.output()).isEqualTo(3);
+            assertThat(Tools.content(ours.port()).keySet())
+                    .as(pause + run.output())
+                    .hasSameElementsAs(names(present).map(name -> "0 " + name).toList());
+            names(leftOut)
+                    .map(name -> "\"" + name.replace("1", "") + "\" in database " + (name.startsWith("1") ? 1 : 0))
+                    .forEach(name -> assertThat(run.output())
+                            .contains("left out: " + name)
+                            .doesNotContain("sound again: " + name));
+        }
+    }
+
+    private static Stream<String> names(String list) {
+        return list == null ? Stream.of() : Stream.of(list.split(" "));
+    }
+
+    /** Where the source has run SADD, some logs have a command that Ringtail refuses. Some requests fail besides. */
+    @Test
+    void afterRefusalsEachKeyIsRightOrIsMissingAndNamed() throws IOException {
+        long seed = Long.getLong("ringtail.seed", 1);
+        System.out.println("seed " + seed);
+        Random random = new Random(seed);
+        List<String> forms = List.of(
+                "SADD K V", "SADD K V", "SADD K refusedV", "DEL K", "SUNIONSTORE K K K", "SDIFFSTORE K K K", "PING",
+                "RENAME K K", "COPY K K REPLACE", "SMOVE K K V", "PEXPIREAT K 999999999900V", "SCRIPT LOAD return(1)");
+        for (int round = 0; round < Integer.getInteger("ringtail.rounds", 25); round++) {
+            empty();
+            String[] logged = Stream.generate(() -> Pattern.compile("\\bK\\b|V\\b")
+                            .matcher(forms.get(random.nextInt(forms.size())))
+                            .replaceAll(found -> found.group().replace("K", "k").replace("V", "") + random.nextInt(4)))
+                    .limit(20)
+                    .filter(command -> !askUnchecked(command).matches("-.*|:0") || command.contains("STORE"))
+                    .map(command -> command.contains("refused") ? command.replace("SADD", "NOSUCH") : command)
+                    .toArray(String[]::new);
+            Map<String, String> right = Tools.content(ours.port());
+            empty();
+            String failing = logged[random.nextInt(logged.length)];
+            ToolRun run = through(once(failing, Fault.REFUSED), "import", log(logged));
+            if (run.exitCode() != 1) {
+                right.keySet().removeIf(name -> run.output().contains("left out: \"" + name.substring(2))
+                        && !run.output().contains("sound again: \"" + name.substring(2)));
+                assertThat(Tools.content(ours.port()))
+                        .as("%s, failed: %s%n%s", List.of(logged), failing, run.output())
+                        .isEqualTo(right);
+            }
+        }
     }
 
     @Test

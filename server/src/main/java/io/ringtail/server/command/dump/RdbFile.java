@@ -38,7 +38,7 @@ public final class RdbFile {
         default void key(byte[] key, long endMillis, byte[] payload) throws IOException {}
 
         /** Whether {@link #key} is to be given a value of a module. Otherwise the value is skipped. */
-        default boolean takes(byte[] key, ModuleId id) {
+        default boolean takes(byte[] key, ModuleId id) throws IOException {
             return false;
         }
 
