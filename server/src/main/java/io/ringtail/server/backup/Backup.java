@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public record Backup(long throughMillis, boolean isPartial, List<State> states, List<NodeCopy> nodes) {
     /** Matches every {@link #name}. */
-    static final String NAME_PATTERN = "\\d+\\.backup";
+    static final String NAME_PATTERN = "\\d{1,18}\\.backup";
 
     /** What a cluster has besides its keys, as a node told it at a time of its clock. */
     @SuppressWarnings("ArrayRecordComponent") // compared by isLike
@@ -54,7 +54,11 @@ public record Backup(long throughMillis, boolean isPartial, List<State> states, 
 
     /** The name of the description. */
     String name() {
-        return fromMillis() + ".backup";
+        return name(fromMillis());
+    }
+
+    static String name(long fromMillis) {
+        return fromMillis + ".backup";
     }
 
     boolean has(Instant moment) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 
 /**
  * Backups in a bucket, encrypted. A description is one object, and a file is a number of {@link Piece}s. This class
@@ -29,23 +30,32 @@ public final class BackupBucket implements BackupPlace {
     }
 
     @Override
-    public List<Backup> backups() throws IOException {
+    public Catalog catalog() throws IOException {
         Queue<Backup> all = new ConcurrentLinkedQueue<>();
+        Queue<Long> archived = new ConcurrentLinkedQueue<>();
         try (Transfers transfers = new Transfers()) {
             for (String name : bucket.listTop()) {
                 if (name.matches(Backup.NAME_PATTERN)) {
                     transfers.start(() -> {
-                        // The writer may have deleted an old backup since the listing.
-                        Optional<byte[]> description = bucket.get(name);
-                        if (description.isPresent()) {
-                            all.add(Backup.decode(description.get(), bucket + "/" + name, Backup::read));
+                        try {
+                            // The writer may have deleted an old backup since the listing.
+                            Optional<byte[]> description = bucket.get(name);
+                            if (description.isPresent()) {
+                                all.add(Backup.decode(description.get(), bucket + "/" + name, Backup::read));
+                            }
+                        } catch (ArchivedObjectException e) {
+                            archived.add(Long.parseLong(name.substring(0, name.indexOf('.'))));
                         }
                     });
                 }
             }
             transfers.finish();
         }
-        return all.stream().sorted(Comparator.comparingLong(Backup::fromMillis)).toList();
+        return new Catalog(
+                all.stream()
+                        .sorted(Comparator.comparingLong(Backup::fromMillis))
+                        .toList(),
+                List.copyOf(archived));
     }
 
     @Override
@@ -53,7 +63,7 @@ public final class BackupBucket implements BackupPlace {
         try (Transfers transfers = new Transfers()) {
             for (BackupFile file : files) {
                 Path target = Files.createFile(scratch.resolve(file.name()));
-                List<Piece> pieces = Piece.list(bucket, Piece.folder(file.name()));
+                Piece.Listing pieces = Piece.list(bucket, Piece.folder(file.name()));
                 for (long from = 0; from < file.size(); from += Piece.CHUNK_BYTES) {
                     Piece chunk = new Piece(file.name(), from, Math.min(file.size(), from + Piece.CHUNK_BYTES));
                     transfers.start(() -> download(chunk, pieces, target));
@@ -64,12 +74,13 @@ public final class BackupBucket implements BackupPlace {
         return scratch;
     }
 
-    private void download(Piece chunk, List<Piece> listed, Path target) throws IOException {
-        List<Piece> pieces = listed;
+    private void download(Piece chunk, Piece.Listing listed, Path target) throws IOException {
+        Piece.Listing pieces = listed;
         int listings = 1;
         try (FileChannel file = FileChannel.open(target, WRITE)) {
             for (long at = chunk.from(); at < chunk.to(); ) {
-                Piece piece = Piece.at(pieces, at);
+                Piece readable = Piece.at(pieces.readable(), at);
+                Piece piece = readable == null ? Piece.at(pieces.archived(), at) : readable;
                 byte[] content = piece == null ? null : bucket.get(piece.name()).orElse(null);
                 if (piece != null && content != null) {
                     int size = (int) (Math.min(piece.to(), chunk.to()) - at);
@@ -85,8 +96,8 @@ public final class BackupBucket implements BackupPlace {
     }
 
     @Override
-    public Writer writer() {
-        return new BucketWriter(bucket);
+    public Writer writer(Purpose purpose, Consumer<String> out) {
+        return new BucketWriter(bucket, purpose, out);
     }
 
     @Override

@@ -6,12 +6,18 @@ import io.ringtail.server.data.NodeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** Backups in a directory of this machine, with the files as their nodes wrote them. Immutable. */
-public record BackupDirectory(Path path) implements BackupPlace {
+/**
+ * Backups in a directory of this machine, with the files as their nodes wrote them. Immutable.
+ *
+ * @param patience for how long a writer waits for another
+ */
+public record BackupDirectory(Path path, Duration patience) implements BackupPlace {
     static final FileSystem FILES = new LocalFileSystem();
 
     Path files() {
@@ -23,19 +29,28 @@ public record BackupDirectory(Path path) implements BackupPlace {
     }
 
     @Override
-    public List<Backup> backups() throws IOException {
+    public Catalog catalog() throws IOException {
         if (!Files.isDirectory(files())) {
             throw new IOException(path + " is no directory of backups");
         }
         List<Backup> all = new ArrayList<>();
-        for (Path file : FILES.list(path)) {
-            String name = file.getFileName().toString();
-            if (name.matches(Backup.NAME_PATTERN)) {
-                all.add(Backup.decode(description(name).read(), file, Backup::read));
+        for (String name : descriptionNames()) {
+            byte[] description = description(name).read();
+            // The writer may have deleted an old backup since the listing.
+            if (description.length > 0 || Files.exists(path.resolve(name))) {
+                all.add(Backup.decode(description, path.resolve(name), Backup::read));
             }
         }
         all.sort(Comparator.comparingLong(Backup::fromMillis));
-        return all;
+        return new Catalog(all, List.of());
+    }
+
+    List<String> descriptionNames() throws IOException {
+        return FILES.list(path).stream()
+                .map(file -> file.getFileName().toString())
+                .filter(name -> name.matches(Backup.NAME_PATTERN))
+                .sorted()
+                .toList();
     }
 
     @Override
@@ -44,8 +59,8 @@ public record BackupDirectory(Path path) implements BackupPlace {
     }
 
     @Override
-    public Writer writer() throws IOException {
-        return new DirectoryWriter(this);
+    public Writer writer(Purpose purpose, Consumer<String> out) throws IOException {
+        return new DirectoryWriter(this, purpose, out);
     }
 
     @Override

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +18,35 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to one thread.
  */
 public interface BackupPlace extends Closeable {
-    /** The oldest first. */
-    List<Backup> backups() throws IOException;
+    /** Why a place is written to. A follower gives way to the others, and goes on when they have ended. */
+    enum Purpose {
+        BACK_UP,
+        FOLLOW,
+        PRUNE
+    }
+
+    /** Whether a follower may write in its next round. */
+    enum Access {
+        /** Nobody else has written since its last round. */
+        KEPT,
+
+        /** Somebody else has changed the place, and has ended. */
+        REGAINED,
+
+        /** Somebody else is at work. */
+        BUSY
+    }
+
+    Catalog catalog() throws IOException;
+
+    /** Throws if there is no backup, as in a place whose name is mistyped. */
+    default Catalog requireCatalog() throws IOException {
+        Catalog catalog = catalog();
+        if (catalog.isEmpty()) {
+            throw new IOException(this + " has no backup");
+        }
+        return catalog;
+    }
 
     /**
      * Returns a directory of this machine that has the files under their names.
@@ -29,18 +56,19 @@ public interface BackupPlace extends Closeable {
     Path localFiles(List<BackupFile> files, Path scratch) throws IOException;
 
     /** The caller closes the writer before the place. */
-    Writer writer() throws IOException;
+    Writer writer(Purpose purpose, Consumer<String> out) throws IOException;
 
     /** The backup that has a moment; for null the newest one. */
     default Backup find(@Nullable Instant moment) throws IOException {
-        List<Backup> all = backups();
-        for (Backup backup : all.reversed()) {
-            if (moment == null || backup.has(moment)) {
+        Catalog catalog = requireCatalog();
+        long newestMillis = catalog.spans().lastKey();
+        for (Backup backup : catalog.readable().reversed()) {
+            if (moment == null ? backup.fromMillis() == newestMillis : backup.has(moment)) {
                 return backup;
             }
         }
-        String others = all.stream().map(Backup::toString).collect(Collectors.joining("; "));
-        throw new IOException(this + " has no backup" + (all.isEmpty() ? "" : " of " + moment + "; it has " + others));
+        throw new IOException(this + (moment == null ? " cannot give its latest backup" : " has no backup of " + moment)
+                + "; it has " + String.join("; ", catalog.lines()));
     }
 
     /** Changes a place. Every method may throw {@link FencedException}. Confined to one thread. */
@@ -58,10 +86,22 @@ public interface BackupPlace extends Closeable {
         /** Copies what the place lacks of a file. The copy may be unfinished until the next {@link #save}. */
         void store(SourceFile source) throws IOException;
 
+        /** Throws unless all of some stored files can be read from the place now. */
+        void requireReadable(List<BackupFile> files) throws IOException;
+
+        /** For how long a follower may put off a description that has nothing new but its last moment. */
+        long idleMillis();
+
+        /** A follower calls this before each round. After {@link Access#REGAINED} it calls {@link #begin}. */
+        Access resume() throws IOException;
+
+        /** A follower calls this after each round, and lets others write until the next. */
+        void pause() throws IOException;
+
         /** Makes all stored files durable, and then writes the description. */
         void save(String name, byte[] description) throws IOException;
 
-        /** Deletes some descriptions, and then all files whose names are not among the needed ones. */
-        void prune(List<String> descriptions, Set<String> neededFiles) throws IOException;
+        /** Deletes some descriptions, and then all files whose names are not needed. */
+        void prune(List<String> descriptions, Predicate<String> isNeeded) throws IOException;
     }
 }

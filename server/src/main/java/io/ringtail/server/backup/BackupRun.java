@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -44,16 +45,20 @@ public final class BackupRun {
     private final Consumer<String> out;
     private List<Endpoint> found = List.of();
     private @Nullable Backup newest;
+
+    /** Whether another writer may have changed the place since {@code newest} was read. */
+    private boolean isOutdated;
+
     private long renewedNanos = System.nanoTime();
+    private String toldOfAge = "";
 
     /**
      * What the operator has asked for.
      *
      * @param onlyFirst whether the other members are left out
      * @param links whether files are hard-linked where that is possible
-     * @param kept how many backups stay
      */
-    public record Choices(boolean onlyFirst, boolean links, int kept) {}
+    public record Choices(boolean onlyFirst, boolean links, Retention retention) {}
 
     /** The caller closes the place and its writer. */
     public BackupRun(
@@ -64,7 +69,11 @@ public final class BackupRun {
         this.given = given;
         this.choices = choices;
         this.out = out;
-        List<Backup> all = place.backups();
+        readNewest();
+    }
+
+    private void readNewest() throws IOException {
+        List<Backup> all = place.catalog().readable();
         newest = all.isEmpty() ? null : all.getLast();
     }
 
@@ -88,6 +97,8 @@ public final class BackupRun {
         try (SourceCluster cluster = connect()) {
             cluster.failures.forEach(failure -> out.accept("without a node whose writes others have: " + failure));
             OptionalLong earlierPin = writer.begin();
+            // A follower may have gone on until now.
+            readNewest();
             List<NodeCopy> tables = new ArrayList<>();
             for (SourceNode node : cluster.nodes.values()) {
                 if (earlierPin.isPresent()) {
@@ -99,7 +110,7 @@ public final class BackupRun {
             if (state.topology().epoch() != cluster.topology.epoch()) {
                 throw new IOException("the cluster has changed while the backup began: try again");
             }
-            if (newest != null && !extend(cluster, newest, state)) {
+            if (newest != null && !extend(cluster, newest, state, 0)) {
                 out.accept("the time since " + Instant.ofEpochMilli(newest.throughMillis()) + " cannot be restored:"
                         + " members have changed, or the logs have outgrown log-archive-bytes-max");
             }
@@ -110,10 +121,12 @@ public final class BackupRun {
                 }
             }
             Backup backup = new Backup(state.millis(), choices.onlyFirst, List.of(state), copies);
+            writer.requireReadable(backup.files());
             if (copies.size() < tables.size() || !save(backup)) {
                 throw new IOException("a node has lost a part of its log while the backup ran");
             }
             newest = backup;
+            tellNodes(cluster, backup);
             prune(backup);
             out.accept("backed up " + backup + "; " + bytes(cluster));
         }
@@ -129,24 +142,54 @@ public final class BackupRun {
         return true;
     }
 
-    /** Deletes all but the newest backups, and the files that no backup needs. The one just saved always stays. */
+    /**
+     * Lets the nodes show the age of a backup that is complete at its place. The backup is sound whether or not they
+     * take note, so a failure is only told. A backup that may lack acknowledged writes does not count.
+     */
+    private void tellNodes(SourceCluster cluster, Backup saved) {
+        if (saved.isPartial() && !SourceCluster.haveAllWrites(ids(saved.nodes()), saved.topology())) {
+            return;
+        }
+        String trouble = "";
+        for (SourceNode node : cluster.nodes.values()) {
+            try {
+                node.tellSaved(saved.throughMillis());
+            } catch (IOException e) {
+                trouble = "a node has not noted the age of the backup: " + e.getMessage();
+            }
+        }
+        if (!trouble.isEmpty() && toldOfAge.isEmpty()) {
+            out.accept(trouble);
+        }
+        toldOfAge = trouble;
+    }
+
+    /** The backup just saved always stays, also if a clock that was ahead has made others look newer. */
     private void prune(Backup saved) throws IOException {
-        List<Backup> all = new ArrayList<>(place.backups());
-        all.removeIf(backup -> backup.name().equals(saved.name()));
-        all.add(saved);
-        int oldCount = Math.max(0, all.size() - choices.kept);
-        writer.prune(
-                all.stream().limit(oldCount).map(Backup::name).toList(),
-                all.stream()
-                        .skip(oldCount)
-                        .flatMap(backup -> backup.files().stream())
-                        .map(BackupFile::name)
-                        .collect(Collectors.toSet()));
+        Catalog listed = place.catalog();
+        List<Backup> readable = new ArrayList<>(listed.readable());
+        readable.removeIf(backup -> backup.fromMillis() == saved.fromMillis());
+        readable.add(saved);
+        Catalog catalog = new Catalog(readable, listed.archivedMillis());
+        Set<Long> expired = new HashSet<>(choices.retention.expired(catalog.spans(), saved.throughMillis()));
+        expired.remove(saved.fromMillis());
+        new Pruning(place, out).delete(writer, catalog, expired);
+    }
+
+    /** Takes the first backup of a follower. If another writer cuts in, {@link #follow} makes up for it. */
+    public void takeBeforeFollowing() throws IOException {
+        try {
+            take();
+        } catch (DisplacedException e) {
+            out.accept(e.getMessage() + "; this one goes on afterwards");
+        } finally {
+            writer.pause();
+        }
     }
 
     /**
      * Extends the newest backup about once a second. Failures are told and outlasted, but for one at the end, and for
-     * another writer that takes over.
+     * another follower that takes over.
      */
     public void follow(Duration betweenBackups, BooleanSupplier isStopped) throws IOException {
         String trouble = "";
@@ -155,7 +198,7 @@ public final class BackupRun {
             LockSupport.parkNanos(PERIOD_NANOS);
             String now = "";
             try {
-                advance(betweenBackups);
+                round(betweenBackups, writer.idleMillis());
             } catch (FencedException e) {
                 throw e;
             } catch (IOException e) {
@@ -169,20 +212,39 @@ public final class BackupRun {
                 out.accept(trouble.isEmpty() ? "the backup has caught up" : trouble);
             }
         }
-        advance(betweenBackups);
+        round(betweenBackups, 0);
         out.accept("backed up " + newest);
     }
 
-    private void advance(Duration betweenBackups) throws IOException {
-        Backup backup = Objects.requireNonNull(newest);
-        try (SourceCluster cluster = connect()) {
-            if (backup.throughMillis() - backup.fromMillis() < betweenBackups.toMillis()
-                    && ids(backup.nodes()).containsAll(cluster.nodes.keySet())
-                    && extend(cluster, backup, moment(cluster))) {
-                return;
+    private void round(Duration betweenBackups, long idleMillis) throws IOException {
+        try {
+            boolean wasOutdated = isOutdated;
+            // A failure may hide that the place has been regained.
+            isOutdated = true;
+            BackupPlace.Access access = writer.resume();
+            if (access == BackupPlace.Access.BUSY) {
+                throw new IOException("another ringtail backup is writing to " + place + "; this one waits for it");
             }
+            if (wasOutdated || access == BackupPlace.Access.REGAINED) {
+                var _ = writer.begin();
+                readNewest();
+            }
+            isOutdated = false;
+            if (newest == null || !advance(newest, betweenBackups, idleMillis)) {
+                take();
+            }
+        } finally {
+            writer.pause();
         }
-        take();
+    }
+
+    /** Returns false if it is time for a new backup. */
+    private boolean advance(Backup backup, Duration betweenBackups, long idleMillis) throws IOException {
+        try (SourceCluster cluster = connect()) {
+            return backup.throughMillis() - backup.fromMillis() < betweenBackups.toMillis()
+                    && ids(backup.nodes()).containsAll(cluster.nodes.keySet())
+                    && extend(cluster, backup, moment(cluster), idleMillis);
+        }
     }
 
     /** The state of the node with the latest epoch, at the time of the latest clock. */
@@ -196,8 +258,13 @@ public final class BackupRun {
                 .at(states.stream().mapToLong(Backup.State::millis).max().orElseThrow());
     }
 
-    /** Returns false if too few of the backup's nodes have their logs since then. */
-    private boolean extend(SourceCluster cluster, Backup backup, Backup.State state) throws IOException {
+    /**
+     * Returns false if too few of the backup's nodes have their logs since then.
+     *
+     * @param idleMillis the description stays as it is if it would gain less time than this, and nothing else
+     */
+    private boolean extend(SourceCluster cluster, Backup backup, Backup.State state, long idleMillis)
+            throws IOException {
         List<NodeCopy> copies = withLogs(cluster, backup.nodes(), state.millis());
         Set<Long> extended = ids(copies);
         boolean isWhole = backup.isPartial()
@@ -211,10 +278,15 @@ public final class BackupRun {
         }
         long throughMillis = Math.max(backup.throughMillis(), state.millis());
         Backup longer = new Backup(throughMillis, backup.isPartial(), states, copies);
+        boolean isIdle = states.size() == backup.states().size() && backup.nodes().containsAll(copies);
+        if (isWhole && isIdle && throughMillis - backup.throughMillis() < idleMillis) {
+            return true;
+        }
         if (!isWhole || !save(longer)) {
             return false;
         }
         newest = longer;
+        tellNodes(cluster, longer);
         return true;
     }
 

@@ -4,33 +4,115 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.ringtail.engine.io.DirectoryLockedException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Writes backups to a directory, whose lock it holds until it is closed. Confined to one thread. */
+/**
+ * Writes backups to a directory, while it holds the directory's lock. A follower holds that lock only during its
+ * rounds, and the lock of {@code follower/} all the time, so that there is one follower. Confined to one thread.
+ */
 final class DirectoryWriter implements BackupPlace.Writer {
-    private final BackupDirectory directory;
-    private final Closeable lock;
-    private final long pin = ThreadLocalRandom.current().nextLong();
+    private static final long LOCK_POLL_NANOS = 50_000_000;
 
-    /** Makes the directory if it is missing. Only their owner can read the files. */
-    DirectoryWriter(BackupDirectory directory) throws IOException {
+    private final BackupDirectory directory;
+    private final long pin = ThreadLocalRandom.current().nextLong();
+    private @Nullable Closeable lock;
+    private @Nullable Closeable followerLock;
+
+    /** Every other writer adds or deletes a description, so these names tell whether one has been here. */
+    private List<String> namesAtPause = List.of();
+
+    /** Makes the directory if it is missing. */
+    DirectoryWriter(BackupDirectory directory, BackupPlace.Purpose purpose, Consumer<String> out) throws IOException {
         this.directory = directory;
+        maybeMakeFiles();
+        try {
+            if (purpose == BackupPlace.Purpose.FOLLOW) {
+                followerLock = BackupDirectory.FILES.lock(
+                        Files.createDirectories(directory.path().resolve("follower")));
+            }
+            lock = awaitLock(out);
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Only their owner can read the files. */
+    private void maybeMakeFiles() throws IOException {
         if (!Files.exists(directory.files())) {
             Files.createDirectories(directory.files());
             Files.setPosixFilePermissions(directory.files(), PosixFilePermissions.fromString("rwx------"));
         }
-        lock = BackupDirectory.FILES.lock(directory.path());
     }
+
+    private Closeable awaitLock(Consumer<String> out) throws IOException {
+        long startNanos = System.nanoTime();
+        for (int attempt = 0; ; attempt++) {
+            try {
+                return BackupDirectory.FILES.lock(directory.path());
+            } catch (DirectoryLockedException e) {
+                if (System.nanoTime() - startNanos >= directory.patience().toNanos()) {
+                    throw e;
+                } else if (attempt == 0) {
+                    out.accept("waiting for another ringtail backup that writes to " + directory);
+                }
+                LockSupport.parkNanos(LOCK_POLL_NANOS);
+            }
+        }
+    }
+
+    /** A directory that is gone is not made again, because its file system may only be unmounted. */
+    @Override
+    public BackupPlace.Access resume() throws IOException {
+        if (lock != null) {
+            return BackupPlace.Access.KEPT;
+        }
+        try {
+            lock = BackupDirectory.FILES.lock(directory.path());
+        } catch (DirectoryLockedException e) {
+            return BackupPlace.Access.BUSY;
+        } catch (NoSuchFileException e) {
+            throw new IOException(directory + " is gone", e);
+        }
+        maybeMakeFiles();
+        return directory.descriptionNames().equals(namesAtPause)
+                ? BackupPlace.Access.KEPT
+                : BackupPlace.Access.REGAINED;
+    }
+
+    @Override
+    public void pause() throws IOException {
+        if (lock != null) {
+            try (Closeable _ = lock) {
+                lock = null;
+                namesAtPause = directory.descriptionNames();
+            }
+        }
+    }
+
+    @Override
+    public long idleMillis() {
+        return 0;
+    }
+
+    /** {@link #store} has looked at each file. */
+    @Override
+    public void requireReadable(List<BackupFile> files) {}
 
     @Override
     public long pin() {
@@ -86,14 +168,14 @@ final class DirectoryWriter implements BackupPlace.Writer {
     }
 
     @Override
-    public void prune(List<String> descriptions, Set<String> neededFiles) throws IOException {
+    public void prune(List<String> descriptions, Predicate<String> isNeeded) throws IOException {
         for (String name : descriptions) {
-            Files.delete(directory.path().resolve(name));
+            Files.deleteIfExists(directory.path().resolve(name));
         }
         BackupDirectory.FILES.syncDirectory(directory.path());
         for (Path file : BackupDirectory.FILES.list(directory.files())) {
             String name = file.getFileName().toString();
-            if (!neededFiles.contains(name) && name.matches(BackupFile.NAME_PATTERN + "(\\.tmp)?")) {
+            if (!isNeeded.test(name) && name.matches(BackupFile.NAME_PATTERN + "(\\.tmp)?")) {
                 Files.delete(file);
             }
         }
@@ -101,6 +183,10 @@ final class DirectoryWriter implements BackupPlace.Writer {
 
     @Override
     public void close() throws IOException {
-        lock.close();
+        try (Closeable _ = followerLock;
+                Closeable _ = lock) {
+            followerLock = null;
+            lock = null;
+        }
     }
 }

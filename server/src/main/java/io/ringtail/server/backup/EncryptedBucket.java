@@ -141,7 +141,7 @@ final class EncryptedBucket implements Bucket {
     }
 
     @Override
-    public List<String> list(String prefix) throws IOException {
+    public List<Listed> list(String prefix) throws IOException {
         return bucket.list(prefix);
     }
 

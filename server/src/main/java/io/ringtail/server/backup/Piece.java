@@ -34,16 +34,20 @@ record Piece(String file, long from, long to) implements Comparable<Piece> {
     private static final Comparator<Piece> ORDER =
             Comparator.comparing(Piece::file).thenComparingLong(Piece::from).thenComparingLong(Piece::to);
 
+    /** A piece in an archive class can be read only while the bucket's owner has it restored. */
+    record Listing(List<Piece> readable, List<Piece> archived) {}
+
     /** The pieces whose names begin with a prefix. Other objects are not ours, and are left alone. */
-    static List<Piece> list(Bucket bucket, String prefix) throws IOException {
-        List<Piece> pieces = new ArrayList<>();
-        for (String name : bucket.list(prefix)) {
-            Matcher parts = NAME.matcher(name);
+    static Listing list(Bucket bucket, String prefix) throws IOException {
+        Listing listing = new Listing(new ArrayList<>(), new ArrayList<>());
+        for (Bucket.Listed object : bucket.list(prefix)) {
+            Matcher parts = NAME.matcher(object.name());
             if (parts.matches()) {
-                pieces.add(new Piece(parts.group(1), Long.parseLong(parts.group(2)), Long.parseLong(parts.group(3))));
+                (object.isArchived() ? listing.archived : listing.readable)
+                        .add(new Piece(parts.group(1), Long.parseLong(parts.group(2)), Long.parseLong(parts.group(3))));
             }
         }
-        return pieces;
+        return listing;
     }
 
     /** Of some pieces of one file, the one that has the byte at an offset and reaches farthest. */

@@ -42,7 +42,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,23 +60,20 @@ public final class Restore implements Closeable {
     private final Backup backup;
     private final long millis;
     private final Path target;
-    private final Path scratch;
+    private final RestoreTarget directories;
     private final List<Store> stores = new ArrayList<>();
     private long memtableBytes;
 
     /**
      * @param moment null for the latest one
-     * @param target empty or missing
+     * @param target empty or missing; the remains of a restore that was stopped are deleted
      */
     public Restore(BackupPlace from, @Nullable Instant moment, Path target) throws IOException {
         this.from = from;
         this.backup = from.find(moment);
         this.millis = moment == null ? backup.throughMillis() : moment.toEpochMilli();
-        this.target = Files.createDirectories(target);
-        if (children(target).stream().anyMatch(child -> !child.endsWith("lost+found"))) {
-            throw new IOException(target + " is not empty");
-        }
-        this.scratch = Files.createDirectory(target.resolve("restoring"));
+        this.target = target;
+        this.directories = new RestoreTarget(target);
     }
 
     /**
@@ -94,7 +90,7 @@ public final class Restore implements Closeable {
                 places.isEmpty() ? List.of(new Member(1, "127.0.0.1", 16379, 6379, 1, rack)) : places);
         long share = Runtime.getRuntime().maxMemory() / 4 / (members.size() + backup.nodes().size());
         memtableBytes = Math.clamp(share, 1 << 20, MEMTABLE_BYTES_MAX);
-        Path made = scratch.resolve("new");
+        Path made = directories.result();
         SortedMap<Long, Store> nodes = new TreeMap<>();
         List<Path> names = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
@@ -116,13 +112,19 @@ public final class Restore implements Closeable {
             NodeFile.users(BackupDirectory.FILES, directory, id).write(state.users());
             commands.prepare(directory);
         }
-        publish(made);
+        while (!stores.isEmpty()) {
+            stores.removeLast().close();
+        }
+        boolean belongsToRoot = directories.publish();
         out.accept(String.format(Locale.ROOT, "restored %,d records as of %s%s. To start:", records,
                 Instant.ofEpochMilli(millis), backup.isPartial() ? ", of a backup of one node only" : ""));
         for (int i = 0; i < members.size(); i++) {
             out.accept("  " + commands.of(target.resolve(names.get(i)), places.isEmpty() ? null : members.get(i)));
         }
         commands.advice().forEach(out);
+        if (belongsToRoot) {
+            out.accept(StartCommands.adviceOnOwner(target));
+        }
     }
 
     private Store open(Path directory) throws IOException {
@@ -159,6 +161,7 @@ public final class Restore implements Closeable {
         Ring before = Ring.of(backup.topology());
         long bytes = backup.files().stream().mapToLong(BackupFile::size).sum();
         out.accept(String.format(Locale.ROOT, "reading %,d bytes of %s", bytes, from));
+        Path scratch = directories.scratch();
         Path files = from.localFiles(backup.files(), Files.createDirectory(scratch.resolve("files"), OWNER_ONLY));
         List<RecordCursor> cursors = new ArrayList<>();
         for (NodeCopy copy : backup.nodes()) {
@@ -204,35 +207,12 @@ public final class Restore implements Closeable {
         }
     }
 
-    /** A manifest goes last: without it no server starts on the tables. */
-    private void publish(Path made) throws IOException {
-        while (!stores.isEmpty()) {
-            stores.removeLast().close();
-        }
-        List<Path> all = new ArrayList<>(children(made));
-        all.sort(Comparator.comparing(child -> child.getFileName().toString().startsWith("manifest")));
-        for (Path child : all) {
-            Files.move(child, target.resolve(child.getFileName()));
-        }
-        BackupDirectory.FILES.syncDirectory(target);
-    }
-
-    private static List<Path> children(Path directory) throws IOException {
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.toList();
-        }
-    }
-
     /** Deletes all that is unfinished. */
     @Override
     public void close() throws IOException {
         for (Store store : stores) {
             store.abandon();
         }
-        try (Stream<Path> all = Files.walk(scratch)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
+        directories.close();
     }
 }

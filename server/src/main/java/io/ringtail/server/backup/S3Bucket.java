@@ -5,13 +5,22 @@ import io.ringtail.server.tls.TrustCheck;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -32,28 +41,41 @@ import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
  * A bucket of S3 or of a server that speaks its protocol. This is the only class that uses the AWS SDK, which programs
  * that embed a node do not have. It makes only the four requests that all such servers know: put, get, list and delete.
- * The SDK finds the credentials, and repeats requests that fail. Safe for concurrent use.
+ * The SDK finds the credentials, and repeats a failed request twice at once. {@link RequestPacing} outlasts longer
+ * throttling. Safe for concurrent use.
  */
 public final class S3Bucket implements Bucket {
-    /** A whole request with its repetitions may take this many timeouts. Sockets have no timeout for writing. */
+    /** A request with the SDK's repetitions may take this many timeouts. Sockets have no timeout for writing. */
     private static final int TIMEOUTS_PER_REQUEST = 4;
 
+    /** The statuses of a server that is throttling, or is in trouble for a while. */
+    private static final Set<Integer> PASSING_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
+
+    /** Objects of all other classes, GLACIER_IR and Google's ARCHIVE among them, can be read at once. */
+    private static final Set<String> ARCHIVE_CLASSES = Set.of("GLACIER", "DEEP_ARCHIVE");
+
     private final S3Location location;
+    private final RequestPacing pacing;
     private final S3Client client;
 
     /**
      * @param endpoint null for AWS
-     * @param timeout for connecting, and for each read from a socket
+     * @param timeout for connecting, for each read from a socket, and for repeating a throttled request
      */
     public S3Bucket(S3Location location, @Nullable URI endpoint, Duration timeout) throws IOException {
         this.location = location;
+        pacing = new RequestPacing(timeout, System::nanoTime, LockSupport::parkNanos);
         UrlConnectionHttpClient.Builder http =
                 UrlConnectionHttpClient.builder().connectionTimeout(timeout).socketTimeout(timeout);
         // Other tools of AWS read this variable, and the SDK for Java does not.
@@ -111,13 +133,12 @@ public final class S3Bucket implements Bucket {
         String digest = Md5Utils.md5AsBase64(content);
         RequestBody body = RequestBody.fromContentProvider(
                 () -> new ByteArrayInputStream(content), content.length, "application/octet-stream");
-        var _ = call(
-                "write",
-                name,
-                () -> client.putObject(
-                        request ->
-                                request.bucket(location.bucket()).key(key(name)).contentMD5(digest),
-                        body));
+        PutObjectRequest request = PutObjectRequest.builder()
+                .bucket(location.bucket())
+                .key(key(name))
+                .contentMD5(digest)
+                .build();
+        var _ = call("write", name, () -> pacing.write(name, () -> client.putObject(request, body)));
     }
 
     @Override
@@ -144,23 +165,34 @@ public final class S3Bucket implements Bucket {
 
     @Override
     public List<String> listTop() throws IOException {
-        return list("", ListObjectsV2Request.builder().delimiter("/"));
+        return list("", ListObjectsV2Request.builder().delimiter("/")).stream()
+                .map(Listed::name)
+                .toList();
     }
 
     @Override
-    public List<String> list(String prefix) throws IOException {
+    public List<Listed> list(String prefix) throws IOException {
         return list(prefix, ListObjectsV2Request.builder());
     }
 
-    private List<String> list(String prefix, ListObjectsV2Request.Builder request) throws IOException {
+    /** Each page is repeated for itself. Under throttling a long listing would otherwise never end. */
+    private List<Listed> list(String prefix, ListObjectsV2Request.Builder request) throws IOException {
         request.bucket(location.bucket()).prefix(key(prefix));
-        return call(
-                "list",
-                prefix,
-                () -> client.listObjectsV2Paginator(request.build()).contents().stream()
-                        .filter(object -> object.key().startsWith(key(prefix)))
-                        .map(object -> object.key().substring(location.prefix().length()))
-                        .toList());
+        List<Listed> all = new ArrayList<>();
+        String token;
+        do {
+            ListObjectsV2Response page = call("list", prefix, () -> client.listObjectsV2(request.build()));
+            for (S3Object object : page.contents()) {
+                if (object.key().startsWith(key(prefix))) {
+                    String storageClass = Objects.requireNonNullElse(object.storageClassAsString(), "");
+                    String name = object.key().substring(location.prefix().length());
+                    all.add(new Listed(name, ARCHIVE_CLASSES.contains(storageClass)));
+                }
+            }
+            token = page.nextContinuationToken();
+            request.continuationToken(token);
+        } while (token != null && !token.isEmpty());
+        return all;
     }
 
     @Override
@@ -182,10 +214,31 @@ public final class S3Bucket implements Bucket {
 
     private <T> T call(String verb, String name, Supplier<T> request) throws IOException {
         try {
-            return request.get();
+            return pacing.repeat(request, S3Bucket::mayPass);
+        } catch (InvalidObjectStateException e) {
+            throw new ArchivedObjectException(this, name);
         } catch (SdkException | UncheckedIOException e) {
             throw new IOException("cannot " + verb + " " + location + "/" + name + ": " + reason(e), e);
         }
+    }
+
+    /**
+     * A server may refuse a large upload early and close the connection, so that its status is lost. A server that
+     * cannot be reached at all is more likely mistyped than throttling, and a silent one has had its time.
+     */
+    private static boolean mayPass(RuntimeException failure) {
+        if (failure instanceof AwsServiceException refusal) {
+            return PASSING_STATUSES.contains(refusal.statusCode()) || refusal.isThrottlingException();
+        }
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return switch (root) {
+            case ConnectException _, NoRouteToHostException _, UnknownHostException _ -> false;
+            case InterruptedIOException _, SSLException _ -> false;
+            default -> root instanceof IOException || root instanceof RetryableException;
+        };
     }
 
     /** Leaves out the request's id, so that a failure that goes on is told once. */

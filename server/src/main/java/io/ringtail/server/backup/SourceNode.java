@@ -60,6 +60,14 @@ final class SourceNode implements Closeable {
         }
     }
 
+    /** Tells the last moment of a complete backup. A node of version 0.3.0 or older does not know the subcommand. */
+    void tellSaved(long momentMillis) throws IOException {
+        if (server.ask(COMMAND, "SAVED", momentMillis) instanceof Reply.Failure failure
+                && !failure.text().startsWith("ERR unknown subcommand")) {
+            throw new IOException(server.endpoint() + " answers " + COMMAND + " with " + failure.text());
+        }
+    }
+
     /** A copy with all that the log has by now; null if the node no longer has what follows the copy. */
     @Nullable NodeCopy withLog(NodeCopy copy, long momentMillis) throws IOException {
         Reply reply = server.call(COMMAND, "LOG", copy.logEnd(), momentMillis);

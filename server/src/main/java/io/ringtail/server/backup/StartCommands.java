@@ -70,6 +70,11 @@ final class StartCommands {
                 "Add the requirepass, users and TLS that the old nodes had in their settings.");
     }
 
+    static String adviceOnOwner(Path target) {
+        return "The files belong to root. If the server runs as another user, as that of the package does:"
+                + " chown -R ringtail: " + quoted(target.toString());
+    }
+
     private static String quoted(String word) {
         return word.matches("[\\w./:@%+,=-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }

@@ -50,11 +50,10 @@ public final class Verification implements Closeable {
 
     /** Tells of each backup, and throws at the end if one is damaged. */
     public void run(Consumer<String> out) throws IOException {
-        List<Backup> all = place.backups();
-        if (all.isEmpty()) {
-            throw new IOException(place + " has no backup");
-        }
-        int damaged = 0;
+        Catalog catalog = place.requireCatalog();
+        List<Backup> all = catalog.readable();
+        catalog.archivedMillis().stream().sorted().forEach(millis -> out.accept("damaged: " + catalog.line(millis)));
+        int damaged = catalog.archivedMillis().size();
         for (Backup backup : all) {
             Set<String> damages = new LinkedHashSet<>();
             for (NodeCopy copy : backup.nodes()) {
@@ -71,7 +70,8 @@ public final class Verification implements Closeable {
             damaged += damages.isEmpty() ? 0 : 1;
         }
         if (damaged > 0) {
-            throw new IOException("damaged backups: " + damaged + " of " + all.size());
+            throw new IOException(
+                    "damaged backups: " + damaged + " of " + catalog.spans().size());
         }
         out.accept(String.format(Locale.ROOT, "%,d bytes verified", readBytes));
     }

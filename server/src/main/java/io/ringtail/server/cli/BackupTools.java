@@ -4,7 +4,9 @@ import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Replication;
 import io.ringtail.server.backup.BackupPlace;
 import io.ringtail.server.backup.BackupRun;
+import io.ringtail.server.backup.Pruning;
 import io.ringtail.server.backup.Restore;
+import io.ringtail.server.backup.Retention;
 import io.ringtail.server.backup.Verification;
 import io.ringtail.server.config.LocalPaths;
 import io.ringtail.server.remote.Endpoint;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +34,7 @@ final class BackupTools {
     private static final String NODE_FORM = "HOST[:PORT][@NODE-PORT][/DATACENTER[/RACK]]";
     private static final Pattern NODE = Pattern.compile(
             "([\\w.-]+|\\[[\\w:.]+])(?::(\\d{1,5}))?(?:@(\\d{1,5}))?(?:/([^/]*)(?:/(.+))?)?");
+    private static final Pattern AGE = Pattern.compile("([1-9]\\d{0,8})([smhdw])");
 
     private BackupTools() {}
 
@@ -48,6 +52,31 @@ final class BackupTools {
                 1,
                 Objects.requireNonNullElse(parts.group(5), ""),
                 Objects.requireNonNullElse(parts.group(4), ""));
+    }
+
+    private static Instant time(String text) throws IOException {
+        try {
+            return text.matches("\\d{1,11}(\\.\\d+)?")
+                    ? Instant.ofEpochMilli(new BigDecimal(text).movePointRight(3).longValue())
+                    : OffsetDateTime.parse(text).toInstant();
+        } catch (DateTimeParseException e) {
+            throw new IOException("'" + text + "' is no time with a zone, such as 2030-01-31T14:05:00Z", e);
+        }
+    }
+
+    private static Duration age(String text) throws IOException {
+        Matcher parts = AGE.matcher(text);
+        if (!parts.matches()) {
+            throw new IOException("'" + text + "' is no age such as 30d: a number above 0, and s, m, h, d or w");
+        }
+        Duration unit = switch (parts.group(2)) {
+            case "s" -> Duration.ofSeconds(1);
+            case "m" -> Duration.ofMinutes(1);
+            case "h" -> Duration.ofHours(1);
+            case "d" -> Duration.ofDays(1);
+            default -> Duration.ofDays(7);
+        };
+        return unit.multipliedBy(Long.parseLong(parts.group(1)));
     }
 
     @Command(
@@ -68,6 +97,12 @@ final class BackupTools {
         @Option(names = "--verify", description = "only read all backups and compare their checksums")
         boolean verifies;
 
+        @Option(names = "--prune", description = "only delete the backups that --keep and --keep-for do not keep")
+        boolean prunes;
+
+        @Option(names = "--delete", paramLabel = "TIME", description = "only delete the backup that begins then")
+        @Nullable String deleted;
+
         @Option(names = "--follow", description = "go on fetching the logs each second, until Ctrl-C")
         boolean follows;
 
@@ -75,7 +110,14 @@ final class BackupTools {
         int hours = 24;
 
         @Option(names = "--keep", paramLabel = "COUNT", description = "delete all but so many backups")
-        int kept = Integer.MAX_VALUE;
+        @Nullable Integer keptCount;
+
+        @Option(
+                names = "--keep-for",
+                paramLabel = "AGE",
+                description = "delete backups that end longer ago, as in 12h, 30d or 8w. The newest one stays, or as"
+                        + " many as --keep says")
+        @Nullable String keptAge;
 
         @Option(names = "--copy", description = "make no hard links")
         boolean copies;
@@ -92,37 +134,66 @@ final class BackupTools {
 
         @Override
         int run() throws IOException {
-            if (verifies && (lists || follows || kept != Integer.MAX_VALUE)) {
-                throw new IOException("--verify only reads: leave out --list, --follow and --keep");
-            }
+            checkCombination();
+            Retention retention = retention();
             try (BackupPlace place = where.open(LocalPaths::parse, source.timeoutSeconds)) {
                 if (verifies) {
                     try (Verification verification = new Verification(place)) {
                         verification.run(System.out::println);
                     }
                 } else if (lists) {
-                    place.backups().forEach(System.out::println);
+                    place.requireCatalog().lines().forEach(System.out::println);
+                } else if (prunes) {
+                    new Pruning(place, System.out::println).keep(retention);
+                } else if (deleted != null) {
+                    new Pruning(place, System.out::println).delete(time(deleted));
                 } else {
-                    backUp(place);
+                    backUp(place, retention);
                 }
             }
             return 0;
         }
 
-        private void backUp(BackupPlace place) throws IOException {
-            if (kept < 1 || hours < 1) {
+        private void checkCombination() throws IOException {
+            boolean keeps = keptCount != null || keptAge != null;
+            if (keeps && (verifies || lists)) {
+                throw new IOException((verifies ? "--verify" : "--list")
+                        + " only reads: leave out --keep and --keep-for, or delete backups with --prune");
+            }
+            if (Stream.of(verifies, lists, prunes, deleted != null, follows).filter(given -> given).count() > 1) {
+                throw new IOException("give only one of --verify, --list, --prune, --delete and --follow");
+            }
+            if (prunes && !keeps) {
+                throw new IOException("--prune needs --keep or --keep-for");
+            }
+            if (deleted != null && keeps) {
+                throw new IOException("--delete deletes one backup: leave out --keep and --keep-for");
+            }
+            if ((keptCount != null && keptCount < 1) || hours < 1) {
                 throw new IOException("--keep and --every are at least 1");
             }
+        }
+
+        private Retention retention() throws IOException {
+            return keptCount == null && keptAge == null
+                    ? Retention.ALL
+                    : new Retention(keptCount == null ? 1 : keptCount, keptAge == null ? Duration.ZERO : age(keptAge));
+        }
+
+        private void backUp(BackupPlace place, Retention retention) throws IOException {
             List<Endpoint> nodes = new ArrayList<>(List.of(source.endpoint()));
             others.stream()
                     .map(other -> place(other, source.port))
                     .forEach(other -> nodes.add(source.endpoint().at(other.host(), other.clientPort())));
-            try (BackupPlace.Writer writer = place.writer()) {
-                BackupRun.Choices choices = new BackupRun.Choices(onlyThisNode, !copies, kept);
+            BackupPlace.Purpose purpose = follows ? BackupPlace.Purpose.FOLLOW : BackupPlace.Purpose.BACK_UP;
+            try (BackupPlace.Writer writer = place.writer(purpose, System.out::println)) {
+                BackupRun.Choices choices = new BackupRun.Choices(onlyThisNode, !copies, retention);
                 BackupRun run = new BackupRun(place, writer, nodes, choices, System.out::println);
-                run.take();
                 if (follows) {
+                    run.takeBeforeFollowing();
                     run.follow(Duration.ofHours(hours), catchStop());
+                } else {
+                    run.take();
                 }
             }
         }
@@ -179,16 +250,6 @@ final class BackupTools {
                 restore.run(places, rack, replicas, System.out::println);
             }
             return 0;
-        }
-
-        private static Instant time(String text) throws IOException {
-            try {
-                return text.matches("\\d{1,11}(\\.\\d+)?")
-                        ? Instant.ofEpochMilli(new BigDecimal(text).movePointRight(3).longValue())
-                        : OffsetDateTime.parse(text).toInstant();
-            } catch (DateTimeParseException e) {
-                throw new IOException("'" + text + "' is no time with a zone, such as 2030-01-31T14:05:00Z", e);
-            }
         }
     }
 }

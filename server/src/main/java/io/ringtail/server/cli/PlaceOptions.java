@@ -47,10 +47,10 @@ final class PlaceOptions {
 
     /** @param localPath makes a path of a text that names no bucket */
     BackupPlace open(Function<String, Path> localPath, int timeoutSeconds) throws IOException {
+        Duration timeout = Duration.ofSeconds(Math.clamp(timeoutSeconds, 1, Integer.MAX_VALUE / 1000));
         if (S3Location.isMeant(text)) {
             S3Location location = S3Location.parse(text);
             BackupKey key = key();
-            Duration timeout = Duration.ofSeconds(Math.clamp(timeoutSeconds, 1, Integer.MAX_VALUE / 1000));
             return new BackupBucket(new S3Bucket(location, endpoint(), timeout), key);
         }
         Path path = localPath.apply(text);
@@ -61,7 +61,7 @@ final class PlaceOptions {
         if (!variable(KEY_VARIABLE).isEmpty()) {
             System.err.println("ringtail: " + KEY_VARIABLE + " is not used, because a directory is not encrypted");
         }
-        return new BackupDirectory(path);
+        return new BackupDirectory(path, timeout);
     }
 
     private BackupKey key() throws IOException {

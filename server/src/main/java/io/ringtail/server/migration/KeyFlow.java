@@ -66,7 +66,9 @@ final class KeyFlow {
         return !WITHOUT_EXPIRY.contains(command)
                 && !command.startsWith("JSON.")
                 && !(command.equals("SET") && Words.find(words, 3, "PXAT") < 0)
-                && !(command.equals("RESTORE") && words.size() > 2 && Words.text(words.get(2)).equals("0"));
+                && !(command.equals("RESTORE")
+                        && words.size() > 2
+                        && Words.text(words.get(2)).equals("0"));
     }
 
     boolean hasPatterns() {

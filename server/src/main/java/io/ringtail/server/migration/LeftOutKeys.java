@@ -91,12 +91,11 @@ final class LeftOutKeys {
     private @Nullable KeyName cause(KeyFlow flow) {
         for (Use use : flow.uses()) {
             Loss loss = losses.get(use.name());
-            boolean depends =
-                    switch (use.role()) {
-                        case READS, CHANGES -> loss != null;
-                        case SETS_VALUE -> loss == Loss.VALUE_AND_EXPIRY;
-                        case OVERWRITES, DELETES -> false;
-                    };
+            boolean depends = switch (use.role()) {
+                case READS, CHANGES -> loss != null;
+                case SETS_VALUE -> loss == Loss.VALUE_AND_EXPIRY;
+                case OVERWRITES, DELETES -> false;
+            };
             if (depends) {
                 return use.name();
             }
@@ -137,7 +136,8 @@ final class LeftOutKeys {
         }
         for (Use use : written) {
             // A key that the command should have deleted is stale, unless it is missing here anyway.
-            if (use.role() == Role.DELETES && (reason.endsWith("no such key") || use.name().isTooLong())) {
+            if (use.role() == Role.DELETES
+                    && (reason.endsWith("no such key") || use.name().isTooLong())) {
                 losses.remove(use.name());
             } else {
                 add(use.name(), flow.mayGiveExpiry() ? Loss.VALUE_AND_EXPIRY : Loss.VALUE, reason);

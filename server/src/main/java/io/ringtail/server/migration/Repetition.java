@@ -41,7 +41,8 @@ final class Repetition {
 
     /** @param writes in their order, from the first that has failed to the last that was sent; split {@link #byKey} */
     static Plan plan(List<Write> writes) {
-        int first = (int) writes.stream().takeWhile(write -> !write.outcome.mayPass()).count();
+        int first = (int)
+                writes.stream().takeWhile(write -> !write.outcome.mayPass()).count();
         int changingCount = Math.max(first, changingCount(writes));
         BitSet repeated = new BitSet();
         repeated.set(changingCount, writes.size());

@@ -6,6 +6,7 @@ import io.ringtail.server.clients.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +28,14 @@ class BackupOptionsTest {
         "backup s3://bucket/x --encryption-key-file KEY --endpoint localhost:1, the endpoint must be",
         "backup s3://bucket --encryption-key-file KEY --endpoint http://a:never-printed@127.0.0.1:1, the endpoint must",
         "backup KEY --list --encryption-key-file KEY, a directory is not encrypted",
-        "backup KEY --verify --keep 1, --verify only reads"
+        "backup KEY --verify --keep 1, --verify only reads",
+        "backup KEY --list --keep 1, --list only reads",
+        "backup KEY --list --follow, give only one of",
+        "backup KEY --prune, --prune needs --keep",
+        "backup KEY --prune --keep-for 30, no age such as 30d",
+        "backup KEY --prune --keep-for 0d, no age such as 30d",
+        "backup KEY --prune --keep 1, is no directory of backups",
+        "backup KEY --delete yesterday, no time with a zone"
     })
     void wrongWordsAreRefused(String line, String complaint) throws IOException {
         Path key = Files.writeString(directory.resolve("key"), "k".repeat(32));
@@ -61,6 +69,41 @@ class BackupOptionsTest {
                 Files.write(file, whole);
             }
         }
+    }
+
+    @Test
+    void backupsAreDeletedWithoutANode() throws IOException {
+        Path backups = directory.resolve("backups");
+        try (LocalCluster node = LocalCluster.start(directory, 1, "warm-up-max", "0");
+                Clients clients = new Clients()) {
+            for (int i = 0; i < 4; i++) {
+                clients.open(node.port(0), "SET k " + i, "SAVE");
+                assertThat(Tools.ringtail("backup", backups, "-p", node.port(0)))
+                        .isZero();
+            }
+        }
+        List<String> all = firstMoments(backups);
+        assertThat(ToolRun.of("backup", backups, "--delete", "1").output()).contains("no backup that begins at");
+        assertThat(Tools.ringtail("backup", backups, "--delete", all.get(1))).isZero();
+        assertThat(Tools.ringtail("backup", backups, "--prune", "--keep-for", "1d"))
+                .isZero();
+        assertThat(firstMoments(backups)).containsExactly(all.get(0), all.get(2), all.get(3));
+        assertThat(Tools.ringtail("backup", backups, "--prune", "--keep", 1)).isZero();
+        assertThat(firstMoments(backups)).containsExactly(all.get(3));
+        assertThat(Tools.ringtail("backup", backups, "--verify")).isZero();
+
+        assertThat(Tools.ringtail("backup", backups, "--delete", all.get(3))).isZero();
+        assertThat(backups.resolve("files")).isEmptyDirectory();
+        assertThat(ToolRun.of("backup", backups, "--list"))
+                .isEqualTo(new ToolRun(1, "ringtail: " + backups + " has no backup\n"));
+    }
+
+    private static List<String> firstMoments(Path backups) {
+        return ToolRun.of("backup", backups, "--list")
+                .output()
+                .lines()
+                .map(line -> line.split("[ ,]", 2)[0])
+                .toList();
     }
 
     private static void assertDamaged(Path backups, String complaint) {

@@ -3,17 +3,24 @@ package io.ringtail.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringtail.server.backup.Backup;
 import io.ringtail.server.backup.BackupBucket;
+import io.ringtail.server.backup.BackupDirectory;
 import io.ringtail.server.backup.BackupKey;
 import io.ringtail.server.backup.BackupPlace;
+import io.ringtail.server.backup.BackupPlace.Purpose;
 import io.ringtail.server.backup.BackupRun;
 import io.ringtail.server.backup.MemoryBucket;
+import io.ringtail.server.backup.Pruning;
 import io.ringtail.server.backup.Restore;
+import io.ringtail.server.backup.Retention;
 import io.ringtail.server.backup.Verification;
 import io.ringtail.server.clients.LocalCluster;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -27,6 +34,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups of one node in a bucket whose requests fail when the test wants them to. */
 class BucketBackupTest {
@@ -60,8 +69,14 @@ class BucketBackupTest {
     }
 
     private BackupRun run(BackupPlace to, int kept) throws IOException {
-        BackupRun.Choices choices = new BackupRun.Choices(false, true, kept);
-        return new BackupRun(to, to.writer(), List.of(Tools.endpoint(node.port(0))), choices, told::add);
+        return run(to, to.writer(Purpose.FOLLOW, told::add), kept);
+    }
+
+    private BackupRun run(BackupPlace to, BackupPlace.Writer writer, int kept) throws IOException {
+        BackupRun.Choices choices = new BackupRun.Choices(false, true, new Retention(kept, Duration.ZERO));
+        long millis = System.currentTimeMillis();
+        node.await("the next millisecond", () -> System.currentTimeMillis() > millis);
+        return new BackupRun(to, writer, List.of(Tools.endpoint(node.port(0))), choices, told::add);
     }
 
     private void verify() throws IOException {
@@ -94,7 +109,7 @@ class BucketBackupTest {
     void anInterruptedUploadDoesNotCountAndGoesOn() throws IOException {
         failAt(".sst/000000008388608-");
         assertThatThrownBy(run(place, 9)::take).hasMessage("the bucket is away");
-        assertThat(place.backups()).isEmpty();
+        assertThat(place.catalog().readable()).isEmpty();
         Set<String> before = new HashSet<>(objects(".sst/"));
         assertThat(before).isNotEmpty();
 
@@ -137,6 +152,92 @@ class BucketBackupTest {
         assertThat(bucket.objects).containsAllEntriesOf(before);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFollowerWaitsForAnotherBackupAndGoesOnWithIt(boolean isBucket) throws IOException {
+        BackupPlace to = isBucket ? place : new BackupDirectory(directory.resolve("backups"), Duration.ZERO);
+        try (BackupPlace.Writer following = to.writer(Purpose.FOLLOW, told::add)) {
+            BackupRun follower = run(to, following, 9);
+            follower.takeBeforeFollowing();
+            try (BackupPlace.Writer guest = to.writer(Purpose.BACK_UP, told::add)) {
+                client.ask("SAVE");
+                run(to, guest, 1).take();
+                assertThatThrownBy(() -> grow(follower)).hasMessageEndingWith("this one waits for it");
+                assertThatThrownBy(() -> new Pruning(to, told::add).keep(Retention.ALL))
+                        .isInstanceOf(IOException.class);
+            }
+            Backup ofGuest = to.find(null);
+            grow(follower);
+            assertThat(to.catalog().readable()).singleElement().satisfies(backup -> {
+                assertThat(backup.fromMillis()).isEqualTo(ofGuest.fromMillis());
+                assertThat(backup.nodes()).isNotEqualTo(ofGuest.nodes());
+            });
+
+            new Pruning(to, told::add).delete(Instant.ofEpochMilli(ofGuest.fromMillis()));
+            assertThat(to.catalog().readable()).isEmpty();
+            assertThat(objects("files/")).isEmpty();
+            grow(follower);
+        }
+        try (Verification verification = new Verification(to)) {
+            verification.run(told::add);
+        }
+    }
+
+    @Test
+    void aFollowerFillsABucketThatWasEmptied() throws IOException {
+        BackupRun follower = run(place, 9);
+        follower.takeBeforeFollowing();
+        bucket.objects.clear();
+        grow(follower);
+        verify();
+    }
+
+    @Test
+    void anIdleFollowerDoesNotWriteInEachRound() throws IOException {
+        BackupRun follower = run(place, 9);
+        follower.takeBeforeFollowing();
+        long firstMillis = place.find(null).throughMillis();
+        List<Long> throughMillis = new ArrayList<>();
+        follower.follow(Duration.ofDays(1), () -> {
+            try {
+                throughMillis.add(place.find(null).throughMillis());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return throughMillis.size() > 1;
+        });
+        // On a busy machine one round may take so long that a write is due.
+        assertThat(throughMillis.getLast() - firstMillis).matches(gain -> gain == 0 || gain >= 5000);
+        assertThat(place.find(null).throughMillis()).as("at the end").isGreaterThan(firstMillis);
+    }
+
+    @Test
+    void archivedObjectsDoNotCountAsBackedUp() throws IOException {
+        run(place, 9).take();
+        bucket.archived.addAll(objects("files/"));
+        assertThatThrownBy(this::restore).hasMessageContaining("is in an archive class");
+
+        // The old description and the writer's number are archived too, and so the old backup's needs are unknown.
+        String orphan = "files/000000000001-000000000001-0000000000000001.sst/000000000000000-000000000000009";
+        bucket.objects.put(orphan, new byte[9]);
+        bucket.archived.addAll(bucket.objects.keySet());
+        run(place, 9).take();
+        restore();
+        assertThat(place.catalog().lines()).hasSize(2).first().asString().endsWith("in an archive class");
+        assertThat(bucket.objects).containsKey(orphan);
+
+        new Pruning(place, told::add).keep(new Retention(1, Duration.ZERO));
+        assertThat(bucket.objects).doesNotContainKey(orphan);
+        verify();
+    }
+
+    @Test
+    void aBackupWhosePiecesAreArchivedAtOnceFails() throws IOException {
+        bucket.hook = _ -> bucket.archived.addAll(objects("files/"));
+        assertThatThrownBy(run(place, 9)::take).hasMessageEndingWith("the new backup could not be restored");
+        assertThat(place.catalog().readable()).isEmpty();
+    }
+
     @Test
     void piecesOfAnotherKeyAreNotBuiltOn() {
         failAt(".backup");
@@ -148,7 +249,7 @@ class BucketBackupTest {
 
     @Test
     void aWriterReleasesWhatNodesKeepForItsCrashedPredecessor() throws IOException {
-        BackupPlace.Writer crashed = place.writer();
+        BackupPlace.Writer crashed = place.writer(Purpose.FOLLOW, told::add);
         var _ = crashed.begin();
         client.ask("RT.BACKUP BEGIN " + crashed.pin());
         run(place, 9).take();
@@ -169,7 +270,7 @@ class BucketBackupTest {
             node.await("the next millisecond", () -> System.currentTimeMillis() > millis);
             run.take();
         }
-        assertThat(place.backups()).hasSize(2);
+        assertThat(place.catalog().readable()).hasSize(2);
         assertThat(bucket.objects)
                 .containsKeys("notes", "files/notes", "deeper/1.backup")
                 .doesNotContainKey(orphan);

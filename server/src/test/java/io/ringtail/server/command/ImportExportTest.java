@@ -277,8 +277,18 @@ class ImportExportTest {
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         List<String> forms = List.of(
-                "SADD K V", "SADD K V", "SADD K refusedV", "DEL K", "SUNIONSTORE K K K", "SDIFFSTORE K K K", "PING",
-                "RENAME K K", "COPY K K REPLACE", "SMOVE K K V", "PEXPIREAT K 999999999900V", "SCRIPT LOAD return(1)");
+                "SADD K V",
+                "SADD K V",
+                "SADD K refusedV",
+                "DEL K",
+                "SUNIONSTORE K K K",
+                "SDIFFSTORE K K K",
+                "PING",
+                "RENAME K K",
+                "COPY K K REPLACE",
+                "SMOVE K K V",
+                "PEXPIREAT K 999999999900V",
+                "SCRIPT LOAD return(1)");
         for (int round = 0; round < Integer.getInteger("ringtail.rounds", 25); round++) {
             empty();
             String[] logged = Stream.generate(() -> Pattern.compile("\\bK\\b|V\\b")
@@ -293,8 +303,9 @@ class ImportExportTest {
             String failing = logged[random.nextInt(logged.length)];
             ToolRun run = through(once(failing, Fault.REFUSED), "import", log(logged));
             if (run.exitCode() != 1) {
-                right.keySet().removeIf(name -> run.output().contains("left out: \"" + name.substring(2))
-                        && !run.output().contains("sound again: \"" + name.substring(2)));
+                right.keySet()
+                        .removeIf(name -> run.output().contains("left out: \"" + name.substring(2))
+                                && !run.output().contains("sound again: \"" + name.substring(2)));
                 assertThat(Tools.content(ours.port()))
                         .as("%s, failed: %s%n%s", List.of(logged), failing, run.output())
                         .isEqualTo(right);

@@ -4,20 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.ringtail.server.backup.Bucket;
 import io.ringtail.server.backup.S3Bucket;
 import io.ringtail.server.backup.S3Location;
 import io.ringtail.server.clients.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -122,6 +127,47 @@ class S3BackupTest {
                 .contains("NoSuchBucket");
         System.setProperty("aws.secretAccessKey", "wrong");
         assertThat(failed(ringtail(server, "k", "backup", PLACE, "--list"))).contains("SignatureDoesNotMatch");
+    }
+
+    /** Each sort of request is refused more often than the SDK repeats it. */
+    @Test
+    void throttlingIsOutlastedAndArchiveClassesAreKnown() throws IOException {
+        Map<String, Integer> attempts = new ConcurrentHashMap<>();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+        server.createContext("/", exchange -> {
+            String request = exchange.getRequestMethod() + " " + exchange.getRequestURI();
+            exchange.getRequestBody().readAllBytes();
+            if (request.matches("PUT.*|.*token.*") && attempts.merge(request, 1, Integer::sum) <= 4) {
+                answer(exchange, 503, "");
+            } else if (request.contains("list-type")) {
+                String object = "<Contents><Key>%1$s</Key><StorageClass>%1$s</StorageClass></Contents>";
+                String page = request.contains("token")
+                        ? object.formatted("GLACIER_IR")
+                        : object.formatted("GLACIER") + "<NextContinuationToken>2</NextContinuationToken>";
+                answer(exchange, 200, "<ListBucketResult>" + page + "</ListBucketResult>");
+            } else if (request.startsWith("GET")) {
+                answer(exchange, 403, "<Error><Code>InvalidObjectState</Code></Error>");
+            } else {
+                answer(exchange, 200, "");
+            }
+        });
+        server.start();
+        URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        try (Bucket bucket = new S3Bucket(S3Location.parse("s3://backups"), endpoint, Duration.ofMinutes(1))) {
+            bucket.put("piece", new byte[2 << 20]);
+            assertThat(bucket.list(""))
+                    .containsExactly(new Bucket.Listed("GLACIER", true), new Bucket.Listed("GLACIER_IR", false));
+            assertThatThrownBy(() -> bucket.get("GLACIER")).hasMessageContaining("GLACIER is in an archive class");
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private static void answer(HttpExchange exchange, int status, String body) throws IOException {
+        try (exchange) {
+            exchange.sendResponseHeaders(status, body.isEmpty() ? -1 : body.length());
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.US_ASCII));
+        }
     }
 
     /** The upload is larger than the buffers of the sockets, so it is stuck in a write, which has no timeout. */
