@@ -14,6 +14,7 @@ import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.resident.SortedElements;
 import java.util.Iterator;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * {@link OpenCollection} or an {@link OpenTree}. Each thread that runs commands has one; confined to that thread.
  */
 public final class CollectionView implements ElementTracker {
+    private static final int STEPS_PER_SEEK = 64;
+    private static final int STEPS_PER_ROUND_TRIP = 512;
+
     final NodeCollections node;
     final Overlay overlay;
     final PageSource pages;
@@ -87,9 +92,43 @@ public final class CollectionView implements ElementTracker {
         if (packed != null) {
             return new PackedMembers(packed, key, header.causal().type(), fromHash);
         }
-        return sourceShows(key)
-                ? overlay.source().members(key, header, fromHash)
+        if (sourceShows(key)) {
+            return overlay.source().members(key, header, fromHash);
+        }
+        // An event loop cannot wait for the pages of a scan. It has fetched all records before.
+        return section.mayBlock()
+                ? changed(key, header, fromHash)
                 : NameCursor.of(key, header, gatherChanged(key, header, 0, Integer.MAX_VALUE), fromHash);
+    }
+
+    /** About how many steps of a scan cost as much as beginning another scan. */
+    public long stepsPerScan() {
+        long steps = overlay.isAlone() ? STEPS_PER_SEEK : section.mayBlock() ? STEPS_PER_ROUND_TRIP : Integer.MAX_VALUE;
+        return steps + overlay.changes().count();
+    }
+
+    /** Scans what the source has, with the staged elements laid over it. */
+    private MemberCursor changed(Key key, Record header, long fromHash) {
+        long nowMillis = section.nowMillis();
+        int type = header.causal().type();
+        Record before = storedHeader(key, type);
+        RecordCursor stored = before.isEmpty()
+                ? NameCursor.ofHeld(key, before, 0, nowMillis)
+                : overlay.source().members(key, before, fromHash);
+        byte[][] held = NameCursor.ofHeld(key, before, 0, nowMillis).names();
+        RecordCursor records = new ChangedElements(overlay, key, type, stored, held, fromHash);
+        return new MemberCursor(records, key, header, fromHash, nowMillis);
+    }
+
+    /** The header that the source has; empty unless records of elements of the type count beneath the staged ones. */
+    private Record storedHeader(Key key, int type) {
+        Record before = new Record();
+        overlay.source().read(key, before, ValuePart.ALL);
+        boolean hasElements = before.isLive(section.nowMillis())
+                && before.hasElementsOutside()
+                && before.causal().type() == type
+                && !overlay.changes().clears(key.database());
+        return hasElements ? before.detach() : before.clear();
     }
 
     /** Null unless an earlier command of the job has spilled the collection. */
@@ -103,7 +142,8 @@ public final class CollectionView implements ElementTracker {
         if (spill == null) {
             return null;
         }
-        SpilledElements records = new SpilledElements(overlay, key, type, spill.elements(member, fromHash));
+        RecordCursor records =
+                new ChangedElements(overlay, key, type, spill.elements(member, fromHash), new byte[0][], fromHash);
         return new MemberCursor(records, key, header, fromHash, section.nowMillis());
     }
 
@@ -132,16 +172,29 @@ public final class CollectionView implements ElementTracker {
         }
         MemberCursor spilled = spilled(key, header, fromHash);
         if (spilled != null) {
-            MemberCursor.Members found = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
-            spilled.gather(found, 0);
-            if (fromHash != 0 && !found.isEnough()) {
-                Objects.requireNonNull(spilled(key, header, 0)).gather(found, fromHash);
-            }
-            return found.list;
+            return gather(spilled, () -> Objects.requireNonNull(spilled(key, header, 0)), fromHash, wanted);
         }
-        return sourceShows(key)
-                ? overlay.source().gather(key, header, fromHash, wanted, toChange)
+        if (sourceShows(key)) {
+            return overlay.source().gather(key, header, fromHash, wanted, toChange);
+        }
+        // A node alone finds a few members without a scan, which may have to pass very many removed ones.
+        return section.mayBlock() && (!overlay.isAlone() || overlay.bulk.isLong(wanted, 0))
+                ? gather(changed(key, header, fromHash), () -> changed(key, header, 0), fromHash, wanted)
                 : gatherChanged(key, header, fromHash, wanted);
+    }
+
+    private static List<byte[]> gather(
+            MemberCursor fromThere, Supplier<MemberCursor> fromFirst, long fromHash, int wanted) {
+        MemberCursor.Members found = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
+        try (fromThere) {
+            fromThere.gather(found, 0);
+        }
+        if (fromHash != 0 && !found.isEnough()) {
+            try (MemberCursor rest = fromFirst.get()) {
+                rest.gather(found, fromHash);
+            }
+        }
+        return found.list;
     }
 
     @Override
@@ -171,15 +224,12 @@ public final class CollectionView implements ElementTracker {
     private List<byte[]> gatherChanged(Key key, Record header, long fromHash, int wanted) {
         long nowMillis = section.nowMillis();
         int type = header.causal().type();
-        Record before = new Record();
-        overlay.source().read(key, before, ValuePart.ALL);
+        Record before = storedHeader(key, type);
         // Each change may have removed one. Rounded up, so that a long transaction asks the replicas only a few times.
         long enough = 2 * Long.highestOneBit((long) wanted + overlay.changes().count());
-        List<byte[]> stored = before.isLive(nowMillis)
-                        && before.hasElementsOutside()
-                        && before.causal().type() == type
-                ? overlay.source().gather(key, before, fromHash, Math.clamp(enough, 1, Integer.MAX_VALUE), true)
-                : List.of();
+        List<byte[]> stored = before.isEmpty()
+                ? List.of()
+                : overlay.source().gather(key, before, fromHash, Math.clamp(enough, 1, Integer.MAX_VALUE), true);
         TreeSet<byte[]> found = new TreeSet<>(MemberOrder::compare);
         found.addAll(List.of(NameCursor.ofHeld(key, header, 0, nowMillis).names()));
         Key element = new Key();

@@ -106,6 +106,16 @@ public final class OpenCollection {
         }
     }
 
+    /** The same for names that {@link #some} has given. An event loop has got their records with them. */
+    public void expectGathered(List<byte[]> names) {
+        if (hasOutside && elements.overlay.section().mayBlock() && !elements.overlay.isAlone()) {
+            Key[] keys = names.stream()
+                    .map(name -> MemberKeys.set(new Key(), key, type.id(), name, 0, name.length))
+                    .toArray(Key[]::new);
+            expect(keys, keys.length);
+        }
+    }
+
     /** Finds an element; what it is, {@link #valueArray} and the others tell. */
     public boolean find(byte[] name, int offset, int size) {
         if (!isThere) {

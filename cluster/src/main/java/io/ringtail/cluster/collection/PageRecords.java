@@ -115,7 +115,7 @@ final class PageRecords implements PageStore {
 
     @Override
     public void expect(List<PageId> ids) {
-        if (source.fetchesTogether()) {
+        if (source.fetchesTogether(key)) {
             for (PageId id : ids) {
                 boolean ignored = cache.getIfPresent(id) != null || overlay.expect(keyOf(id));
             }

@@ -8,8 +8,8 @@ public interface PageSource {
     /** Reads the record of a page of a collection. It is not live if the page is not there. */
     void read(Key collection, Key page, Record into);
 
-    /** Whether the command has missed so many pages that those it is likely to read next are fetched with them. */
-    boolean fetchesTogether();
+    /** Whether the command misses so many pages that those it is likely to read next are fetched with them. */
+    boolean fetchesTogether(Key collection);
 
     /** The command has read more of one tree than an event loop should. */
     void readsMuch();

@@ -201,6 +201,7 @@ public final class Execution implements AutoCloseable {
         if (peers == null) {
             return false;
         }
+        clusterSource.forgetExpected();
         String refusal = peers.refusal().get();
         if (refusal != null) {
             throw new QuorumException(refusal);

@@ -79,8 +79,13 @@ final class PageFetches implements PageSource {
     }
 
     @Override
-    public boolean fetchesTogether() {
-        return !context.overlay.isAlone() && context.client().findings().fetchedPages() > FETCHED_SINGLY_MAX;
+    public boolean fetchesTogether(Key collection) {
+        if (context.overlay.isAlone()) {
+            return false;
+        }
+        return context.section.mayBlock()
+                ? !isReplica.test(collection)
+                : context.client().findings().fetchedPages() > FETCHED_SINGLY_MAX;
     }
 
     @Override

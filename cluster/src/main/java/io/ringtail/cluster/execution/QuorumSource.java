@@ -12,6 +12,8 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A worker's source in a cluster: asks an event loop for each quorum read and each page of a walk, and waits for the
@@ -24,6 +26,7 @@ final class QuorumSource implements Source {
     private final LocalCoordinator node;
     private final Peers peers;
     private final long timeoutMillis;
+    private final ExpectedReads expected = new ExpectedReads(this::readTogether);
 
     QuorumSource(RunContext context, LocalCoordinator node, Peers peers, long timeoutMillis) {
         this.node = node;
@@ -35,23 +38,48 @@ final class QuorumSource implements Source {
     @Override
     public void read(Key key, Record into, ValuePart part) {
         node.checkMayWait();
-        Key copied = new Key().setEncoded(key.bytes(), 0, key.size());
+        into.clear().merge(expected.read(key));
+    }
+
+    @Override
+    public boolean expect(Key key) {
+        expected.expect(key);
+        return true;
+    }
+
+    @Override
+    public void forgetExpected() {
+        expected.clear();
+    }
+
+    private List<Record> readTogether(List<Key> keys) {
         ConsistencyLevel level = context.client().recordLevel();
-        CompletableFuture<Record> answer = new CompletableFuture<>();
+        List<CompletableFuture<Record>> answers = Stream.generate(CompletableFuture<Record>::new)
+                .limit(keys.size())
+                .toList();
         peers.loop().execute(() -> {
-            try {
-                peers.quorums().read(copied, level, (record, failure) -> {
-                    if (failure == null) {
-                        answer.complete(record.isEmpty() ? new Record() : new Record().copyOf(record));
-                    } else {
-                        answer.completeExceptionally(new QuorumException(failure));
-                    }
-                });
-            } catch (QuorumException e) {
-                answer.completeExceptionally(e);
+            for (int i = 0; i < keys.size(); i++) {
+                beginRead(keys.get(i), level, answers.get(i));
             }
         });
-        into.clear().merge(ClusterWalk.await(peers.loop(), answer, timeoutMillis));
+        return answers.stream()
+                .map(answer -> ClusterWalk.await(answer, timeoutMillis))
+                .toList();
+    }
+
+    /** On the event loop. */
+    private void beginRead(Key key, @Nullable ConsistencyLevel level, CompletableFuture<Record> answer) {
+        try {
+            peers.quorums().read(key, level, (record, failure) -> {
+                if (failure == null) {
+                    answer.complete(record.isEmpty() ? new Record() : new Record().copyOf(record));
+                } else {
+                    answer.completeExceptionally(new QuorumException(failure));
+                }
+            });
+        } catch (QuorumException e) {
+            answer.completeExceptionally(e);
+        }
     }
 
     @Override

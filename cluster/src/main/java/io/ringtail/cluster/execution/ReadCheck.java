@@ -68,7 +68,7 @@ public final class ReadCheck {
     /** Reads the noted keys again. True if none were noted. */
     public boolean areVersionsUnchanged() {
         ReadVersions noted = overlay.versions();
-        return noted == null || noted.areUnchanged(this::readLatest);
+        return noted == null || noted.areUnchanged(overlay.source()::expect, this::readLatest);
     }
 
     private void readLatest(Key key, Record into) {

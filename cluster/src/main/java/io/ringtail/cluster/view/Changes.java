@@ -357,6 +357,11 @@ public final class Changes {
         return !clears.isEmpty() && clears.values().stream().anyMatch(entry -> entry.value() != null);
     }
 
+    public boolean clears(int database) {
+        KeyIndex.Entry<Change> entry = clears.get(database);
+        return entry != null && entry.value() != null;
+    }
+
     /** The key of the only change, if that is a value or a tombstone; null otherwise. */
     public @Nullable Key ofSoleRegister() {
         Change last = count == 1 ? changes.getLast() : null;

@@ -4,6 +4,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -43,11 +44,13 @@ public final class ReadVersions {
         }
     }
 
-    public boolean areUnchanged(Reader reader) {
+    /** @param announce is told of all keys before the first one is read */
+    public boolean areUnchanged(Consumer<Key> announce, Reader reader) {
         if (versions.size() <= 1 && !hasElementRecords) {
             return true;
         }
         awaitWriter.run();
+        versions.forEach(version -> announce.accept(version.key));
         Record now = new Record();
         for (Version version : versions) {
             reader.read(version.key, now);

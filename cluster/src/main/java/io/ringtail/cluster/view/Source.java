@@ -32,6 +32,9 @@ public interface Source {
         return true;
     }
 
+    /** A command begins: what an earlier one has announced and not read is of no use to it. */
+    default void forgetExpected() {}
+
     /** Scans elements from a hash on, which is unsigned. Only where elements have records of their own. */
     PausingCursor members(Key key, Record header, long fromHash);
 

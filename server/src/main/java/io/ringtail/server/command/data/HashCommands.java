@@ -22,8 +22,13 @@ import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Numbers;
 import io.ringtail.server.command.RandomElements;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 
 /**
  * Hashes: fields set, asked for, removed, counted with and listed. When single fields end is {@link FieldExpiryCommands}'
@@ -38,6 +43,8 @@ final class HashCommands {
     private static final String GROUP = "hash";
     /** Fields that one command takes at random when it may take one twice. */
     private static final int MAX_REPEATED = 1 << 24;
+    /** Random fields whose values are read together. */
+    private static final int PICKED_AT_ONCE = 128;
 
     private static final int NAMES = 1;
     private static final int VALUES = 2;
@@ -326,15 +333,36 @@ final class HashCommands {
         // With RESP3 each pair is an array of its own.
         boolean inPairs = withValues && reply.protocolVersion() == 3;
         reply.arrayHeader(withValues && !inPairs ? 2 * count : count);
-        for (int i = 0; i < count; i++) {
-            byte[] field = fields.get(wanted < 0 ? ThreadLocalRandom.current().nextInt(fields.size()) : i);
-            if (inPairs) {
-                reply.arrayHeader(2);
-            }
-            reply.bulk(field);
+        for (int from = 0; from < count; from += PICKED_AT_ONCE) {
+            List<byte[]> picked = IntStream.range(from, Math.min(count, from + PICKED_AT_ONCE))
+                    .mapToObj(i -> fields.get(wanted < 0 ? ThreadLocalRandom.current().nextInt(fields.size()) : i))
+                    .toList();
             if (withValues) {
-                value(call, call.collection().find(field, 0, field.length));
+                replyWithValues(call, picked, inPairs);
+            } else {
+                picked.forEach(reply::bulk);
             }
         }
+    }
+
+    private static void replyWithValues(Call call, List<byte[]> fields, boolean inPairs) {
+        OpenCollection hash = call.collection();
+        hash.expectGathered(fields);
+        // A field may be picked many times, and each read may be a round trip.
+        Map<byte[], Optional<byte[]>> values = new IdentityHashMap<>();
+        for (byte[] field : fields) {
+            if (inPairs) {
+                call.reply().arrayHeader(2);
+            }
+            call.reply().bulk(field);
+            values.computeIfAbsent(field, _ -> valueOf(hash, field))
+                    .ifPresentOrElse(call.reply()::bulk, call.reply()::nullBulk);
+        }
+    }
+
+    private static Optional<byte[]> valueOf(OpenCollection hash, byte[] field) {
+        return hash.find(field, 0, field.length)
+                ? Optional.of(Arrays.copyOfRange(hash.valueArray(), hash.valueOffset(), hash.valueOffset() + hash.valueSize()))
+                : Optional.empty();
     }
 }

@@ -153,8 +153,6 @@ abstract sealed class MemberStream implements AutoCloseable {
 
     /** A set being walked. One that looks for a member far ahead begins again there. */
     static final class Walked extends MemberStream {
-        private static final int STEPS_BEFORE_LEAP = 64;
-
         private final CollectionView elements;
         private final Key key;
         private final Record header;
@@ -187,7 +185,7 @@ abstract sealed class MemberStream implements AutoCloseable {
 
         @Override
         boolean seek(MemberStream other) {
-            for (int i = 0; i < STEPS_BEFORE_LEAP; i++) {
+            for (long steps = elements.stepsPerScan(); steps > 0; steps--) {
                 if (!next()) {
                     return false;
                 }
