@@ -226,6 +226,16 @@ public abstract class OpenTree {
         }
     }
 
+    /** The same for a command that only reads. It goes to a worker, unless it is in the exclusive section. */
+    public final void maybeTakeLongToRead(long entries) {
+        if (overlay.bulk.isLong(entries, 0)) {
+            readsMuch();
+            if (overlay.section().isHeld()) {
+                overlay.bulk.takeLong();
+            }
+        }
+    }
+
     /** The same for the removal of a range. A resident tree sends the command away itself, if that takes long. */
     protected final void maybeTakeLongToRemove(long entries) {
         if (!isResident()) {

@@ -59,7 +59,9 @@ public final class BulkWrites {
      * part, or if its changes will not be {@linkplain Commit#takesSpill committed as one}.
      */
     public void takeLong() {
-        if (!isInBackground && mayLeave.getAsBoolean()) {
+        if (isInBackground) {
+            checkAlive();
+        } else if (mayLeave.getAsBoolean()) {
             throw Restart.Reason.BACKGROUND.restart();
         }
     }

@@ -152,6 +152,8 @@ class EveryCommandInClusterTest {
             CF.MEXISTS {t}cf a b
             CF.COUNT {t}cf b
             CF.INFO {t}cf
+            CF.DEBUG {t}cf
+            CF.COMPACT {t}cf
             CF.SCANDUMP {t}cf 1
             CF.LOADCHUNK {t}cf 2 x
             PFADD {t}pf a

@@ -133,6 +133,41 @@ final class LongCommandsTest {
         }
 
         @Test
+        void aChangedSetOrHashIsScannedAndNotReadMemberByMember() {
+            client.copy("all", "{c}set", false);
+            client.hset("{c}hash", names(i -> i < 5000).stream().collect(toMap(name -> name, name -> name)));
+            long before = messageCount();
+
+            Transaction all = client.multi();
+            all.srem("{c}set", name(0), name(1));
+            all.sadd("{c}set", name(1), "new");
+            all.sunionstore("{c}joined", "{c}set");
+            all.hdel("{c}hash", name(0));
+            all.hset("{c}hash", name(1), "changed");
+            all.copy("{c}hash", "{c}copy", false);
+            assertThat(all.exec()).containsExactly(2L, 2L, (long) COUNT, 1L, 0L, true);
+
+            assertThat(messageCount() - before).as("messages between nodes").isLessThan(COUNT / 4);
+            assertThat(client.smismember("{c}joined", name(0), name(1), name(2), "new"))
+                    .containsExactly(false, true, true, true);
+            assertThat(client.hmget("{c}copy", name(0), name(1), name(2))).containsExactly(null, "changed", name(2));
+            assertThat(client.hlen("{c}copy")).isEqualTo(4999);
+            assertThat(client.hrandfieldWithValues("{c}copy", -6000))
+                    .hasSize(6000)
+                    .allMatch(field -> field.getValue().equals(field.getKey().equals(name(1)) ? "changed" : field.getKey()));
+        }
+
+        private long messageCount() {
+            long count = 0;
+            for (int node = 0; node < nodes; node++) {
+                try (Jedis each = connect(node)) {
+                    count += Long.parseLong(each.clusterInfo().replaceAll("(?s).*messages_sent:(\\d+).*", "$1"));
+                }
+            }
+            return count;
+        }
+
+        @Test
         void aHashIsMovedWithTheExpiriesOfItsFields() {
             Map<String, String> fields = names(i -> i < 5000).stream().collect(toMap(name -> name, name -> name + "!"));
             client.hset("hash", fields);

@@ -12,6 +12,7 @@ import io.ringtail.server.command.filter.FilterErrors;
 import io.ringtail.server.command.filter.Layer;
 import io.ringtail.server.command.filter.OpenFilter;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 
 /** The handlers of {@code BF.*}. Stateless; each handler is confined to the thread of its call. */
@@ -96,13 +97,11 @@ final class BloomCommands {
     }
 
     static void add(Call call) {
-        addItems(call, openOrReserve(call), 2);
+        addItems(call, openOrReserve(call), 2, false);
     }
 
     static void madd(Call call) {
-        OpenBloom filter = openOrReserve(call);
-        call.reply().arrayHeader(call.count() - 2);
-        addItems(call, filter, 2);
+        addItems(call, openOrReserve(call), 2, true);
     }
 
     private static OpenBloom openOrReserve(Call call) {
@@ -146,27 +145,33 @@ final class BloomCommands {
             }
             filter.reserve(capacity, errorRate, scales ? expansion : 0);
         }
-        call.reply().arrayHeader(call.count() - first);
-        addItems(call, filter, first);
+        addItems(call, filter, first, true);
     }
 
-    /** Answers each item by itself, so an item that finds the filter full leaves the others added. */
-    private static void addItems(Call call, OpenBloom filter, int first) {
-        long countBefore = filter.addedCount();
-        for (int i = first; i < call.count(); i++) {
-            filter.expectAdditions(call.count() - first);
-            switch (filter.add(OpenFilter.hash(call, i))) {
-                case ADDED -> call.reply().bool(true);
-                case KNOWN -> call.reply().bool(false);
-                case FULL ->
-                    call.reply()
-                            .error(
-                                    filter.expansion() == 0
-                                            ? "ERR non scaling filter is full"
-                                            : "ERR Maximum expansions reached");
+    /** As in Redis, the first item that finds the filter full ends the reply. The items before it stay added. */
+    private static void addItems(Call call, OpenBloom filter, int first, boolean answersArray) {
+        int count = call.count() - first;
+        BitSet added = new BitSet(count);
+        int done = 0;
+        for (; done < count; done++) {
+            filter.expectAdditions(count);
+            OpenBloom.Addition addition = filter.add(OpenFilter.hash(call, first + done));
+            if (addition == OpenBloom.Addition.FULL) {
+                break;
             }
+            added.set(done, addition == OpenBloom.Addition.ADDED);
         }
-        if (filter.addedCount() > countBefore) {
+        ReplyWriter reply = call.reply();
+        if (answersArray) {
+            reply.arrayHeader(Math.min(done + 1, count));
+        }
+        for (int i = 0; i < done; i++) {
+            reply.bool(added.get(i));
+        }
+        if (done < count) {
+            reply.error(filter.expansion() == 0 ? "ERR non scaling filter is full" : "ERR Maximum expansions reached");
+        }
+        if (!added.isEmpty()) {
             filter.commit();
             call.changed("bf.add", 1);
         }

@@ -17,6 +17,10 @@ import java.util.Arrays;
 final class CountMinMerge {
     private static final int FIRST_SOURCE = 3;
     private static final int SLICE_BLOCKS = 4096;
+
+    /** Clearing and searching the sums of a slice takes about as long as so many entries. */
+    private static final int ENTRIES_OF_SLICE = 32;
+
     private static final CommandException OVERFLOW = new CommandException("CMS: MERGE overflow");
 
     /** Stands for a block when memory is counted. */
@@ -47,7 +51,9 @@ final class CountMinMerge {
             }
             entries += sketch.entryCount();
         }
-        sketch.maybeTakeLong(entries);
+        // Each slice that has a block opens all sources, however few blocks they have.
+        long slices = Math.min(entries + 1, Math.ceilDiv(sketch.blockCount(), SLICE_BLOCKS));
+        sketch.maybeTakeLong(entries + slices * (weights.length + ENTRIES_OF_SLICE));
         new CountMinMerge(call, weights, sketch.blockCount()).store(sketch);
         call.changed("cms.merge", 1);
         call.reply().ok();

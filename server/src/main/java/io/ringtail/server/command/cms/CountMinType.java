@@ -45,7 +45,7 @@ public final class CountMinType extends ModuleType<OpenCountMin> {
                 .keys(1, 1, 1)
                 .docs("cms", "2.0.0", "O(1)", "Creates a count-min sketch for an error.", "key error probability");
         table.add("cms.incrby", -4, CountMinType::increment)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM)
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .docs("cms", "2.0.0", "O(N), N items", "Counts items.", "key item increment [item increment ...]");
         table.add("cms.query", -3, CountMinType::query)
@@ -152,6 +152,7 @@ public final class CountMinType extends ModuleType<OpenCountMin> {
 
     private static void query(Call call) {
         OpenCountMin sketch = open(call, 1, READ);
+        sketch.maybeTakeLongToRead(call.count() * sketch.depth() / Grid.CELLS_OF_ENTRY);
         call.reply().arrayHeader(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
             call.reply().integer(sketch.estimate(hash(call.request(), i)));

@@ -99,7 +99,7 @@ final class CuckooCommands {
         addItems(call, filter, i + 1, onlyIfNew);
     }
 
-    /** {@code CF.INSERTNX} has three answers, so it gives integers in RESP3 too. */
+    /** {@code CF.INSERTNX} has three answers, so it gives integers in RESP3 too. Both answer -1 for a full filter. */
     private static void addItems(Call call, OpenCuckoo filter, int first, boolean onlyIfNew) {
         long countBefore = filter.addedCount();
         ReplyWriter reply = call.reply();
@@ -108,10 +108,10 @@ final class CuckooCommands {
             filter.expectAdditions(call.count() - first);
             long hash = OpenFilter.hash(call, i);
             int outcome = onlyIfNew && filter.mayContain(hash) ? 0 : filter.add(hash) ? 1 : -1;
-            if (onlyIfNew || reply.protocolVersion() == 2) {
+            if (onlyIfNew || outcome < 0) {
                 reply.integer(outcome);
             } else {
-                reply.bool(outcome > 0);
+                reply.bool(true);
             }
         }
         if (filter.addedCount() > countBefore) {
@@ -167,6 +167,20 @@ final class CuckooCommands {
         figure(reply, "Bucket size", filter.bucketSize());
         figure(reply, "Expansion rate", filter.expansion());
         figure(reply, "Max iterations", filter.iterations());
+    }
+
+    static void debug(Call call) {
+        OpenCuckoo filter = require(call);
+        call.reply()
+                .bulk("bktsize:" + filter.bucketSize() + " buckets:" + filter.bucketCount() + " items:"
+                        + filter.itemCount() + " deletes:" + filter.removedCount() + " filters:" + filter.layerCount()
+                        + " max_iterations:" + filter.iterations() + " expansion:" + filter.expansion());
+    }
+
+    /** Redis moves fingerprints into the slots that removals have freed. Here a removal frees its bytes at once. */
+    static void compact(Call call) {
+        OpenCuckoo ignored = require(call);
+        call.reply().ok();
     }
 
     private static void figure(ReplyWriter reply, String title, long value) {

@@ -94,6 +94,14 @@ public final class CuckooType extends ModuleType<OpenCuckoo> {
                 .flags(READONLY, FAST)
                 .keys(1, 1, 1)
                 .docs(GROUP, "1.0.0", "O(1)", "Describes a Cuckoo filter.", "key");
+        table.add("cf.debug", 2, CuckooCommands::debug)
+                .flags(READONLY, FAST)
+                .keys(1, 1, 1)
+                .docs(GROUP, "1.0.0", "O(1)", "Describes a Cuckoo filter in one line.", "key");
+        table.add("cf.compact", 2, CuckooCommands::compact)
+                .flags(READONLY, FAST)
+                .keys(1, 1, 1)
+                .docs(GROUP, "1.0.0", "O(1)", "Confirms that a Cuckoo filter keeps no space for removed items.", "key");
         table.add("cf.scandump", 3, CuckooCommands::scanDump)
                 .flags(READONLY)
                 .keys(1, 1, 1)

@@ -13,6 +13,7 @@ import static io.ringtail.server.command.filter.FilterRule.SHARE_SIZE;
 import static io.ringtail.server.command.filter.FilterRule.SUMMARY_SIZE;
 
 import io.ringtail.cluster.collection.CollectionView;
+import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
@@ -45,8 +46,8 @@ public abstract class OpenFilter extends ModuleTree {
     /** Of a mixed filter that a client gives. */
     private static final int STORED_LAYERS_MAX = 4 * Layer.COUNT_MAX;
 
-    /** So many blocks are found in a few milliseconds. */
-    private static final int LOOKUPS_SOON_MAX = 1 << 15;
+    /** So many lookups of a block count as one entry when a command judges whether it takes long. */
+    private static final int LOOKUPS_OF_ENTRY = 8;
 
     private final EntryBytes key = new EntryBytes();
     private final EntryBytes share = new EntryBytes();
@@ -90,11 +91,15 @@ public abstract class OpenFilter extends ModuleTree {
         return isThere;
     }
 
-    /** Answers of each argument from 2 on whether the filter at argument 1 may have it. */
+    /**
+     * Answers of each argument from 2 on whether the filter at argument 1 may have it. As in Redis, a key of another
+     * type has no item.
+     */
     public final void answerWhichExist(Call call) {
-        boolean isThere = open(call, Purpose.READ);
-        if (isThere && takesLong(call.count() - 2)) {
-            readsMuch();
+        boolean isThere = open(call.key(1), Purpose.READ) == OpenCollection.Found.COLLECTION;
+        if (isThere) {
+            findLayers();
+            maybeTakeLongToRead(entriesOf(call.count() - 2));
         }
         for (int i = 2; i < call.count(); i++) {
             call.reply().bool(isThere && mayContain(hash(call, i)));
@@ -103,13 +108,11 @@ public abstract class OpenFilter extends ModuleTree {
 
     /** Sends a command that adds so many items to the background if it takes long. The filter may grow meanwhile. */
     public final void expectAdditions(int count) {
-        if (takesLong(count)) {
-            maybeTakeLong(LOOKUPS_SOON_MAX);
-        }
+        maybeTakeLong(entriesOf(count));
     }
 
-    private boolean takesLong(int itemCount) {
-        return (long) itemCount * layers.length > LOOKUPS_SOON_MAX;
+    private long entriesOf(int itemCount) {
+        return (long) itemCount * layers.length / LOOKUPS_OF_ENTRY;
     }
 
     // ---- parameters and layers

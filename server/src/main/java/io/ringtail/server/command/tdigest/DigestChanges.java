@@ -19,9 +19,6 @@ final class DigestChanges {
     /** A command compresses when it has gathered so many centroids. It is more than any compression leaves. */
     private static final int GATHERED_MAX = 1 << 16;
 
-    /** So many centroids take about as long as one entry of a tree. */
-    private static final int CENTROIDS_OF_ENTRY = 8;
-
     private static final CommandException NO_VALUE = error("error parsing val parameter");
 
     private DigestChanges() {}
@@ -62,6 +59,7 @@ final class DigestChanges {
 
     static void add(Call call) {
         OpenDigest digest = open(call, 1, CHANGE);
+        digest.maybeTakeLong(call.count() / OpenDigest.CENTROIDS_OF_ENTRY);
         Centroids added = new Centroids();
         for (int i = 2; i < call.count(); i++) {
             double value = call.real(i, NO_VALUE);
@@ -103,6 +101,7 @@ final class DigestChanges {
 
         OpenDigest digest = TYPE.tree(call);
         boolean continues = call.open(digest, 1, READ) && !overrides;
+        digest.maybeTakeLong(count);
         long weight = continues ? digest.centroids().weight() : 0;
         if (compression == 0) {
             compression = continues ? digest.compression() : greatestCompression(call, end);
@@ -136,7 +135,7 @@ final class DigestChanges {
                 throw error("overflow detected");
             }
             readCount += centroids.count();
-            source.maybeTakeLong(readCount / CENTROIDS_OF_ENTRY);
+            source.maybeTakeLong(readCount / OpenDigest.CENTROIDS_OF_ENTRY);
             maybeCompress(gathered, compression);
         }
         return gathered;

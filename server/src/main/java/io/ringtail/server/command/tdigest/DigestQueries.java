@@ -30,7 +30,9 @@ final class DigestQueries {
 
     /** Begins the reply of a command that answers each argument behind the key. */
     private static Distribution beginAnswers(Call call) {
-        Distribution all = open(call, 1, READ).distribution();
+        OpenDigest digest = open(call, 1, READ);
+        digest.maybeTakeLongToRead(call.count() / OpenDigest.CENTROIDS_OF_ENTRY);
+        Distribution all = digest.distribution();
         call.reply().arrayHeader(call.count() - 2);
         return all;
     }

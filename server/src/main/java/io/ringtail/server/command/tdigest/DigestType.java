@@ -42,7 +42,7 @@ public final class DigestType extends ModuleType<OpenDigest> {
                 .keys(1, 1, 1)
                 .docs(GROUP, SINCE, "O(N), N centroids", "Empties a t-digest.", "key");
         table.add("tdigest.add", -3, DigestChanges::add)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM)
+                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .docs(GROUP, SINCE, "O(N), N values", "Adds observations to a t-digest.", "key value [value ...]");
         table.add("tdigest.merge", -4, DigestChanges::merge)

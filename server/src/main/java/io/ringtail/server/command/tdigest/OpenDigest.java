@@ -25,6 +25,9 @@ import java.util.Arrays;
 final class OpenDigest extends ModuleTree {
     static final int COMPRESSION_MAX = 10_000;
 
+    /** So many centroids take about as long as one entry of a tree. */
+    static final int CENTROIDS_OF_ENTRY = 8;
+
     private static final int SET_AT = 0;
     private static final int COMPRESSION = 1;
     private static final int COMPRESSIONS = 2;
@@ -105,7 +108,9 @@ final class OpenDigest extends ModuleTree {
     }
 
     Distribution distribution() {
-        return new Distribution(centroids().compress(compression()));
+        Centroids all = centroids();
+        maybeTakeLongToRead(all.count() / CENTROIDS_OF_ENTRY);
+        return new Distribution(all.compress(compression()));
     }
 
     private Centroids read(long fromRank, long toRank, Centroids into) {
@@ -181,6 +186,7 @@ final class OpenDigest extends ModuleTree {
     /** Compresses this writer's buffer and further centroids into its merged centroids. Uses {@code more} up. */
     void compress(Centroids more) {
         take(writer(), more);
+        maybeTakeLong(more.count() / CENTROIDS_OF_ENTRY);
         if (more.count() > 0) {
             more.compress(compression());
             more.write(0, more.count(), value.clear());

@@ -22,7 +22,16 @@ final class HeavyKeeper {
     private static final int HLC = 0;
     private static final int NUMBER_COUNT = 1 + 2 * BLOCK_BUCKETS;
 
+    private static final int STEPS_PER_REPORT = 1024;
+
+    /** Is told of work as it is done, and may end it by throwing. */
+    interface Progress {
+        void decayed(int stepCount);
+    }
+
     private final Grid grid = new Grid(NUMBER_COUNT);
+
+    /** How many random numbers the addition has taken. With a decay near 1 that may be one for each increment. */
     private long decaySteps;
 
     private static int fingerprintAt(int bucket) {
@@ -57,7 +66,7 @@ final class HeavyKeeper {
     }
 
     /** Counts an item, and returns its estimate. */
-    long add(Tree tree, int writer, long itemHash, int increment, double decay, long seed) {
+    long add(Tree tree, int writer, long itemHash, int increment, double decay, long seed, Progress progress) {
         long most = 0;
         decaySteps = 0;
         for (int row = 0; row < Grid.depth(tree); row++) {
@@ -67,7 +76,7 @@ final class HeavyKeeper {
             int own = shares.own(writer);
             long before = shares.get(own, countAt(bucket));
             boolean isTaken = before > 0 && shares.get(own, fingerprintAt(bucket)) != fingerprint(itemHash);
-            long after = isTaken ? contest(before, increment, decay, seed) : WriterShares.add(before, increment);
+            long after = isTaken ? contest(before, increment, decay, seed, progress) : WriterShares.add(before, increment);
             if (after > 0) {
                 shares.set(own, fingerprintAt(bucket), fingerprint(itemHash));
             }
@@ -79,6 +88,7 @@ final class HeavyKeeper {
             }
             most = Math.max(most, count(shares, bucket, itemHash));
         }
+        progress.decayed((int) (decaySteps % STEPS_PER_REPORT));
         return most;
     }
 
@@ -86,15 +96,20 @@ final class HeavyKeeper {
      * Lets the increments of an item decay the count of another item. Returns the count of the newcomer if it has won
      * the bucket, and otherwise the negated count that the holder has left.
      */
-    private long contest(long held, int increment, double decay, long seed) {
+    long contest(long held, int increment, double decay, long seed, Progress progress) {
         if (decay == 1) {
             return held > increment ? increment - held : increment - held + 1;
         }
         long left = increment;
+        // No count up to the held one fails as often as this. A greater random number is a decrement without fail.
+        double surely = increment == 1 ? 1 : 1.001 * (1 - Math.pow(decay, held)) + 1e-9;
         for (long count = held; count > 0; count--) {
             // The number of increments up to the next decrement has a geometric distribution.
             double uniform = ((Grid.random(seed, decaySteps++) >>> 11) + 0.5) * 0x1p-53;
-            double failures = Math.floor(Math.log(uniform) / Math.log1p(-Math.pow(decay, count)));
+            if (decaySteps % STEPS_PER_REPORT == 0) {
+                progress.decayed(STEPS_PER_REPORT);
+            }
+            double failures = uniform > surely ? 0 : Math.floor(Math.log(uniform) / Math.log1p(-Math.pow(decay, count)));
             if (!(failures < left)) {
                 return -count;
             }
@@ -102,11 +117,6 @@ final class HeavyKeeper {
         }
         // The increment that has emptied the bucket is the first one that it counts.
         return left + 1;
-    }
-
-    /** How many random numbers the last addition took. With a decay near 1 that may be one for each increment. */
-    long decaySteps() {
-        return decaySteps;
     }
 
     /** Counts go down as well as up, so of two versions of a share the later one stays. */

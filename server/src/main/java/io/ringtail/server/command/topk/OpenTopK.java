@@ -27,6 +27,11 @@ final class OpenTopK extends ModuleTree {
     static final int K_MAX = 100_000;
     static final int ITEM_SIZE_MAX = 64 << 10;
 
+    /** So many steps of decay take about as long as one entry of a tree, and one step as so many bytes of an item. */
+    private static final int STEPS_OF_ENTRY = 16;
+
+    private static final int BYTES_OF_STEP = 64;
+
     private static final int K = Grid.SUMMARY_SIZE;
     private static final int DECAY = K + 1;
     private static final int ADDITIONS = DECAY + 1;
@@ -62,6 +67,10 @@ final class OpenTopK extends ModuleTree {
 
     private final HeavyKeeper counts = new HeavyKeeper();
     private final TopItems items = new TopItems();
+    private final HeavyKeeper.Progress progress = this::worked;
+
+    /** Of the command's additions, in steps of decay. */
+    private long workSteps;
 
     OpenTopK(DataView data, CollectionView elements) {
         super(data, elements, CollectionType.TOP_K, RULE);
@@ -93,6 +102,19 @@ final class OpenTopK extends ModuleTree {
         return Double.longBitsToDouble(tree.summary(DECAY));
     }
 
+    /** Comes before the additions of a command. They go to the background as soon as they turn out to take long. */
+    void expectAdditions(int count) {
+        workSteps = 0;
+        // An item may pass through all levels of the heap, and changes two entries on each.
+        int levels = Integer.SIZE - Integer.numberOfLeadingZeros(k());
+        maybeTakeLong(count * (depth() + 2L * levels) / Grid.CELLS_OF_ENTRY);
+    }
+
+    private void worked(long steps) {
+        workSteps += steps;
+        maybeTakeLong(workSteps / STEPS_OF_ENTRY);
+    }
+
     /** Counts an item. Returns the item that it expels from the list. */
     byte @Nullable [] add(byte[] item, int offset, int size, int increment) {
         if (increment == 0) {
@@ -102,13 +124,10 @@ final class OpenTopK extends ModuleTree {
         long addition = tree.summary(ADDITIONS) + 1;
         tree.summary(ADDITIONS, addition);
         int writer = isChangedAlone() ? WriterShares.ORDERED_WRITER : tree.writer();
-        long count = counts.add(tree, writer, hash, increment, decay(), Grid.random(~hash, addition));
-        return items.offer(tree, k(), new Listed(hash, count, addition), item, offset, size);
-    }
-
-    /** See {@link HeavyKeeper#decaySteps}. */
-    long decaySteps() {
-        return counts.decaySteps();
+        long count = counts.add(tree, writer, hash, increment, decay(), Grid.random(~hash, addition), progress);
+        byte[] expelled = items.offer(tree, k(), new Listed(hash, count, addition), item, offset, size);
+        worked(items.takeWrittenBytes() / BYTES_OF_STEP);
+        return expelled;
     }
 
     boolean isListed(long itemHash) {
@@ -122,6 +141,7 @@ final class OpenTopK extends ModuleTree {
 
     /** The most frequent item first. */
     List<Listed> list() {
+        maybeTakeLongToRead(items.size(tree));
         List<Listed> all = items.all(tree);
         all.sort(Listed.ORDER);
         return all;

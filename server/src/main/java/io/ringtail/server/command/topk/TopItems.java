@@ -42,6 +42,7 @@ final class TopItems {
 
     private final EntryBytes key = new EntryBytes();
     private final EntryBytes value = new EntryBytes();
+    private long writtenBytes;
 
     private EntryBytes placeKey(int place) {
         return key.clear().addByte(BY_PLACE).addInt(place);
@@ -85,6 +86,10 @@ final class TopItems {
         if (!tree.find(hashKey(hash))) {
             throw new IllegalStateException("the heap of a top-k sketch names an item that it lacks: " + hash);
         }
+    }
+
+    long size(Tree tree) {
+        return tree.count() - firstRank(tree, BY_HASH);
     }
 
     /** All items, in the order of their hashes. */
@@ -155,7 +160,15 @@ final class TopItems {
                 .addInt(place)
                 .add(item, offset, size);
         tree.put(hashKey(listed.hash), value);
+        writtenBytes += size;
         tree.put(placeKey(place), value.clear().addLong(listed.count).addLong(listed.hash));
+    }
+
+    /** The bytes of the items that were listed or moved since the last call. */
+    long takeWrittenBytes() {
+        long bytes = writtenBytes;
+        writtenBytes = 0;
+        return bytes;
     }
 
     /** After a merge: keeps the k most frequent of the items that any side has listed. */

@@ -5,6 +5,7 @@ import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
+import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
@@ -34,9 +35,6 @@ public final class TopKType extends ModuleType<OpenTopK> {
     private static final int INCREMENT_MAX = 100_000;
     private static final String INVALID_INCREMENT = "TopK: increment must be an integer from 0 to " + INCREMENT_MAX;
 
-    /** So many steps of decay take about as long as one entry of a tree. */
-    private static final int DECAY_STEPS_OF_ENTRY = 16;
-
     private TopKType() {
         super(CollectionType.TOP_K, "topk", Module.BLOOM, OpenTopK::new);
     }
@@ -48,11 +46,11 @@ public final class TopKType extends ModuleType<OpenTopK> {
                 .keys(1, 1, 1)
                 .docs("topk", "2.0.0", "O(1)", "Creates a top-k sketch.", "key topk [width depth decay]");
         table.add("topk.add", -3, call -> add(call, false))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM)
+                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .docs("topk", "2.0.0", "O(N), N items", "Counts items once each.", "key item [item ...]");
         table.add("topk.incrby", -4, call -> add(call, true))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM)
+                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, MAY_TAKE_LONG)
                 .keys(1, 1, 1)
                 .docs("topk", "2.0.0", "O(N), N items", "Counts items.", "key item increment [item increment ...]");
         table.add("topk.query", -3, TopKType::query)
@@ -115,9 +113,7 @@ public final class TopKType extends ModuleType<OpenTopK> {
             throw CommandException.wrongArity("topk.incrby");
         }
         OpenTopK sketch = open(call, CHANGE);
-        // An item may pass through all levels of the heap, and changes two entries on each.
-        int levels = Integer.SIZE - Integer.numberOfLeadingZeros(sketch.k());
-        sketch.maybeTakeLong(call.count() / step * (sketch.depth() + 2L * levels) / Grid.CELLS_OF_ENTRY);
+        sketch.expectAdditions(call.count() / step);
         Request request = call.request();
         for (int i = 2; i < call.count(); i += step) {
             Call.checkSize("item", request.size(i), OpenTopK.ITEM_SIZE_MAX);
@@ -126,7 +122,6 @@ public final class TopKType extends ModuleType<OpenTopK> {
             }
         }
         call.reply().arrayHeader((call.count() - 2) / step);
-        long decaySteps = 0;
         for (int i = 2; i < call.count(); i += step) {
             int increment = hasIncrements ? (int) call.integer(i + 1) : 1;
             byte[] expelled = sketch.add(request.array(), request.offset(i), request.size(i), increment);
@@ -135,10 +130,6 @@ public final class TopKType extends ModuleType<OpenTopK> {
             } else {
                 call.reply().bulk(expelled);
             }
-            if (increment > 1) {
-                decaySteps += sketch.decaySteps();
-                sketch.maybeTakeLong(decaySteps / DECAY_STEPS_OF_ENTRY);
-            }
         }
         sketch.commit();
         call.changed(hasIncrements ? "topk.incrby" : "topk.add", 1);
@@ -146,6 +137,7 @@ public final class TopKType extends ModuleType<OpenTopK> {
 
     private static void query(Call call) {
         OpenTopK sketch = open(call, READ);
+        sketch.maybeTakeLongToRead(call.count() / Grid.CELLS_OF_ENTRY);
         call.reply().arrayHeader(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
             call.reply().bool(sketch.isListed(hash(call.request(), i)));
@@ -154,6 +146,7 @@ public final class TopKType extends ModuleType<OpenTopK> {
 
     private static void count(Call call) {
         OpenTopK sketch = open(call, READ);
+        sketch.maybeTakeLongToRead(call.count() * (sketch.depth() + 1) / Grid.CELLS_OF_ENTRY);
         call.reply().arrayHeader(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
             call.reply().integer(sketch.estimate(hash(call.request(), i)));

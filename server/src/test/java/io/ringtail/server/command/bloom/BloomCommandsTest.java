@@ -65,7 +65,7 @@ class BloomCommandsTest {
     void aFullFilterGrowsUnlessItIsToldNotTo() {
         expect("""
             BF.RESERVE fixed 0.001 2 NONSCALING                   => OK
-            BF.MADD fixed a b c a                                 => [:1 :1 -ERR non scaling filter is full :0]
+            BF.MADD fixed a b c a                                 => [:1 :1 -ERR non scaling filter is full]
             BF.ADD fixed c                                        => -ERR non scaling filter is full
             BF.CARD fixed                                         => :2
             BF.INSERT growing CAPACITY 2 EXPANSION 3 ITEMS a b    => [:1 :1]
@@ -109,6 +109,19 @@ class BloomCommandsTest {
             BF.SCANDUMP f -1                           => -ERR invalid iterator
             """);
         assertThat(tester.run("CF.ADD f a")).startsWith("-WRONGTYPE");
+    }
+
+    @Test
+    void aKeyOfAnotherTypeHasNoItem() {
+        expect("""
+            SET s a          => OK
+            BF.ADD f a       => :1
+            BF.EXISTS s a    => :0
+            BF.MEXISTS s a b => [:0 :0]
+            CF.EXISTS f a    => :0
+            CF.MEXISTS s a b => [:0 :0]
+            """);
+        assertThat(tester.run("CF.COUNT s a")).startsWith("-WRONGTYPE");
     }
 
     @Test

@@ -74,7 +74,12 @@ class CuckooCommandsTest {
             CF.ADD f e                  => -ERR Filter is full
             CF.DEL f a                  => :1
             CF.ADD f e                  => :1
+            CF.COMPACT f                => OK
+            CF.DEBUG f                  => "bktsize:2 buckets:2 items:4 deletes:1 filters:1 max_iterations:20 expansion:0"
+            CF.COMPACT none             => -ERR not found
             """);
+        tester.protocolVersion = 3;
+        tester.expect("CF.DEL f b", "#t", "CF.INSERT f ITEMS b f", "[#t :-1]");
     }
 
     @Test
