@@ -41,7 +41,11 @@ final class LeafHashes {
     private static final int RUN_LEAVES_MAX = 1 << 10;
     /** Rests are so many times as long as work. */
     private static final int REST = 9;
-    /** No longer, though: work that takes long has let others go first all the while. */
+    /**
+     * No longer, though, after a whole piece of work, and in proportion after fewer keys: work that takes long has let
+     * others go first all the while. On a busy machine even a few keys take long, and a hand-over asks for hundreds of
+     * such pieces in a row.
+     */
     private static final long REST_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Store store;
@@ -213,8 +217,8 @@ final class LeafHashes {
             return false;
         }
         long begunNanos = nanoTime.getAsLong();
+        int keysLeft = KEYS_MAX;
         try {
-            int keysLeft = KEYS_MAX;
             for (TreeNode node : nodes) {
                 keysLeft = hashBelow(node, keysLeft);
             }
@@ -224,7 +228,8 @@ final class LeafHashes {
             beingHashed = null;
             store.writeLock().unlock();
             long endNanos = nanoTime.getAsLong();
-            restsUntilNanos = endNanos + Math.min(REST_MAX_NANOS, REST * (endNanos - begunNanos));
+            long restMaxNanos = REST_MAX_NANOS * (KEYS_MAX - Math.max(0, keysLeft)) / KEYS_MAX;
+            restsUntilNanos = endNanos + Math.min(restMaxNanos, REST * (endNanos - begunNanos));
             hashing.set(false);
         }
     }

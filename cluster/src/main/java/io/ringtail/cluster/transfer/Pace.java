@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
  * <p>At first the rests are longer still, because the JVMs of both nodes have to compile this code while clients wait
  * for the same processors.
  *
+ * <p>The longest rest shrinks meanwhile. On a machine that stays busy every page is slow, whatever the hand-over does,
+ * and it still has to end.
+ *
  * <p>One for everything that a node hands over to a member. Confined to the control loop.
  */
 final class Pace {
@@ -24,7 +27,11 @@ final class Pace {
     /** After so long without a hand-over, this one begins slowly again and forgets how fast it was. */
     static final long IDLE_MILLIS = 60_000;
 
-    private static final long REST_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** The longest rest is halved likewise, from the first of these to the second. */
+    private static final long FIRST_REST_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long REST_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long SMALL_REST_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** Smaller pages are cheap even for a node whose code is not compiled. */
     private static final int SMALL_BYTES = TransferPage.MAX_BYTES / 4;
 
@@ -41,7 +48,7 @@ final class Pace {
      */
     long restNanos(long pageBytes, long tookNanos, long nowNanos) {
         if (pageBytes < SMALL_BYTES) {
-            return Math.min(REST_MAX_NANOS, 3 * tookNanos);
+            return Math.min(SMALL_REST_MAX_NANOS, 3 * tookNanos);
         }
         if (!hasBegun || nowNanos - lastNanos > TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS)) {
             hasBegun = true;
@@ -53,6 +60,7 @@ final class Pace {
         long halvings = TimeUnit.NANOSECONDS.toMillis(nowNanos - begunNanos) / SETTLING_MILLIS;
         int times = Math.max(REST, halvings >= Integer.SIZE ? 0 : FIRST_REST >> halvings);
         long burden = Math.max(tookNanos - fastestNanos, tookNanos / 8);
-        return burden >= REST_MAX_NANOS / times ? REST_MAX_NANOS : times * burden;
+        long longest = Math.max(REST_MAX_NANOS, halvings >= Long.SIZE ? 0 : FIRST_REST_MAX_NANOS >> halvings);
+        return burden >= longest / times ? longest : times * burden;
     }
 }

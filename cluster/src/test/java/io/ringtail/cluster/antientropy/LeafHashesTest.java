@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -127,6 +128,22 @@ class LeafHashesTest {
                 assertThat(a.hash(node, 4)).as("of five replicas, seed %d", seed).isEqualTo(b.hash(node, 4));
             }
             apply(2, one);
+        }
+    }
+
+    @Test
+    void aFewKeysThatWereSlowToHashAreNotFollowedByALongRest() {
+        long[] nanos = {0};
+        Consumer<Runnable> starved = work -> {
+            nanos[0] += TimeUnit.SECONDS.toNanos(1);
+            work.run();
+        };
+        LeafHashes hashes = new LeafHashes(
+                world.node(1).store, world.node(1).times, LEAF_BITS, world.node(1).ring, () -> nanos[0], starved, Set.of());
+        for (int i = 0; i < 3; i++) {
+            apply(1, new Change(key("k" + i), new Record().setTombstone(hlc(1), 1)));
+            assertThat(hashes.refresh(List.of(ROOT))).as("round %d", i).isTrue();
+            nanos[0] += TimeUnit.MILLISECONDS.toNanos(1);
         }
     }
 

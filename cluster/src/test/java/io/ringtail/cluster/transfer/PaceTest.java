@@ -39,7 +39,15 @@ class PaceTest {
     void whatAPageTookBeyondTheFastestIsMadeUpForManyTimes() {
         settle();
         assertThat(restAfter(0, 10 * FAST_MICROS)).isEqualTo(Pace.REST * 9 * FAST_MICROS);
-        assertThat(restAfter(0, 60_000_000)).as("two seconds at most").isEqualTo(2_000_000);
+    }
+
+    @Test
+    void aMachineThatStaysBusyDoesNotKeepAHandOverRestingForSeconds() {
+        long ignored = restAfter(0, FAST_MICROS);
+        assertThat(restAfter(0, 60_000_000)).isEqualTo(2_000_000);
+        settle();
+        assertThat(restAfter(0, 60_000_000)).isEqualTo(250_000);
+        assertThat(pace.restNanos(0, 60_000_000_000L, nowNanos)).as("a small page").isEqualTo(50_000_000);
     }
 
     @Test

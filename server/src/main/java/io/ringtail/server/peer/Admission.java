@@ -76,7 +76,7 @@ final class Admission implements PeerSocket.User {
         Handshake.Hello received = Handshake.decodeHello(bytes, offset, size);
         Handshake.Identity peer = received.identity();
         hello = received;
-        clockAheadMillis = peer.wallMillis() - System.currentTimeMillis();
+        clockAheadMillis = ClockOffset.ofGreeting(peer.wallMillis(), System.currentTimeMillis());
         helloBytes = Arrays.copyOfRange(bytes, offset, offset + size);
         socket.peer(peer.nodeId());
         PeerOptions options = network.options();

@@ -182,8 +182,9 @@ final class Initiation implements PeerSocket.User {
         } else if (received.hasSecret() != !secret.isEmpty()) {
             refuse(Refusal.SECRET_MISSING);
         } else {
-            long halfWayMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - helloNanos) / 2;
-            clockAheadMillis = other.wallMillis() + halfWayMillis - System.currentTimeMillis();
+            long arrivalMillis = System.currentTimeMillis();
+            long roundTripMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - helloNanos);
+            clockAheadMillis = ClockOffset.ofAnswer(other.wallMillis(), arrivalMillis, roundTripMillis);
             if (!received.hasSecret()) {
                 Guard guard = links.network().guard();
                 guard.answered(received, known != null);

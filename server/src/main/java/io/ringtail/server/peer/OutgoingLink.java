@@ -27,6 +27,10 @@ final class OutgoingLink implements PeerSocket.User {
      */
     private static final int STUCK_MILLIS = 1_500;
 
+    /** How long a silent link is left after a sign of life. The loops of a stalled node go on one after the other. */
+    private static final int WAKING_MILLIS = 1_000;
+
+    private static final long NEVER = Long.MAX_VALUE;
     private static final int PING_MILLIS = 100;
     private static final int SMALL_BYTES = 64 << 10;
 
@@ -52,6 +56,8 @@ final class OutgoingLink implements PeerSocket.User {
     private long upNanos;
     private long pingMillis;
     private long usedMillis;
+    /** When the peer has shown itself alive although this link was stuck, by the loop's pulse. */
+    private long aliveMillis = NEVER;
 
     OutgoingLink(LoopLinks links, long memberId, String host, int port, boolean lasting) {
         this.links = links;
@@ -127,11 +133,13 @@ final class OutgoingLink implements PeerSocket.User {
             contacted = true;
             retryNanos = attemptNanos + TimeUnit.MILLISECONDS.toNanos(BACKOFF_FIRST_MILLIS);
             retry();
-        } else if (connected.unexplainedSilenceMillis() >= Math.max(STUCK_MILLIS, links.network().options().timeoutMillis())) {
-            // Whatever has silenced it is over, but what was lost meanwhile is sent again late, and all else waits
-            // behind it.
-            connected.fail("nothing was heard on it for " + connected.silentMillis() + " ms, though the node is alive");
+        } else if (isStuck(connected)) {
+            aliveMillis = Math.min(aliveMillis, links.pulseMillis());
         }
+    }
+
+    private boolean isStuck(PeerSocket connected) {
+        return connected.unexplainedSilenceMillis() >= Math.max(STUCK_MILLIS, links.network().options().timeoutMillis());
     }
 
     private void retry() {
@@ -159,6 +167,7 @@ final class OutgoingLink implements PeerSocket.User {
         upNanos = System.nanoTime();
         pingMillis = links.pulseMillis();
         usedMillis = pingMillis;
+        aliveMillis = NEVER;
         links.network().unreached().isOver(noLink());
         log("link to {} is up", connected);
         links.listener().linkUp(memberId);
@@ -254,6 +263,13 @@ final class OutgoingLink implements PeerSocket.User {
         long silentMillis = connected.silentMillis();
         if (connected.unexplainedSilenceMillis() > links.network().options().closeAfterMillis()) {
             connected.fail("nothing was heard of it for " + silentMillis + " ms");
+            return;
+        }
+        aliveMillis = isStuck(connected) ? aliveMillis : NEVER;
+        if (links.pulseMillis() - aliveMillis >= WAKING_MILLIS) {
+            // Whatever has silenced it is over, but what was lost meanwhile is sent again late, and all else waits
+            // behind it.
+            connected.fail("nothing was heard on it for " + silentMillis + " ms, though the node is alive");
             return;
         }
         if (!lasting && links.pulseMillis() - usedMillis > links.network().options().contactIdleMillis()) {

@@ -242,8 +242,8 @@ public final class PeerNetwork implements Links {
     /** Says so when the clock of a node is far from ours. */
     void lookAtClock(PeerSocket socket, long aheadMillis) {
         if (Math.abs(aheadMillis) > CLOCK_WARNING_MILLIS) {
-            clocks.warn("the clock of {} is {} ms {} of this node's", socket, Math.abs(aheadMillis),
-                    aheadMillis > 0 ? "ahead" : "behind");
+            clocks.warn("the clock of {} is at least {} ms {} this node's", socket, Math.abs(aheadMillis),
+                    aheadMillis > 0 ? "ahead of" : "behind");
         }
     }
 
