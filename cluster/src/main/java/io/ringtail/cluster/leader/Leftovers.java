@@ -19,7 +19,7 @@ final class Leftovers {
     private final Leaders at;
     private final Leadership node;
 
-    /** By member that is not reached: from when on it is not waited for. */
+    /** By member that is silent: from when on it is not waited for. */
     private final Map<Long, Long> silent = new HashMap<>();
 
     private final Set<Long> givenUp = new HashSet<>();
@@ -54,7 +54,8 @@ final class Leftovers {
     }
 
     private void lookAtMember(long memberId, Status last) {
-        if (at.reaches(memberId)) {
+        // A leader whose loop is only busy will hand back what it can no longer carry out, so no outcome is unknown.
+        if (at.reaches(memberId) || at.calls.isRunning(memberId)) {
             silent.remove(memberId);
             givenUp.remove(memberId);
             return;

@@ -181,6 +181,11 @@ public final class Calls {
         return transport.version(memberId);
     }
 
+    /** {@link Transport#isRunning}. */
+    public boolean isRunning(long memberId) {
+        return transport.isRunning(memberId);
+    }
+
     public int pendingCount() {
         return pendingCount;
     }

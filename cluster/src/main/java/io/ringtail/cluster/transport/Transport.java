@@ -42,6 +42,11 @@ public interface Transport {
      */
     boolean isResponsive(long memberId);
 
+    /** Whether the member's process answers, if only on another link: the loop at the end of this one may be busy. */
+    default boolean isRunning(long memberId) {
+        return isResponsive(memberId);
+    }
+
     /**
      * The version of the protocol that the two speak on the link; that of the last one while there is none, 0 before
      * the first.

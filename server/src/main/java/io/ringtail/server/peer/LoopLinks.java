@@ -112,6 +112,11 @@ public final class LoopLinks implements Transport {
     }
 
     @Override
+    public boolean isRunning(long memberId) {
+        return network.isRunning(memberId);
+    }
+
+    @Override
     public int version(long memberId) {
         OutgoingLink link = outgoing.get(memberId);
         return link == null ? 0 : link.version();

@@ -30,6 +30,12 @@ final class OutgoingLink implements PeerSocket.User {
     /** How long a silent link is left after a sign of life. The loops of a stalled node go on one after the other. */
     private static final int WAKING_MILLIS = 1_000;
 
+    /**
+     * An event loop may be silent for so many timeouts while its node answers on the control link. It is busy then, as
+     * with the first large request after a start, and electing other leaders would take longer than waiting.
+     */
+    private static final int BUSY_TIMEOUTS = 4;
+
     private static final long NEVER = Long.MAX_VALUE;
     private static final int PING_MILLIS = 100;
     private static final int SMALL_BYTES = 64 << 10;
@@ -231,8 +237,16 @@ final class OutgoingLink implements PeerSocket.User {
         PeerSocket connected = socket;
         return connected != null
                 && connected.isOpen()
-                && connected.silentMillis() < links.network().options().timeoutMillis()
+                && !isOverdue(connected.silentMillis())
                 && (connected.queuedBytes() < links.network().options().queueBytes() || connected.isProgressing());
+    }
+
+    private boolean isOverdue(long silentMillis) {
+        long timeoutMillis = links.network().options().timeoutMillis();
+        return silentMillis >= timeoutMillis
+                && (links.isControl()
+                        || silentMillis >= BUSY_TIMEOUTS * timeoutMillis
+                        || !links.network().isRunning(memberId));
     }
 
     @Override
@@ -261,6 +275,9 @@ final class OutgoingLink implements PeerSocket.User {
             return;
         }
         long silentMillis = connected.silentMillis();
+        if (links.isControl()) {
+            links.network().noteRunning(memberId, !isOverdue(silentMillis));
+        }
         if (connected.unexplainedSilenceMillis() > links.network().options().closeAfterMillis()) {
             connected.fail("nothing was heard of it for " + silentMillis + " ms");
             return;
@@ -296,6 +313,9 @@ final class OutgoingLink implements PeerSocket.User {
         socket = null;
         if (was == null) {
             return;
+        }
+        if (links.isControl()) {
+            links.network().noteRunning(memberId, false);
         }
         // One that breaks as soon as it is up must not be made again at once for ever.
         if (System.nanoTime() - upNanos > TimeUnit.MILLISECONDS.toNanos(links.network().options().retryMillisMax())) {

@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -54,6 +56,9 @@ public final class PeerNetwork implements Links {
     private final Acceptor acceptor;
     private final RateLimitedLog warnings = new RateLimitedLog(LOG);
     private final RateLimitedLog strangers = new RateLimitedLog(LOG);
+    /** The nodes that answer on their control link. The control loop writes it. */
+    private final Set<Long> running = ConcurrentHashMap.newKeySet();
+
     private final RateLimitedLog clocks = new RateLimitedLog(LOG);
     private final TroubleLog unreached = new TroubleLog(LOG);
     private final Map<Refusal, TroubleLog> refusals = new EnumMap<>(Refusal.class);
@@ -245,6 +250,14 @@ public final class PeerNetwork implements Links {
             clocks.warn("the clock of {} is at least {} ms {} this node's", socket, Math.abs(aheadMillis),
                     aheadMillis > 0 ? "ahead of" : "behind");
         }
+    }
+
+    boolean isRunning(long memberId) {
+        return running.contains(memberId);
+    }
+
+    void noteRunning(long memberId, boolean isSo) {
+        boolean ignored = isSo ? running.add(memberId) : running.remove(memberId);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -314,6 +315,27 @@ class PeerNetworkTest {
                 }
                 assertThat(log.warned("though the node is alive")).isTrue();
             }
+        }
+    }
+
+    @Test
+    void aNodeWhoseLoopIsBusyCountsAsRunningUntilItIsSilentAltogether() {
+        PeerNode a = add(new PeerNode(
+                new PeerOptions(1, 1, "test", "", List.of("127.0.0.1"), 0, 200, HOUR_MILLIS, HOUR_MILLIS, 100, 60_000,
+                        64 << 20, 600 << 20),
+                1));
+        PeerNode b = node(2, 1);
+        PeerNode.introduce(a, b);
+        awaitUp(a, b);
+        PeerNode.Desk desk = a.data.getFirst();
+        Semaphore goesOn = new Semaphore(0);
+        b.data.getFirst().links.loop().execute(goesOn::acquireUninterruptibly);
+        try {
+            await().until(() -> !desk.isResponsive(2) && desk.links.isRunning(2));
+            a.network.faults().cut(2);
+            await().until(() -> !desk.links.isRunning(2));
+        } finally {
+            goesOn.release();
         }
     }
 
