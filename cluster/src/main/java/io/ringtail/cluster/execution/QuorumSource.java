@@ -54,7 +54,7 @@ final class QuorumSource implements Source {
 
     private List<Record> readTogether(List<Key> keys) {
         ConsistencyLevel level = context.client().recordLevel();
-        List<CompletableFuture<Record>> answers = Stream.generate(CompletableFuture<Record>::new)
+        List<CompletableFuture<Record>> answers = Stream.<CompletableFuture<Record>>generate(CompletableFuture::new)
                 .limit(keys.size())
                 .toList();
         peers.loop().execute(() -> {

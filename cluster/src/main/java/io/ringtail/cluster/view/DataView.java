@@ -388,6 +388,11 @@ public final class DataView {
         return overlay.isAlone();
     }
 
+    /** Whether no other node changes the command's keys meanwhile: on a node alone, and under a leader's lock. */
+    public boolean isChangedAlone() {
+        return overlay.commit().isAtomic();
+    }
+
     /** Sends the command to a worker, unless it is on one or cannot go to one. */
     public void takeLong() {
         if (overlay.commit().mayRunOnWorker()) {

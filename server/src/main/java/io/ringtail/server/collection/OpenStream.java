@@ -136,6 +136,14 @@ public final class OpenStream extends OpenTree {
         return size() == 0 ? StreamId.ZERO : idAt(0);
     }
 
+    /**
+     * Changes whenever an entry is added or removed, or the stream is replaced: a copy's entries get a new time. It does
+     * not change with the groups. Empty if there is no entry, because then nothing tells one stream from another.
+     */
+    public List<Long> entriesVersion() {
+        return size() == 0 ? List.of() : List.of(size(), entriesAdded(), tree.seek(size() - 1).entryHlc());
+    }
+
     public StreamId idAt(long index) {
         return StreamId.read(tree.seek(index).keyArray(), tree.keyOffset() + 1);
     }

@@ -1,9 +1,12 @@
 package io.ringtail.server.collection;
 
 import io.ringtail.cluster.collection.CollectionView;
+import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One tree of each type, which one thread reuses for its commands. Confined to that thread. */
@@ -38,6 +41,12 @@ public final class OpenTrees {
     }
 
     /** The list, the sorted set or the stream. */
+    /** See {@link OpenStream#entriesVersion}. Empty if the key holds no stream. */
+    public List<Long> entriesVersion(Key key) {
+        boolean isThere = stream().open(key, OpenTree.Purpose.READ) == OpenCollection.Found.COLLECTION;
+        return isThere ? stream().entriesVersion() : List.of();
+    }
+
     public OpenTree of(CollectionType type) {
         return switch (type) {
             case LIST -> list;

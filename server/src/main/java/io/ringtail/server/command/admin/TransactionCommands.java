@@ -79,8 +79,8 @@ final class TransactionCommands {
         // All are read before any is kept: a cold read begins this command again.
         WatchedKey[] seen = new WatchedKey[call.count() - 1];
         for (int i = 1; i < call.count(); i++) {
-            seen[i - 1] =
-                    WatchedKey.read(call.data(), call.database(), call.bytes(i), call.record(), call.collection());
+            seen[i - 1] = WatchedKey.read(
+                    call.data(), call.database(), call.bytes(i), call.record(), call.collection(), call.trees()::entriesVersion);
         }
         for (WatchedKey key : seen) {
             session.watch(key);

@@ -72,8 +72,8 @@ final class SetCommands {
     }
 
     private static void put(Call call, OpenCollection set, int argument, boolean wasFound) {
-        // In a cluster a member is added again, so that it outlives a concurrent removal.
-        if (wasFound && call.data().isAlone()) {
+        // Without a leader a member is added again, so that it outlives a concurrent removal.
+        if (wasFound && call.data().isChangedAlone()) {
             return;
         }
         Request request = call.request();

@@ -107,8 +107,8 @@ final class Adding {
             } else {
                 set.setFound(score);
             }
-        } else if (!increments && !call.data().isAlone()) {
-            // Written again, it outlives a concurrent removal.
+        } else if (!increments && !call.data().isChangedAlone()) {
+            // Without a leader it is written again, so that it outlives a concurrent removal.
             set.setFound(score);
         }
         return score;

@@ -148,7 +148,7 @@ public final class TransactionRun {
             Progress ignored = suspension.part(Progress.class, () -> progress);
         }
         for (WatchedKey watched : progress.hasBegun ? List.<WatchedKey>of() : queued.watched()) {
-            if (!watched.isUnchanged(call.data(), call.record())) {
+            if (!watched.isUnchanged(call.data(), call.record(), call.trees()::entriesVersion)) {
                 reply.nullArray();
                 return;
             }

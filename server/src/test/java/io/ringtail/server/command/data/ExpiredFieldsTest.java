@@ -88,12 +88,12 @@ class ExpiredFieldsTest {
 
     private WatchedKey watch(String key) {
         return WatchedKey.read(
-                server.call.data(), 0, key.getBytes(US_ASCII), server.call.record(), server.call.collection());
+                server.call.data(), 0, key.getBytes(US_ASCII), server.call.record(), server.call.collection(), _ -> List.of());
     }
 
     private boolean isUnchanged(WatchedKey watched) {
         server.call.execution().endTurn();
-        return watched.isUnchanged(server.call.data(), server.call.record());
+        return watched.isUnchanged(server.call.data(), server.call.record(), _ -> List.of());
     }
 
     @Test
