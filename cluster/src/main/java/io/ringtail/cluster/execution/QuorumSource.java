@@ -63,7 +63,7 @@ final class QuorumSource implements Source {
             }
         });
         return answers.stream()
-                .map(answer -> ClusterWalk.await(answer, timeoutMillis))
+                .map(answer -> ClusterWalk.await(peers.loop(), answer, timeoutMillis))
                 .toList();
     }
 
