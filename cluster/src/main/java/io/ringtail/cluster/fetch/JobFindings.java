@@ -131,7 +131,7 @@ public final class JobFindings {
 
     public Claimant claimant(Claims claims) {
         if (claimant == null) {
-            claimant = claims.newClaimant();
+            claimant = new Claimant(claims);
         }
         return claimant;
     }

@@ -1,6 +1,6 @@
 package io.ringtail.cluster.view;
 
-import io.ringtail.cluster.view.Claimant.Standing;
+import io.ringtail.cluster.view.Ticket.Standing;
 import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public final class Claims implements KeyGuard {
     static final long ALL_KEYS = 0;
 
     private final WriteLock writeLock;
-    private final AtomicLong claimantCount = new AtomicLong();
+    private final AtomicLong ticketCount = new AtomicLong();
     private final KeyClaims onAllKeys = new KeyClaims();
     private Map<Long, KeyClaims> byToken = new HashMap<>();
     private volatile boolean isEmpty = true;
@@ -46,8 +46,8 @@ public final class Claims implements KeyGuard {
         return isEmpty;
     }
 
-    public Claimant newClaimant() {
-        return new Claimant(this, claimantCount.incrementAndGet());
+    Ticket newTicket() {
+        return new Ticket(ticketCount.incrementAndGet());
     }
 
     // ---- short jobs
@@ -73,7 +73,7 @@ public final class Claims implements KeyGuard {
     // ---- long jobs
 
     /** A job is suspended. It claims all that its earlier starts have touched, or starts again. */
-    void begin(Claimant job) {
+    void begin(Ticket job) {
         writeLock.lock();
         try {
             synchronized (this) {
@@ -84,7 +84,7 @@ public final class Claims implements KeyGuard {
         }
     }
 
-    private void beginLocked(Claimant job) {
+    private void beginLocked(Ticket job) {
         if (job.standing == Standing.NONE) {
             job.modes.replaceAll((_, mode) -> mode.ofLongJob());
             job.modes.putIfAbsent(ALL_KEYS, ClaimMode.READ);
@@ -98,12 +98,16 @@ public final class Claims implements KeyGuard {
         }
     }
 
-    /** Adds one claim to those of a suspended job, or has the job start again. */
-    void add(Suspension suspension, Claimant job, long token, ClaimMode mode) {
+    /**
+     * Adds one claim to those of a suspended job, or has the job start again.
+     *
+     * @param checkAlive throws if the job has been ended, and so may have given up its claims
+     */
+    void add(Runnable checkAlive, Ticket job, long token, ClaimMode mode) {
         writeLock.lock();
         try {
             synchronized (this) {
-                suspension.checkAlive();
+                checkAlive.run();
                 KeyClaims claims = on(token);
                 ClaimMode own = job.modes.get(token);
                 if (!claims.admits(job, mode, own)) {
@@ -123,10 +127,10 @@ public final class Claims implements KeyGuard {
     // ---- waiting
 
     /** Puts a job in line for the claim that it has met, and for all earlier ones. It is woken when it has them. */
-    void await(Claimant job, Obstacle.Claim met) {
-        List<Claimant> granted;
+    void await(Ticket job, Obstacle.Claim met) {
+        List<Ticket> granted;
         synchronized (this) {
-            Set<Claimant> candidates = leave(job);
+            Set<Ticket> candidates = leave(job);
             job.modes.merge(met.token(), met.mode(), ClaimMode::and);
             job.modes.putIfAbsent(ALL_KEYS, ClaimMode.INTENT);
             if (!met.mode().isShort()) {
@@ -137,7 +141,7 @@ public final class Claims implements KeyGuard {
             candidates.add(job);
             granted = grant(candidates);
         }
-        granted.forEach(Claimant::wake);
+        granted.forEach(Ticket::wake);
     }
 
     /**
@@ -145,18 +149,18 @@ public final class Claims implements KeyGuard {
      *
      * @param sparesAwaited whether claims stay that the job has waited for
      */
-    void remove(Claimant job, boolean sparesAwaited) {
-        List<Claimant> granted;
+    void remove(Ticket job, boolean sparesAwaited) {
+        List<Ticket> granted;
         synchronized (this) {
             boolean stays = job.standing == Standing.NONE || (sparesAwaited && job.standing == Standing.WAS_GRANTED);
             granted = stays ? List.of() : grant(leave(job));
         }
-        granted.forEach(Claimant::wake);
+        granted.forEach(Ticket::wake);
     }
 
     /** Returns the jobs that may get their claims now, the oldest first. */
-    private Set<Claimant> leave(Claimant job) {
-        Set<Claimant> candidates = new TreeSet<>(Claimant.OLDEST_FIRST);
+    private Set<Ticket> leave(Ticket job) {
+        Set<Ticket> candidates = new TreeSet<>(Ticket.OLDEST_FIRST);
         if (job.standing == Standing.NONE) {
             return candidates;
         }
@@ -180,9 +184,9 @@ public final class Claims implements KeyGuard {
         return candidates;
     }
 
-    private List<Claimant> grant(Set<Claimant> candidates) {
-        List<Claimant> granted = new ArrayList<>();
-        for (Claimant job : candidates) {
+    private List<Ticket> grant(Set<Ticket> candidates) {
+        List<Ticket> granted = new ArrayList<>();
+        for (Ticket job : candidates) {
             if (isAdmitted(job)) {
                 job.modes.forEach((token, mode) -> on(token).dequeue(job, mode));
                 hold(job, Standing.WAS_GRANTED);
@@ -193,7 +197,7 @@ public final class Claims implements KeyGuard {
         return granted;
     }
 
-    private boolean isAdmitted(Claimant job) {
+    private boolean isAdmitted(Ticket job) {
         for (Map.Entry<Long, ClaimMode> wanted : job.modes.entrySet()) {
             KeyClaims claims = wanted.getKey() == ALL_KEYS ? onAllKeys : byToken.get(wanted.getKey());
             if (claims != null && !claims.admits(job, wanted.getValue(), null)) {
@@ -203,7 +207,7 @@ public final class Claims implements KeyGuard {
         return true;
     }
 
-    private void hold(Claimant job, Standing standing) {
+    private void hold(Ticket job, Standing standing) {
         job.modes.forEach((token, mode) -> on(token).hold(mode));
         job.standing = standing;
         noteHolders();

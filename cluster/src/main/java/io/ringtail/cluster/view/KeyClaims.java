@@ -14,7 +14,7 @@ final class KeyClaims {
     private final int[] holderCounts = new int[MODES.length];
 
     /** No line is empty. Null while nobody waits, which is the rule. */
-    private @Nullable Map<ClaimMode, TreeSet<Claimant>> lines;
+    private @Nullable Map<ClaimMode, TreeSet<Ticket>> lines;
 
     void hold(ClaimMode mode) {
         holderCounts[mode.ordinal()]++;
@@ -24,14 +24,14 @@ final class KeyClaims {
         holderCounts[mode.ordinal()]--;
     }
 
-    void enqueue(Claimant job, ClaimMode mode) {
+    void enqueue(Ticket job, ClaimMode mode) {
         if (lines == null) {
             lines = new EnumMap<>(ClaimMode.class);
         }
-        lines.computeIfAbsent(mode, _ -> new TreeSet<>(Claimant.OLDEST_FIRST)).add(job);
+        lines.computeIfAbsent(mode, _ -> new TreeSet<>(Ticket.OLDEST_FIRST)).add(job);
     }
 
-    void dequeue(Claimant job, ClaimMode mode) {
+    void dequeue(Ticket job, ClaimMode mode) {
         if (lines != null) {
             lines.computeIfPresent(mode, (_, line) -> line.remove(job) && line.isEmpty() ? null : line);
             lines = lines.isEmpty() ? null : lines;
@@ -58,9 +58,9 @@ final class KeyClaims {
     }
 
     /** Whether no other job has a conflicting claim, and no older job waits for one. */
-    boolean admits(Claimant job, ClaimMode wanted, @Nullable ClaimMode own) {
+    boolean admits(Ticket job, ClaimMode wanted, @Nullable ClaimMode own) {
         if (lines != null) {
-            for (Map.Entry<ClaimMode, TreeSet<Claimant>> line : lines.entrySet()) {
+            for (Map.Entry<ClaimMode, TreeSet<Ticket>> line : lines.entrySet()) {
                 if (line.getKey().excludes(wanted) && line.getValue().first().number < job.number) {
                     return false;
                 }
@@ -70,7 +70,7 @@ final class KeyClaims {
     }
 
     /** Collects the waiting jobs that a claim, which has just ended, was the last to keep from this token. */
-    void collectAdmitted(ClaimMode ended, Collection<Claimant> into) {
+    void collectAdmitted(ClaimMode ended, Collection<Ticket> into) {
         if (lines != null) {
             lines.forEach((mode, line) -> {
                 if (mode.excludes(ended)) {

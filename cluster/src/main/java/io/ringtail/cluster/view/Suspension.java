@@ -38,7 +38,7 @@ public final class Suspension implements KeyGuard {
         this.nowMillis = nowMillis;
         this.isDistributed = isDistributed;
         if (!isDistributed) {
-            claimant.claims().begin(claimant);
+            claimant.claims.begin(claimant.ticket);
         }
     }
 
@@ -151,14 +151,14 @@ public final class Suspension implements KeyGuard {
     }
 
     private void claim(long token, ClaimMode mode) {
-        if (isDistributed || claimant.modes.get(Claims.ALL_KEYS) == ClaimMode.WRITE) {
+        if (isDistributed || claimant.ticket.modes.get(Claims.ALL_KEYS) == ClaimMode.WRITE) {
             return;
         }
-        ClaimMode held = claimant.modes.get(token);
-        if (token == Claims.ALL_KEYS || (held == null && claimant.modes.size() >= TOKENS_MAX)) {
-            claimant.claims().add(this, claimant, Claims.ALL_KEYS, ClaimMode.WRITE);
+        ClaimMode held = claimant.ticket.modes.get(token);
+        if (token == Claims.ALL_KEYS || (held == null && claimant.ticket.modes.size() >= TOKENS_MAX)) {
+            claimant.claims.add(this::checkAlive, claimant.ticket, Claims.ALL_KEYS, ClaimMode.WRITE);
         } else if (held != mode && held != ClaimMode.WRITE) {
-            claimant.claims().add(this, claimant, token, mode);
+            claimant.claims.add(this::checkAlive, claimant.ticket, token, mode);
         }
     }
 }

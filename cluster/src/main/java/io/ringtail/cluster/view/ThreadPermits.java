@@ -10,21 +10,21 @@ import java.util.TreeSet;
  */
 public final class ThreadPermits {
     private final int count;
-    private final Set<Claimant> holders = new HashSet<>();
+    private final Set<Ticket> holders = new HashSet<>();
 
     /** Empty unless all permits are taken. */
-    private final TreeSet<Claimant> line = new TreeSet<>(Claimant.OLDEST_FIRST);
+    private final TreeSet<Ticket> line = new TreeSet<>(Ticket.OLDEST_FIRST);
 
     public ThreadPermits(int count) {
         this.count = count;
     }
 
-    synchronized boolean tryTake(Claimant job) {
+    synchronized boolean tryTake(Ticket job) {
         return holders.contains(job) || (holders.size() < count && holders.add(job));
     }
 
     /** Wakes the job when it has a permit. */
-    void await(Claimant job) {
+    void await(Ticket job) {
         synchronized (this) {
             if (!tryTake(job)) {
                 line.add(job);
@@ -35,8 +35,8 @@ public final class ThreadPermits {
     }
 
     /** Hands the job's permit to the oldest job in line, or takes the job out of the line. */
-    void remove(Claimant job) {
-        Claimant next;
+    void remove(Ticket job) {
+        Ticket next;
         synchronized (this) {
             line.remove(job);
             next = holders.remove(job) ? line.pollFirst() : null;

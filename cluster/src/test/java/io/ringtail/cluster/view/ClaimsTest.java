@@ -23,7 +23,7 @@ final class ClaimsTest {
         final String name;
         final boolean isLong;
         final List<String> steps;
-        final Claimant claimant = claims.newClaimant();
+        final Claimant claimant = new Claimant(claims);
 
         @Nullable
         Suspension suspension;
