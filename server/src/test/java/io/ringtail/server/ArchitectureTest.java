@@ -232,8 +232,8 @@ class ArchitectureTest {
             Map.entry(
                     "server.job.transaction",
                     List.of("cluster.execution", "cluster.fetch", "cluster.memory", "cluster.quorum", "cluster.view",
-                            "protocol", "server.command", "server.command.service", "server.job", "server.job.parts",
-                            "server.job.run", "server.job.script", "server.session")),
+                            "protocol", "server.collection", "server.command", "server.command.service", "server.job",
+                            "server.job.parts", "server.job.run", "server.job.script", "server.session")),
             Map.entry(
                     "server.job.dispatch",
                     List.of("cluster.execution", "cluster.fetch", "cluster.flaw", "cluster.quorum", "cluster.route",

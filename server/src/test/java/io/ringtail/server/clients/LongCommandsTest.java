@@ -154,7 +154,8 @@ final class LongCommandsTest {
             assertThat(client.hlen("{c}copy")).isEqualTo(4999);
             assertThat(client.hrandfieldWithValues("{c}copy", -6000))
                     .hasSize(6000)
-                    .allMatch(field -> field.getValue().equals(field.getKey().equals(name(1)) ? "changed" : field.getKey()));
+                    .allMatch(field ->
+                            field.getValue().equals(field.getKey().equals(name(1)) ? "changed" : field.getKey()));
         }
 
         private long messageCount() {

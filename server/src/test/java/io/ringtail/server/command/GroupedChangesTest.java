@@ -234,9 +234,11 @@ class GroupedChangesTest {
     @Test
     void watchSeesAListThatCameAndWentUnsaved() throws IOException {
         Call call = tester.call;
-        WatchedKey watched = WatchedKey.read(call.data(), 0, new byte[] {'l'}, new Record(), call.collection(), _ -> List.of());
+        WatchedKey watched =
+                WatchedKey.read(call.data(), 0, new byte[] {'l'}, new Record(), call.collection(), _ -> List.of());
         group(1, "RPUSH l a", "LPOP l");
-        assertThat(watched.isUnchanged(call.data(), new Record(), _ -> List.of())).isFalse();
+        assertThat(watched.isUnchanged(call.data(), new Record(), _ -> List.of()))
+                .isFalse();
     }
 
     @Test

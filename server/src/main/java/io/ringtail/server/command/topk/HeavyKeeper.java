@@ -76,7 +76,8 @@ final class HeavyKeeper {
             int own = shares.own(writer);
             long before = shares.get(own, countAt(bucket));
             boolean isTaken = before > 0 && shares.get(own, fingerprintAt(bucket)) != fingerprint(itemHash);
-            long after = isTaken ? contest(before, increment, decay, seed, progress) : WriterShares.add(before, increment);
+            long after =
+                    isTaken ? contest(before, increment, decay, seed, progress) : WriterShares.add(before, increment);
             if (after > 0) {
                 shares.set(own, fingerprintAt(bucket), fingerprint(itemHash));
             }
@@ -109,7 +110,8 @@ final class HeavyKeeper {
             if (decaySteps % STEPS_PER_REPORT == 0) {
                 progress.decayed(STEPS_PER_REPORT);
             }
-            double failures = uniform > surely ? 0 : Math.floor(Math.log(uniform) / Math.log1p(-Math.pow(decay, count)));
+            double failures =
+                    uniform > surely ? 0 : Math.floor(Math.log(uniform) / Math.log1p(-Math.pow(decay, count)));
             if (!(failures < left)) {
                 return -count;
             }

@@ -88,7 +88,12 @@ class ExpiredFieldsTest {
 
     private WatchedKey watch(String key) {
         return WatchedKey.read(
-                server.call.data(), 0, key.getBytes(US_ASCII), server.call.record(), server.call.collection(), _ -> List.of());
+                server.call.data(),
+                0,
+                key.getBytes(US_ASCII),
+                server.call.record(),
+                server.call.collection(),
+                _ -> List.of());
     }
 
     private boolean isUnchanged(WatchedKey watched) {
