@@ -80,6 +80,8 @@
     <ringtail.test.jvm.flags/>
     <!-- The language of the machine that tests believe to be on: fa has digits of its own, tr capital letters, de a decimal comma. -->
     <ringtail.test.language>en</ringtail.test.language>
+    <!-- Only the search for new inputs needs Jazzer to instrument classes, which slows every later test in its JVM. -->
+    <jazzer.hooks>false</jazzer.hooks>
   </properties>
 
   <dependencyManagement>
@@ -244,65 +246,15 @@
           <configuration>
             <release>${maven.compiler.release}</release>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <fork>true</fork>
-            <compilerArgs>
-              <arg>-Xlint:all,-serial,-processing,-classfile,-try,-requires-automatic</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <!-- A compiler that runs for seconds ends before the JVM's second one pays: this takes two fifths less of the processor. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
+            <showWarnings>false</showWarnings>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${ringtail.errorprone} -Xep:NullAway:ERROR -XepExcludedPaths:.*/generated-.*</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${ringtail.errorprone} -Xep:NullAway:OFF -XepExcludedPaths:.*/(generated-.*|${ringtail.older.tests})</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
             <!-- The limits of inlining are the launcher's: the JVM's second compiler needs less time with them. -->
-            <argLine>${ringtail.jvm.flags} ${ringtail.test.jvm.flags} -Duser.language=${ringtail.test.language} -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9 -XX:+UseSerialGC -Xmx2g -XX:+EnableDynamicAgentLoading</argLine>
+            <argLine>${ringtail.jvm.flags} ${ringtail.test.jvm.flags} -Duser.language=${ringtail.test.language} -Djazzer.hooks=${jazzer.hooks} -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5 -XX:+UseSerialGC -Xmx2g -XX:+EnableDynamicAgentLoading</argLine>
             <forkCount>${ringtail.test.forks}</forkCount>
             <!-- The same order on every machine. The long classes of the server come early enough that its JVMs end together. -->
             <runOrder>alphabetical</runOrder>
@@ -328,28 +280,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Tells Error Prone which tests to leave out. The parent finds no such file, and has no tests. -->
-      <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>older-tests</id>
-            <phase>generate-test-sources</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <loadfile property="ringtail.older.tests" srcFile="${project.basedir}/../checks/older-files.txt" quiet="true">
-                  <filterchain>
-                    <linecontains><contains value="/src/test/"/></linecontains>
-                    <tokenfilter delimOutput="|"/>
-                  </filterchain>
-                </loadfile>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin><artifactId>maven-source-plugin</artifactId></plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -371,7 +301,7 @@
   </build>
 
   <profiles>
-    <!-- ./ringtail test and ./ringtail format run the formatter, on all files that checks/older-files.txt does not name. -->
+    <!-- The checks and ./ringtail format run the formatter, on all files that checks/older-files.txt does not name. -->
     <profile>
       <id>format</id>
       <build>
@@ -414,31 +344,96 @@
         </plugins>
       </build>
     </profile>
-    <!-- ./ringtail test with the option quick: all but the tests that checks/slow-tests.txt names, and no checks of the source. -->
+    <!-- The checks of the source, the jars and the example program. It has a directory of its own, so that it can run beside the tests. -->
     <profile>
-      <id>quick</id>
-      <properties>
-        <surefire.excludesFile>${project.basedir}/../checks/slow-tests.txt</surefire.excludesFile>
-      </properties>
+      <id>checks</id>
       <build>
+        <directory>${project.basedir}/target/checks</directory>
         <plugins>
+        <!-- Tells Error Prone which tests to leave out. The parent finds no such file, and has no tests. -->
+        <plugin>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <executions>
+            <execution>
+              <id>older-tests</id>
+              <phase>generate-test-sources</phase>
+              <goals><goal>run</goal></goals>
+              <configuration>
+                <exportAntProperties>true</exportAntProperties>
+                <target>
+                  <loadfile property="ringtail.older.tests" srcFile="${project.basedir}/../checks/older-files.txt" quiet="true">
+                    <filterchain>
+                      <linecontains><contains value="/src/test/"/></linecontains>
+                      <tokenfilter delimOutput="|"/>
+                    </filterchain>
+                  </loadfile>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+          <plugin><artifactId>maven-surefire-plugin</artifactId><executions><execution><id>default-test</id><phase>none</phase></execution></executions></plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution><id>default-compile</id><configuration><compilerArgs combine.self="override"/></configuration></execution>
-              <execution><id>default-testCompile</id><configuration><compilerArgs combine.self="override"/></configuration></execution>
-            </executions>
             <configuration>
-              <fork>false</fork>
-              <showWarnings>false</showWarnings>
-              <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
+              <showWarnings>true</showWarnings>
+              <!-- The compiler runs in Maven's JVM, which .mvn/jvm.config opens to Error Prone. -->
+              <compilerArgs>
+                <arg>-Xlint:all,-serial,-processing,-classfile,-try,-requires-automatic</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+              </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${ringtail.errorprone} -Xep:NullAway:ERROR -XepExcludedPaths:.*/generated-.*</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${ringtail.errorprone} -Xep:NullAway:OFF -XepExcludedPaths:.*/(generated-.*|${ringtail.older.tests})</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- ./ringtail builds with this profile what it is to run: without tests, without checks of the source, and without the downloads that only these need. -->
+    <!-- Each test belongs to exactly one of these two. Without either, Maven runs all tests. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <surefire.excludesFile>${project.basedir}/../checks/long-tests.txt</surefire.excludesFile>
+        <!-- These tests end before the JVM's second compiler pays. -->
+        <ringtail.test.jvm.flags>-XX:TieredStopAtLevel=1</ringtail.test.jvm.flags>
+      </properties>
+    </profile>
+    <profile>
+      <id>long</id>
+      <properties>
+        <surefire.includesFile>${project.basedir}/../checks/long-tests.txt</surefire.includesFile>
+      </properties>
+    </profile>
+    <profile>
+      <id>fuzz</id>
+      <activation><property><name>env.JAZZER_FUZZ</name></property></activation>
+      <properties>
+        <jazzer.hooks>true</jazzer.hooks>
+      </properties>
+    </profile>
+    <!-- ./ringtail builds with this profile what it is to run: without tests, and without the downloads that only they need. -->
     <profile>
       <id>run</id>
       <build>
@@ -446,21 +441,8 @@
           <plugin><artifactId>maven-toolchains-plugin</artifactId><executions><execution><id>default</id><phase>none</phase></execution></executions></plugin>
           <plugin><artifactId>maven-enforcer-plugin</artifactId><executions><execution><id>sane-build</id><phase>none</phase></execution></executions></plugin>
           <plugin><artifactId>maven-resources-plugin</artifactId><executions><execution><id>default-testResources</id><phase>none</phase></execution></executions></plugin>
-          <plugin><artifactId>maven-antrun-plugin</artifactId><executions><execution><id>older-tests</id><phase>none</phase></execution></executions></plugin>
           <plugin><artifactId>maven-surefire-plugin</artifactId><executions><execution><id>default-test</id><phase>none</phase></execution></executions></plugin>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution><id>default-compile</id><configuration><compilerArgs combine.self="override"/></configuration></execution>
-              <execution><id>default-testCompile</id><phase>none</phase></execution>
-            </executions>
-            <configuration>
-              <fork>false</fork>
-              <showWarnings>false</showWarnings>
-              <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
-            </configuration>
-          </plugin>
+          <plugin><artifactId>maven-compiler-plugin</artifactId><executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions></plugin>
         </plugins>
       </build>
     </profile>

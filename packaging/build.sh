@@ -2,7 +2,7 @@
 
 . "$home/packaging/train.sh"
 
-# Builds the part $1: the server; the server and the benchmarks (bench); or every module, with all checks of the source (all).
+# Builds the part $1: the server; the server and the benchmarks (bench); or every module (all).
 build() {
   local options=(-P run -pl server -am) started=$SECONDS stamp=$target/building
   case $1 in
@@ -18,8 +18,6 @@ build() {
   (cd "$home" && JAVA_HOME=$java_home MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" \
     mvn -B -DskipTests "${options[@]}" package 2>&1 < /dev/null) | tell_progress "$target/build.log" \
     || fail "$(why_build_failed "$target/build.log")"
-  # Without these files, the next build with checks compiles everything again. With them, Maven would keep the classes that were not checked.
-  [[ $1 == all ]] || rm -rf "$home"/*/target/maven-status
   use_image
   say "built in $((SECONDS - started)) s"
   if [[ $1 == server ]]; then

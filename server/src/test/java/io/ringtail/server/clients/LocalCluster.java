@@ -81,6 +81,9 @@ public final class LocalCluster implements AutoCloseable {
         configuration.start("memory-limit", "64mb");
         // On a busy machine a thread may wait for longer than the default, and commands would fail or change leaders.
         configuration.start("peer-timeout", "2000");
+        configuration.start("warm-up-max", "0");
+        // Few, because elections and hand-overs take time for each partition.
+        configuration.start("partitions", "64");
         configuration.start("data-dir", directory.resolve("node" + servers.size()).toString());
         if (!servers.isEmpty()) {
             await("the first node's port", () -> node(0).isMember());

@@ -44,13 +44,14 @@ final class ClockJumpTest {
                     int node = random.nextInt(5);
                     int jump = JUMPS[random.nextInt(JUMPS.length)];
                     history.append(", node ").append(node).append(' ').append(jump);
-                    clocks.set(node, jump);
+                    jump(cluster, clocks, node, jump);
                     load.awaitMore(300);
                     ClusterLoad.goOn(Duration.ofMillis(300));
                 }
                 // Also through the end of a process, whose clock's greatest time must not be forgotten.
                 clocks.set(3, 0);
-                clocks.set(4, 120);
+                jump(cluster, clocks, 4, 120);
+                jump(cluster, clocks, 3, 0);
                 load.awaitMore(300);
                 assertThat(clockOf(cluster, 4) - clockOf(cluster, 3)).as("the library does what it is to do").isGreaterThan(100);
                 cluster.kill(4);
@@ -86,6 +87,12 @@ final class ClockJumpTest {
             long told = Long.parseLong(cluster.text(1, "EVAL", "return redis.call('TIME')[1]", "0"));
             assertThat(told).isLessThanOrEqualTo(clockOf(cluster, 0) + 1);
         }
+    }
+
+    private static void jump(ClusterProcesses cluster, FakeClocks clocks, int node, int seconds) throws Exception {
+        clocks.set(node, seconds);
+        await("the jump").atMost(Patience.LIMIT)
+                .until(() -> Math.abs(clockOf(cluster, node) - System.currentTimeMillis() / 1000 - seconds) < 30);
     }
 
     /** Seconds, as the node sees them. */

@@ -46,7 +46,8 @@ public final class FakeClocks {
             cluster.environment(node, Map.of(
                     "LD_PRELOAD", LIBRARY.toString(),
                     "FAKETIME_TIMESTAMP_FILE", clocks.file(node).toString(),
-                    "FAKETIME_NO_CACHE", "1",
+                    // The file is read once a second. Read for every look at a clock, it takes most of a node's time.
+                    "FAKETIME_CACHE_DURATION", "0",
                     // Otherwise every wait with a timeout of the JVM returns at once, and its threads spin.
                     "FAKETIME_FORCE_MONOTONIC_FIX", "0",
                     "FAKETIME_DONT_FAKE_MONOTONIC", "1"));
@@ -58,7 +59,7 @@ public final class FakeClocks {
         return directory.resolve("clock-" + node);
     }
 
-    /** Lets a clock jump, to so many seconds ahead of the true time, or behind it. */
+    /** Lets a clock jump within a second, to so many seconds ahead of the true time, or behind it. */
     void set(int node, int seconds) throws IOException {
         // In one step: a file that is empty for a moment would mean the true time.
         Path next = directory.resolve("clock-next");

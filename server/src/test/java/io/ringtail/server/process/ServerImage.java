@@ -1,16 +1,22 @@
 package io.ringtail.server.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.stream.Collectors.joining;
 import static org.awaitility.Awaitility.await;
 
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -22,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * server loads, which it takes from jars only. A start then takes a third of the time, and
  * tests start hundreds of servers.
  *
- * <p>Made once in a test's JVM, by {@link #get}, in a directory that goes with it. Immutable. Safe for concurrent use.
+ * <p>Made by the first JVM that calls {@link #get}, and shared with the others until a class changes. Immutable. Safe
+ * for concurrent use.
  */
 public final class ServerImage {
     private static final Logger LOG = LoggerFactory.getLogger(ServerImage.class);
@@ -31,6 +38,12 @@ public final class ServerImage {
     private static final List<String> JVM_OPTIONS = List.of(
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
+            // A small young generation is used again and again, and a large one costs a page fault for each page.
+            "-Xmn32m",
+            "-XX:-UsePerfData",
+            // Else every start compiles all that the training run has used.
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-AOTReplayTraining",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
@@ -67,20 +80,44 @@ public final class ServerImage {
     }
 
     private static ServerImage make() {
-        try {
-            Path directory = Files.createTempDirectory("ringtail-server-image");
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory)));
-            ServerImage bare = new ServerImage(jars(directory), JVM_OPTIONS);
+        Path directory = Path.of("target", "server-image").toAbsolutePath();
+        try (FileChannel lock = FileChannel.open(Path.of("target", "server-image.lock"), CREATE, WRITE);
+                FileLock _ = lock.lock()) {
+            Path madeOf = directory.resolve("made-of");
             Path cache = directory.resolve("server.aot");
-            List<String> output = bare.train(directory, cache);
-            if (!Files.exists(cache)) {
-                LOG.warn("no cache of the server's classes was made, and servers start more slowly: {}", output);
-                return bare;
+            String fingerprint = fingerprint();
+            ServerImage bare = new ServerImage(classPath(directory), JVM_OPTIONS);
+            if (!Files.exists(madeOf) || !Files.readString(madeOf).equals(fingerprint)) {
+                delete(directory);
+                Files.createDirectories(directory);
+                packDirectories(directory);
+                List<String> output = bare.train(directory, cache);
+                if (!Files.exists(cache)) {
+                    LOG.warn("no cache of the server's classes was made, and servers start more slowly: {}", output);
+                    return bare;
+                }
+                Files.writeString(madeOf, fingerprint);
             }
             return bare.with("-XX:AOTCache=" + cache, "-Xlog:cds=off", "-Xlog:aot=off");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Changes when the JDK, its options or a file of the class path changes. */
+    private static String fingerprint() throws IOException {
+        CRC32C content = new CRC32C();
+        for (Path entry : entries()) {
+            try (Stream<Path> found = Files.walk(entry)) {
+                for (Path file : found.filter(Files::isRegularFile).sorted().toList()) {
+                    // Maven copies resources in each run, so the times of files in directories tell nothing.
+                    content.update(file.equals(entry)
+                            ? Files.getLastModifiedTime(file).toString().getBytes(UTF_8)
+                            : Files.readAllBytes(file));
+                }
+            }
+        }
+        return Runtime.version() + " " + JVM_OPTIONS + " " + entries() + " " + content.getValue();
     }
 
     private ServerImage with(String... moreOptions) {
@@ -111,21 +148,29 @@ public final class ServerImage {
         }
     }
 
-    /** The class path of this JVM, without the tests, every directory of it as a jar. */
-    private static String jars(Path directory) throws IOException {
-        List<String> jars = new ArrayList<>();
+    /** The class path of this JVM, without the tests. */
+    private static List<Path> entries() {
         String all = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        for (String entry : all.split(File.pathSeparator)) {
-            Path path = Path.of(entry);
-            if (Files.isRegularFile(path)) {
-                jars.add(entry);
-            } else if (Files.isDirectory(path) && !path.endsWith("test-classes")) {
-                Path jar = directory.resolve(jars.size() + ".jar");
-                pack(path, jar);
-                jars.add(jar.toString());
+        return Stream.of(all.split(File.pathSeparator))
+                .map(Path::of)
+                .filter(entry -> Files.exists(entry) && !entry.endsWith("test-classes"))
+                .toList();
+    }
+
+    private static Path asJar(Path entry, Path directory) {
+        return Files.isDirectory(entry) ? directory.resolve(entries().indexOf(entry) + ".jar") : entry;
+    }
+
+    private static String classPath(Path directory) {
+        return entries().stream().map(entry -> asJar(entry, directory).toString()).collect(joining(File.pathSeparator));
+    }
+
+    private static void packDirectories(Path directory) throws IOException {
+        for (Path entry : entries()) {
+            if (Files.isDirectory(entry)) {
+                pack(entry, asJar(entry, directory));
             }
         }
-        return String.join(File.pathSeparator, jars);
     }
 
     private static void pack(Path classes, Path jar) throws IOException {
@@ -140,13 +185,14 @@ public final class ServerImage {
         }
     }
 
-    private static void delete(Path directory) {
+    private static void delete(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return;
+        }
         try (Stream<Path> found = Files.walk(directory)) {
             for (Path each : found.sorted((one, other) -> other.compareTo(one)).toList()) {
                 Files.delete(each);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }
