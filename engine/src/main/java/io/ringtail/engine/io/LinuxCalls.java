@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calls functions of the C library whose arguments mean something on Linux, and something else or nothing elsewhere.
  *
- * <p>All functions are called as if they took four longs and returned one. The JVM generates code for each type of
+ * <p>All functions are called as if they took five longs and returned one. The JVM generates code for each type of
  * function that it calls, which takes some 10 ms of a start. Linux passes integers and addresses in registers of 64
  * bits. A function ignores the registers for which it has no argument, and the upper half of a register with an int.
  *
@@ -40,7 +40,7 @@ final class LinuxCalls {
             ValueLayout number = ValueLayout.JAVA_LONG;
             return Linker.nativeLinker()
                     .downcallHandle(
-                            FunctionDescriptor.of(number, number, number, number, number),
+                            FunctionDescriptor.of(number, number, number, number, number, number),
                             Linker.Option.captureCallState("errno"));
         } catch (UnsupportedOperationException | IllegalCallerException e) {
             return null;
@@ -64,13 +64,17 @@ final class LinuxCalls {
      *     systems, and in a JVM that denies native access
      */
     static int call(long function, long first, long second, long third, long fourth) {
+        return call(function, first, second, third, fourth, 0);
+    }
+
+    static int call(long function, long first, long second, long third, long fourth, long fifth) {
         if (CALL == null || function == NONE) {
             return -ENOSYS;
         }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(STATE);
             MemorySegment address = MemorySegment.ofAddress(function);
-            int result = (int) (long) CALL.invokeExact(address, state, first, second, third, fourth);
+            int result = (int) (long) CALL.invokeExact(address, state, first, second, third, fourth, fifth);
             return result == -1 ? -errorOf(state) : result;
         } catch (Throwable e) {
             throw new AssertionError("a call of the C library", e);

@@ -53,7 +53,7 @@ public final class LocalFileSystem implements FileSystem {
             FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, how);
             try {
                 Uninterruptible.make(channel);
-                return new LocalWritableFile(file, channel, channel.size());
+                return new LocalWritableFile(file, channel, channel.size(), NativeFiles::reserve);
             } catch (IOException | RuntimeException e) {
                 channel.close();
                 throw e;

@@ -14,6 +14,12 @@ import java.util.concurrent.ThreadLocalRandom;
  * over.
  */
 final class LocalWritableFile implements WritableFile {
+    /** {@link NativeFiles#reserve}. Tests have one that behaves as another file system's. */
+    interface Reserver {
+        int reserve(Path file, long size);
+    }
+
+    private final Reserver reserver;
     private final Path file;
     private final FileChannel channel;
     private long position;
@@ -21,7 +27,8 @@ final class LocalWritableFile implements WritableFile {
     /** Whether a reservation has failed, and may have left a part of its room with the file. */
     private boolean mayHaveMore;
 
-    LocalWritableFile(Path file, FileChannel channel, long position) {
+    LocalWritableFile(Path file, FileChannel channel, long position, Reserver reserver) {
+        this.reserver = reserver;
         this.file = file;
         this.channel = channel;
         this.position = position;
@@ -66,7 +73,7 @@ final class LocalWritableFile implements WritableFile {
         if (size <= Math.max(position, reserved)) {
             return;
         }
-        int error = NativeFiles.reserve(file, size);
+        int error = reserver.reserve(file, size);
         switch (error) {
             case NativeFiles.OK -> reserved = size;
             case NativeFiles.UNSUPPORTED -> {
@@ -85,8 +92,12 @@ final class LocalWritableFile implements WritableFile {
     @Override
     public void occupy(long size) throws IOException {
         reserve(size);
+        // ZFS only looks whether there is room, and reports success.
+        if (reserved >= size && FileStatus.allocatedBytes(file) >= size) {
+            return;
+        }
         // Zeros would take no room on a file system that compresses.
-        while (Math.max(position, reserved) < size) {
+        while (position < size) {
             byte[] noise = new byte[(int) Math.min(size - position, 1 << 16)];
             ThreadLocalRandom.current().nextBytes(noise);
             write(ByteBuffer.wrap(noise));
