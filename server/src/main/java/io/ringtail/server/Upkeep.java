@@ -49,6 +49,7 @@ final class Upkeep {
         ClusterView cluster = services.data().cluster();
         if (cluster != null) {
             Survey survey = new Survey(cluster.node());
+            health().compareWith(cluster.node(), survey);
             reporter = new Reporter(services, cluster, survey);
             evictor = new Evictor(services, cluster.node(), survey, listener.ownCommands());
             orphans = new OrphanCollector(cluster.node(), listener.ownCommands());

@@ -13,6 +13,7 @@ import static io.ringtail.server.command.CommandFlag.WORKER;
 import io.ringtail.cluster.leader.Availability;
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.TransitionGoal;
@@ -20,17 +21,27 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Survey;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the {@link Condition} of this node. <i>Ready</i> means that it can serve, and may be counted on when the next
  * node is stopped.
  *
- * <p>A balancer sends no clients to a node that is not ready. So what all nodes suffer alike must not count: a node
- * that reaches most members stays ready while some keys are out of service, or partitions move. For the same reason a
- * node waits for its share, and for the links of the others, only once after its start.
+ * <p>A balancer sends no clients to a node that is not ready. So what all nodes suffer alike must not count:
+ *
+ * <ul>
+ *   <li>A node that reaches most members stays ready while some keys are out of service, or partitions move.
+ *   <li>A node that serves with a handicap, such as a full disk, is {@linkplain Condition#among compared} with the others.
+ *   <li>A start does not wait for members that are down, or for room on most disks.
+ *   <li>A node waits for its share, and for the links of the others, only once after its start.
+ * </ul>
+ *
+ * <p>A clock is judged by the median of the other clocks, so not all can be wrong.
  *
  * <p>Guarded by itself. A look goes over all partitions, so it is not for event loops that serve clients.
  */
@@ -40,6 +51,7 @@ public final class Health {
 
     /** What a node passes once after its start. */
     private enum Stage {
+        OPENING,
         FILLING,
         LINKING,
         SETTLED,
@@ -47,12 +59,19 @@ public final class Health {
     }
 
     private final Services services;
-    private Stage stage = Stage.FILLING;
+    private @Nullable OtherMembers others;
+    private Stage stage = Stage.OPENING;
+    private boolean isStarting = true;
     private Condition last = Condition.STARTING;
     private long lookedNanos = System.nanoTime() - FRESH_NANOS;
 
     public Health(Services services) {
         this.services = services;
+    }
+
+    /** Before the node starts. */
+    public synchronized void compareWith(ClusterNode node, Survey survey) {
+        others = new OtherMembers(node, survey, this::ownCondition);
     }
 
     /** {@code RT.READY}, for balancers that speak RESP. */
@@ -76,8 +95,9 @@ public final class Health {
     /** The node has taken up its place. One that owns partitions by now is no newcomer. */
     public synchronized void started() {
         ClusterView cluster = services.data().cluster();
-        if (cluster == null || (cluster.node().isMember() && owns(cluster.node()))) {
-            stage = Stage.LINKING;
+        if (stage == Stage.OPENING) {
+            boolean isNew = cluster != null && !(cluster.node().isMember() && owns(cluster.node()));
+            stage = isNew ? Stage.FILLING : Stage.LINKING;
         }
     }
 
@@ -91,7 +111,20 @@ public final class Health {
         stage = Stage.STOPPING;
     }
 
+    /** What probes and balancers are told. */
     public synchronized Condition condition() {
+        Condition own = ownCondition();
+        ClusterView cluster = services.data().cluster();
+        if (own == Condition.READY || !own.serves()) {
+            return own;
+        }
+        return cluster == null || others == null
+                ? own.among(List.of(), 1)
+                : own.among(others.conditions(), cluster.node().ring().topology().members().size());
+    }
+
+    /** The condition of this node, whatever those of the others are. */
+    public synchronized Condition ownCondition() {
         if (stage == Stage.STOPPING) {
             return Condition.STOPPING;
         }
@@ -107,7 +140,8 @@ public final class Health {
         if (cluster != null && !cluster.node().isMember()) {
             return Condition.NO_MEMBER;
         }
-        if (!services.ready().get()) {
+        isStarting = isStarting && !services.ready().get() && (cluster == null || !waitsInVain(cluster));
+        if (isStarting) {
             return cluster != null && isSuccessor(cluster.node()) ? Condition.REPLACING : Condition.STARTING;
         }
         if (cluster != null && cluster.node().clock().refusal() != null) {
@@ -122,20 +156,44 @@ public final class Health {
         return cluster == null ? Condition.READY : asReplica(cluster.node());
     }
 
+    /** Whether the start waits for something that the nodes which run already lack as well. */
+    private boolean waitsInVain(ClusterView cluster) {
+        ClusterNode node = cluster.node();
+        if (stage == Stage.OPENING || isSuccessor(node) || !reachesMost(node) || !reachesAllThatAreUp(node)) {
+            return false;
+        }
+        Set<Long> refusing = OtherMembers.refusingWrites(node);
+        return cluster.availability().gaps().stream()
+                .map(gap -> gap.lack().cause())
+                .anyMatch(cause -> cause == Availability.Cause.REPLICAS
+                        || (cause == Availability.Cause.REFUSALS && !refusing.isEmpty()));
+    }
+
     private static boolean isCutOff(ClusterView cluster) {
         ClusterNode node = cluster.node();
         Topology topology = node.ring().topology();
         List<Availability.Gap> gaps = cluster.availability().gaps().stream()
                 .filter(gap -> gap.lack().cause() != Availability.Cause.REFUSALS)
                 .toList();
-        long reached = topology.members().stream()
-                .filter(member -> reaches(node, member.id()))
-                .count();
         int unreadable = gaps.stream()
                 .filter(gap -> gap.prefix().isEmpty() && gap.lack().stopsReads())
                 .mapToInt(Availability.Gap::partitions)
                 .sum();
-        return !gaps.isEmpty() && (2 * reached <= topology.members().size() || unreadable == topology.partitions());
+        // All nodes miss a member that is down, and only a local level makes that worse for some of them.
+        boolean isAlikeForAll = reachesAllThatAreUp(node)
+                && topology.keyspaces().getFirst().readLevel().scope() != ConsistencyLevel.Scope.LOCAL;
+        return !gaps.isEmpty() && (!reachesMost(node) || (unreadable == topology.partitions() && !isAlikeForAll));
+    }
+
+    private static boolean reachesMost(ClusterNode node) {
+        List<Member> members = node.ring().topology().members();
+        long reached = members.stream().filter(each -> reaches(node, each.id())).count();
+        return 2 * reached > members.size();
+    }
+
+    private static boolean reachesAllThatAreUp(ClusterNode node) {
+        return node.ring().topology().members().stream()
+                .allMatch(each -> reaches(node, each.id()) || node.liveness().isDown(each.id()));
     }
 
     /** Links break long before gossip calls a member down. Gossip stands in while members are too old for leaders. */
@@ -149,7 +207,7 @@ public final class Health {
         if (node.partitionsCatchingUp() > 0) {
             return Condition.CATCHING_UP;
         }
-        if (isSuccessor(node) || (stage == Stage.FILLING && awaitsPartitions(node))) {
+        if (isSuccessor(node) || (stage.compareTo(Stage.FILLING) <= 0 && awaitsPartitions(node))) {
             return Condition.FILLING;
         }
         stage = stage == Stage.SETTLED || isLinked(node) ? Stage.SETTLED : Stage.LINKING;

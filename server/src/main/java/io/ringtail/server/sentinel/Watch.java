@@ -89,7 +89,7 @@ final class Watch {
     }
 
     private void lookAtSelf() {
-        Condition condition = health.condition();
+        Condition condition = health.ownCondition();
         if (condition.serves()) {
             servedNanos = System.nanoTime();
             if (own.servingSinceMillis() == 0) {

@@ -29,7 +29,8 @@ public final class Survey {
         REPORT,
         CACHE_BYTES,
         KEY_USE,
-        STEP_BACK
+        STEP_BACK,
+        CONDITION
     }
 
     private final ClusterNode node;
