@@ -161,6 +161,9 @@ public final class Settings {
     public static final Setting SENTINEL_MASTER_NAME = fixedAtStart(
             "sentinel-master-name", SettingType.words("NAME ...", 64), "mymaster",
             "the names that these clients ask for");
+    public static final Setting SENTINEL_DOWN_AFTER = changeable(
+            "sentinel-down-after", SettingType.number(50, 3_600_000, "MILLISECONDS"), "250",
+            "how long a node is out of reach, at least, before the Sentinel names another");
     public static final Setting SLOWLOG_LOG_SLOWER_THAN = changeable(
             "slowlog-log-slower-than",
             SettingType.number(-1, Long.MAX_VALUE / 1000, "MICROSECONDS"),

@@ -12,8 +12,12 @@ import org.jspecify.annotations.Nullable;
  * not agree at every moment: any node serves any client.
  *
  * @param serving the longest serving first
+ * @param sentinels all members that are Sentinels, also those that are down
+ * @param downAfterMillis how long a node may be out of reach at present
  */
-record Choice(List<String> names, List<Instance> serving) {
+record Choice(List<String> names, List<Instance> serving, List<Instance> sentinels, long downAfterMillis) {
+    static final Choice NONE = new Choice(List.of(), List.of(), List.of(), 0);
+
     Choice {
         serving = serving.stream()
                 .sorted(Comparator.comparingLong((Instance each) -> each.state().servingSinceMillis())

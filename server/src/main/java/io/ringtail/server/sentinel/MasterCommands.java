@@ -79,10 +79,11 @@ final class MasterCommands {
                 reply.ok();
             }
             case "myid" -> reply.bulk(NodeIds.longName(selfId));
+            case "pending-scripts" -> reply.arrayHeader(0);
             case "help" -> texts(HELP, reply);
             case "monitor", "remove", "set", "reset", "flushconfig", "config" ->
                 throw new CommandException(
-                        "ERR this Sentinel watches its own cluster, and has no settings but sentinel-master-name");
+                        "ERR this Sentinel watches its own cluster, and has the settings of its node");
             default ->
                 throw new CommandException(
                         "ERR unknown subcommand '" + SentinelClient.shown(words.getFirst()) + "'. Try SENTINEL HELP.");
@@ -105,7 +106,7 @@ final class MasterCommands {
     }
 
     private List<Instance> others() {
-        return source.choice().serving().stream()
+        return source.choice().sentinels().stream()
                 .filter(each -> each.member().id() != selfId)
                 .toList();
     }
@@ -140,12 +141,12 @@ final class MasterCommands {
                 1);
     }
 
-    private static void sentinel(Instance other, ReplyWriter reply) {
+    private void sentinel(Instance other, ReplyWriter reply) {
         record(
                 other.runId(),
                 other,
                 Integer.toString(other.state().port()),
-                "sentinel",
+                source.choice().serves(other.member().id()) ? "sentinel" : "s_down,sentinel,disconnected",
                 reply,
                 "last-hello-message",
                 0,
@@ -155,7 +156,7 @@ final class MasterCommands {
                 0);
     }
 
-    private static void record(String name, Instance of, String port, String flags, ReplyWriter reply, Object... more) {
+    private void record(String name, Instance of, String port, String flags, ReplyWriter reply, Object... more) {
         Object[] common = {
             "name",
             name,
@@ -178,7 +179,7 @@ final class MasterCommands {
             "last-ping-reply",
             0,
             "down-after-milliseconds",
-            Watch.DOWN_AFTER_MILLIS
+            source.choice().downAfterMillis()
         };
         reply.mapHeader((common.length + more.length) / 2);
         Stream.concat(Stream.of(common), Stream.of(more)).forEach(word -> reply.bulk(word.toString()));

@@ -1,6 +1,7 @@
 package io.ringtail.server.sentinel;
 
 import io.netty.channel.Channel;
+import io.ringtail.cluster.gossip.SentinelState;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Survey;
@@ -52,7 +53,7 @@ public final class Sentinel implements AutoCloseable {
     /** The last node of each name. It stays while no node serves. */
     private final Map<String, Instance> named = new HashMap<>();
 
-    private volatile Choice choice = new Choice(List.of(), List.of());
+    private volatile Choice choice = Choice.NONE;
     private @Nullable Watch watch;
     private int port;
     private long switches;
@@ -76,6 +77,8 @@ public final class Sentinel implements AutoCloseable {
         Setting setting = Settings.SENTINEL_PORT;
         port = ports.listen(
                 setting.name(), configuration.words(Settings.BIND), configuration.text(setting), this::accept);
+        // The other Sentinels count this one while its node starts.
+        node.sentinel(new SentinelState(port, 0, 0));
         return port;
     }
 
@@ -131,7 +134,7 @@ public final class Sentinel implements AutoCloseable {
             channel.pipeline()
                     .addLast(configuration.isTlsOnly() ? tls.forClient(channel.alloc()) : new OptionalTls(tls));
         }
-        SentinelClient client = new SentinelClient(channel, services, new MasterCommands(node.selfId(), new Facts()));
+        SentinelClient client = new SentinelClient(channel, services, new MasterCommands(node.selfId(), new Facts()), new OtherClients(clients));
         clients.add(client);
         channel.closeFuture().addListener(_ -> clients.remove(client));
         channel.pipeline().addLast(client);

@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * One connection to a Sentinel. Confined to the Sentinel's thread.
  *
  * <p>Some applications send their Sentinels no password, and others that of the data. So reading needs no login, and a
- * password that is sent has to be right. Only {@code SENTINEL FAILOVER} changes anything, and needs a user.
+ * password that is sent has to be right. Only {@code SENTINEL FAILOVER} and the commands about
+ * {@linkplain OtherClients other clients} need a user.
  */
 final class SentinelClient extends ChannelInboundHandlerAdapter {
     private static final RateLimitedLog WARNINGS = new RateLimitedLog(LoggerFactory.getLogger(SentinelClient.class));
@@ -59,19 +60,21 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final Services services;
     private final MasterCommands masters;
+    private final OtherClients otherClients;
     private final long id = IDS.incrementAndGet();
     private final RequestDecoder decoder = new RequestDecoder(LIMITS);
     private final Request request = new Request();
     private final ReplyWriter reply = new ReplyWriter();
     private final Listening listening = new Listening();
+    private final ConnectionState state = new ConnectionState();
     private @Nullable Account account;
-    private String name = "";
     private boolean isEnding;
 
-    SentinelClient(Channel channel, Services services, MasterCommands masters) {
+    SentinelClient(Channel channel, Services services, MasterCommands masters, OtherClients otherClients) {
         this.channel = channel;
         this.services = services;
         this.masters = masters;
+        this.otherClients = otherClients;
     }
 
     @Override
@@ -109,6 +112,9 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
             reply.rollback(mark);
             reply.error(String.valueOf(e.getMessage()));
         }
+        if (state.dropsReply()) {
+            reply.rollback(mark);
+        }
     }
 
     private void checkProtection() {
@@ -130,7 +136,7 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
         switch (command) {
             case "sentinel" -> {
                 if (some(command, arguments).getFirst().equalsIgnoreCase("failover")) {
-                    checkMayFailOver();
+                    checkPermission(FAILOVER_PERMISSION);
                 }
                 masters.sentinel(arguments, OptionalTls.isEncrypted(channel), reply);
             }
@@ -150,7 +156,8 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
             case "hello" -> hello(arguments);
             case "auth" -> auth(some(command, arguments).size());
             case "client" -> client(some(command, arguments));
-            case "command" -> reply.arrayHeader(0);
+            case "acl" -> acl(arguments);
+            case "command" -> command(arguments);
             case "publish" -> throw new CommandException("ERR Only HELLO messages are accepted by Sentinel instances.");
             case "quit" -> {
                 isEnding = true;
@@ -166,6 +173,22 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
             throw wrongArity(command);
         }
         return arguments;
+    }
+
+    /** Returns the words behind {@code CLIENT} if they are so many. */
+    static List<String> checkCount(List<String> words, int count) {
+        if (words.size() != count) {
+            throw wrongArity("client|" + words.getFirst().toLowerCase(Locale.ROOT));
+        }
+        return words;
+    }
+
+    static long number(String word) {
+        try {
+            return Long.parseLong(word);
+        } catch (NumberFormatException e) {
+            throw new CommandException("ERR value is not an integer or out of range");
+        }
     }
 
     static CommandException wrongArity(String command) {
@@ -214,13 +237,13 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
         return "addr=" + Addresses.text(channel.remoteAddress()) + " name=sentinel";
     }
 
-    private void checkMayFailOver() {
+    private void checkPermission(Request needed) {
         Security security = services.security();
         if (account == null && !security.accounts().isOpen()) {
             throw new CommandException("NOAUTH Authentication required.");
         }
         Account user = Objects.requireNonNullElse(account, security.accounts().defaultAccount());
-        String refusal = security.refusal(user, FAILOVER_PERMISSION, line());
+        String refusal = security.refusal(user, needed, line());
         if (refusal != null) {
             throw new CommandException(refusal);
         }
@@ -236,7 +259,7 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
                 logIn(request.bytes(i + 1), request.bytes(i + 2));
                 i += 2;
             } else if (request.is(i, "SETNAME") && i + 1 < request.count()) {
-                name = shown(arguments.get(i++));
+                state.name(arguments.get(i++));
             } else {
                 throw new CommandException("ERR Syntax error in HELLO option '" + shown(arguments.get(i - 1)) + "'");
             }
@@ -251,24 +274,59 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
         reply.arrayHeader(0);
     }
 
-    private void client(List<String> arguments) {
-        switch (arguments.getFirst().toLowerCase(Locale.ROOT) + " " + arguments.size()) {
-            case "id 1" -> reply.integer(id);
-            case "setinfo 3", "capa 2" -> reply.ok();
-            case "setname 2" -> {
-                name = shown(arguments.get(1));
-                reply.ok();
+    private void client(List<String> words) {
+        String subcommand = words.getFirst().toLowerCase(Locale.ROOT);
+        if (OtherClients.SUBCOMMANDS.contains(subcommand)) {
+            checkPermission(request);
+            otherClients.run(this, words, reply);
+        } else if (subcommand.equals("id")) {
+            checkCount(words, 1);
+            reply.integer(id);
+        } else if (subcommand.equals("info")) {
+            checkCount(words, 1);
+            reply.verbatim("txt", description());
+        } else {
+            state.run(words, reply);
+        }
+    }
+
+    /** Its line of {@code CLIENT LIST}. */
+    String description() {
+        return "id=" + id + " addr=" + Addresses.text(channel.remoteAddress()) + " laddr="
+                + Addresses.text(channel.localAddress()) + " flags=" + (listening.count() > 0 ? "P" : "N")
+                + " db=0 user=" + userName() + " resp=" + reply.protocolVersion() + " " + state.fields() + "\n";
+    }
+
+    private String userName() {
+        return account == null ? Principal.DEFAULT_NAME : account.name();
+    }
+
+    private void acl(List<String> arguments) {
+        if (arguments.size() != 1 || !arguments.getFirst().equalsIgnoreCase("whoami")) {
+            throw new CommandException("ERR this Sentinel has the users of its node, and takes only ACL WHOAMI");
+        }
+        reply.bulk(userName());
+    }
+
+    /** No command is described. Clients ask in order to find keys, and a Sentinel has none. */
+    private void command(List<String> arguments) {
+        switch (arguments.isEmpty() ? "list" : arguments.getFirst().toLowerCase(Locale.ROOT)) {
+            case "count" -> reply.integer(0);
+            case "docs" -> reply.mapHeader(0);
+            case "info" -> {
+                reply.arrayHeader(arguments.size() - 1);
+                arguments.stream().skip(1).forEach(_ -> reply.nullBulk());
             }
-            case "getname 1" -> {
-                if (name.isEmpty()) {
-                    reply.nullBulk();
-                } else {
-                    reply.bulk(name);
-                }
-            }
-            default ->
-                throw new CommandException(
-                        "ERR unknown subcommand '" + shown(arguments.getFirst()) + "'. Try CLIENT HELP.");
+            default -> reply.arrayHeader(0);
+        }
+    }
+
+    /** A client that kills itself still gets its reply. */
+    void killedBy(SentinelClient killer) {
+        if (killer == this) {
+            isEnding = true;
+        } else {
+            close();
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches which nodes can serve, tells gossip whether this one can, and sends its clients away when it cannot. Confined
@@ -30,10 +31,8 @@ import java.util.stream.Stream;
 final class Watch {
     static final long LOOK_MILLIS = 50;
 
-    /** How long a member is out of reach before it is named no more. A link may just be made anew. */
-    static final long DOWN_AFTER_MILLIS = 250;
-
-    private static final long CUT_OFF_AFTER_MILLIS = 750;
+    /** This node gives itself up so much later than it gives up another. */
+    private static final long CUT_OFF_LATER_MILLIS = 500;
 
     /** Clients that had this node's address come back for a while. Later ones are operators, and may stay. */
     private static final long DISMISSING_MILLIS = 5_000;
@@ -42,9 +41,16 @@ final class Watch {
     private final ClusterNode node;
     private final Health health;
     private final List<String> names;
-    private final Map<Long, Long> reachedNanos = new HashMap<>();
+    private final DownAfter downAfter;
+    private final Map<Long, SentinelState> lastTold = new HashMap<>();
+    private Choice choice = Choice.NONE;
     private SentinelState own;
-    private volatile long servedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(DISMISSING_MILLIS);
+    private long lookedNanos = System.nanoTime();
+
+    /** When this node could last serve, by the time of {@link #downAfter}; long ago at first. */
+    private long servedMillis = Integer.MIN_VALUE;
+
+    private volatile long dismissUntilNanos = System.nanoTime();
 
     Watch(Services services, ClusterNode node, Health health, int port, int tlsPort) {
         this.services = services;
@@ -54,55 +60,90 @@ final class Watch {
                 .distinct()
                 .toList();
         own = new SentinelState(port, tlsPort, 0);
+        downAfter = new DownAfter(() -> services.configuration().number(Settings.SENTINEL_DOWN_AFTER));
     }
 
     Choice look() {
-        lookAtSelf();
+        downAfter.pass(millisSince(lookedNanos));
+        lookedNanos = System.nanoTime();
+        Condition condition = health.ownCondition();
+        lookAtSelf(condition);
+        Choice seen = lookAtAll();
+        // A node that has just lost its links would name itself, and then give itself up.
+        boolean isInDoubt = condition == Condition.CUT_OFF && own.servingSinceMillis() != 0;
+        choice = isInDoubt ? choice : seen;
+        return choice;
+    }
+
+    private Choice lookAtAll() {
         Topology topology = node.ring().topology();
+        downAfter.keepOnly(id -> topology.indexOf(id) >= 0);
+        lastTold.keySet().removeIf(id -> topology.indexOf(id) < 0);
+        Map<Long, MemberState> states = new HashMap<>();
+        node.liveness().states().forEach(state -> states.put(state.id(), state));
+        List<Instance> sentinels = new ArrayList<>();
         List<Instance> serving = new ArrayList<>();
-        if (own.servingSinceMillis() != 0 && topology.indexOf(node.selfId()) >= 0) {
-            serving.add(new Instance(topology.members().get(topology.indexOf(node.selfId())), own));
-        }
-        reachedNanos.keySet().removeIf(id -> topology.indexOf(id) < 0);
-        for (MemberState state : node.liveness().states()) {
-            int index = topology.indexOf(state.id());
-            if (index >= 0 && state.id() != node.selfId() && serves(state)) {
-                serving.add(new Instance(
-                        topology.members().get(index), state.report().sentinel()));
+        for (Member member : topology.members()) {
+            MemberState state = states.get(member.id());
+            boolean isSelf = member.id() == node.selfId();
+            Instance instance = new Instance(member, isSelf ? own : sentinelOf(member, state));
+            if (instance.state().port() != 0) {
+                sentinels.add(instance);
+            }
+            if (isSelf ? own.servingSinceMillis() != 0 : state != null && serves(state)) {
+                serving.add(instance);
             }
         }
         List<Instance> staying = serving.stream()
                 .filter(each -> !topology.transition().isLeaving(each.member().id()))
                 .toList();
-        return new Choice(names, staying.isEmpty() ? serving : staying);
+        return new Choice(names, staying.isEmpty() ? serving : staying, sentinels, downAfter.limitMillis());
+    }
+
+    /**
+     * A member stays a Sentinel while it is down or starts, because some clients want a least number of Sentinels. A
+     * member that has not been heard of is taken for one on this node's port.
+     */
+    private SentinelState sentinelOf(Member member, @Nullable MemberState state) {
+        if (state == null) {
+            return lastTold.getOrDefault(member.id(), new SentinelState(own.port(), 0, 0));
+        }
+        if (state.report().sentinel().port() != 0) {
+            lastTold.put(member.id(), state.report().sentinel());
+        }
+        return lastTold.getOrDefault(member.id(), SentinelState.NONE);
     }
 
     private boolean serves(MemberState state) {
-        if (Health.reaches(node, state.id())) {
-            reachedNanos.put(state.id(), System.nanoTime());
+        long since = state.report().sentinel().servingSinceMillis();
+        if (since != 0 && Health.reaches(node, state.id()) && !node.liveness().isDown(state.id())) {
+            downAfter.reached(state.id(), since);
         }
-        Long reached = reachedNanos.get(state.id());
-        return reached != null
-                && millisSince(reached) < DOWN_AFTER_MILLIS
-                && !node.liveness().isDown(state.id())
-                && state.report().sentinel().servingSinceMillis() != 0;
+        return since != 0 && !downAfter.isGivenUp(state.id());
     }
 
-    private void lookAtSelf() {
-        Condition condition = health.ownCondition();
+    private void lookAtSelf(Condition condition) {
+        long allowedMillis = downAfter.limitMillis() + CUT_OFF_LATER_MILLIS;
+        long absentMillis = downAfter.nowMillis() - servedMillis;
         if (condition.serves()) {
-            servedNanos = System.nanoTime();
             if (own.servingSinceMillis() == 0) {
+                downAfter.returnedAfter(absentMillis, downAfter.limitMillis());
                 servesSince(later());
             }
+            servedMillis = downAfter.nowMillis();
+            dismissUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(allowedMillis + DISMISSING_MILLIS);
         } else if (condition == Condition.STOPPING) {
             servesSince(0);
-        } else if (condition == Condition.NO_MEMBER || millisSince(servedNanos) >= CUT_OFF_AFTER_MILLIS) {
+        } else if (condition == Condition.NO_MEMBER || absentMillis >= allowedMillis) {
             servesSince(0);
-            if (millisSince(servedNanos) < DISMISSING_MILLIS) {
+            if (isDismissing()) {
                 movableClients().forEach(Connection::dismiss);
             }
         }
+    }
+
+    private boolean isDismissing() {
+        return System.nanoTime() - dismissUntilNanos < 0;
     }
 
     /** Lets the other nodes go first, for {@code SENTINEL FAILOVER}. */
@@ -129,7 +170,7 @@ final class Watch {
      * lose their connections in place of getting errors. They all survive that, and some workers end at an error.
      */
     void outage() {
-        if (millisSince(servedNanos) < DISMISSING_MILLIS && !reachesMajority()) {
+        if (isDismissing() && !reachesMajority()) {
             movableClients().forEach(Connection::kill);
         }
     }

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -144,6 +145,7 @@ class SentinelTest {
             assertThat(ask(0, "SENTINEL", "FAILOVER", "mymaster")).contains("NOAUTH");
             assertThat(ask(0, "AUTH", "wrong")).contains("WRONGPASS");
             assertThat(ask(0, "GET", "key")).contains("unknown command");
+            takesTheFirstCommandsOfLibraries();
 
             assertThat(operator.sentinelFailover("mymaster")).isEqualTo("OK");
             await().atMost(Patience.LIMIT)
@@ -164,6 +166,49 @@ class SentinelTest {
             await().atMost(Patience.LIMIT)
                     .until(() -> pool.getCurrentHostMaster().getPort() != cluster.port(second));
             awaitReadiness(first, "200");
+            stillCountsTheStoppedSentinel(first);
+        }
+    }
+
+    private void takesTheFirstCommandsOfLibraries() throws IOException {
+        try (WireClient wire = new WireClient("127.0.0.1", sentinelPort(0));
+                WireClient other = new WireClient("127.0.0.1", sentinelPort(0))) {
+            assertThat(wire.text("HELLO", "3", "SETNAME", "app")).contains("sentinel");
+            for (String command : List.of(
+                    "TRACKING ON OPTIN",
+                    "CACHING YES",
+                    "NO-EVICT ON",
+                    "NO-TOUCH ON",
+                    "SETINFO LIB-NAME rueidis",
+                    "TRACKING on BCAST PREFIX a NOLOOP")) {
+                assertThat(wire.text(("CLIENT " + command).split(" ", -1))).as(command).isEqualTo("OK");
+            }
+            assertThat(wire.text("CLIENT", "TRACKINGINFO")).contains("bcast", "noloop");
+            assertThat(wire.text("CLIENT", "INFO")).contains("name=app", "lib-name=rueidis", "resp=3");
+            assertThat(wire.text("CLIENT", "TRACKING", "MAYBE")).contains("syntax error");
+            assertThat(wire.text("CLIENT", "SETNAME", "a id=1")).contains("cannot contain spaces");
+            assertThat(wire.text("CLIENT", "SETNAME")).contains("wrong number of arguments");
+            wire.add("CLIENT", "REPLY", "SKIP").add("PING", "skipped");
+            assertThat(wire.text("ACL", "WHOAMI")).isEqualTo("default");
+
+            String id = other.text("CLIENT", "ID").replaceAll("\\D", "");
+            assertThat(wire.text("CLIENT", "LIST")).contains("NOAUTH");
+            assertThat(wire.text("CLIENT", "KILL", "ID", id)).contains("NOAUTH");
+            assertThat(wire.text("AUTH", PASSWORD)).isEqualTo("OK");
+            assertThat(wire.text("CLIENT", "LIST", "ID", id)).contains("id=" + id).doesNotContain("name=app");
+            assertThat(wire.text("CLIENT", "KILL", "ID", id)).endsWith("1");
+            assertThat(other.readToEnd(100)).isEmpty();
+        }
+    }
+
+    /** redis-py with {@code min_other_sentinels} finds no master otherwise. */
+    private void stillCountsTheStoppedSentinel(int node) {
+        try (Jedis sentinel = new Jedis("127.0.0.1", sentinelPort(node), Patience.MILLIS)) {
+            await().atMost(Patience.LIMIT)
+                    .untilAsserted(() -> assertThat(sentinel.sentinelSentinels("mymaster"))
+                            .extracting(each -> each.get("flags"))
+                            .containsExactlyInAnyOrder("sentinel", "s_down,sentinel,disconnected"));
+            assertThat(sentinel.sentinelMaster("mymaster")).containsEntry("num-other-sentinels", "2");
         }
     }
 
