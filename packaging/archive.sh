@@ -6,8 +6,21 @@ reproducible_tar() {
   tar -C "$1" --create --sort=name --mtime="@$file_time" --owner=0 --group=0 --numeric-owner --format=gnu "${@:2}"
 }
 
+# Copies the manual into directory $1, with the files for operators that its pages link to.
+copy_manual() {
+  mkdir -p "$1/packaging"
+  cp -RL "$home"/{README.md,CHANGELOG.md,docs} "$1/"
+  cp -RL "$packaging"/{chart,compose.yaml,haproxy.cfg,monitoring} "$1/packaging/"
+  chmod -R u=rwX,go=rX "$1"
+}
+
 make_archive() {
+  local manual=$packages/manual
   archive=$packages/$name.tar.gz
-  reproducible_tar "$program" --exclude=./made-from --transform="s:^\.:$name:S" . | gzip -n > "$archive"
+  rm -rf "$manual"
+  copy_manual "$manual"
+  reproducible_tar "$program" --exclude=./made-from --transform="s:^\.:$name:S" . \
+    -C "$manual" ./CHANGELOG.md ./README.md ./docs ./packaging | gzip -n > "$archive"
+  rm -rf "$manual"
   say_made "$archive"
 }

@@ -12,6 +12,7 @@ make_deb() {
   ln -s ../lib/ringtail/bin/ringtail "$root/usr/bin/ringtail"
   install -m 644 "$packaging/debian/ringtail.service" "$root/usr/lib/systemd/system/"
   install -m 644 "$packaging/debian/copyright" "$root/usr/share/doc/ringtail/"
+  copy_manual "$root/usr/share/doc/ringtail"
   chmod 750 "$root/etc/ringtail"
   installed_conf /var/lib/ringtail > "$root/etc/ringtail/ringtail.conf"
   chmod 640 "$root/etc/ringtail/ringtail.conf"

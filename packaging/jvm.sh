@@ -15,6 +15,8 @@
 
 # Options that the training run and every later one must share, or the cache of classes does not fit.
 shared_flags=(-XX:+UseSerialGC)
+# The cache holds no machine code. The JVM would run such code on any processor, also on one that lacks its instructions.
+shared_flags+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching)
 # Many survivors move to the old generation soon. Else each collection copies megabytes of a script's tables again.
 shared_flags+=(-XX:TargetSurvivorRatio=10)
 # Else the classes that the first minutes load cause a full collection, which stops all clients for 60 ms.

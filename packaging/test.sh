@@ -41,6 +41,13 @@ expect() {
   [[ $2 == $3 ]] || fail "$1 is '$2' and not '$3'"
 }
 
+expect_manual() {
+  local file
+  for file in README.md docs/installation.md packaging/{haproxy.cfg,compose.yaml,chart/{Chart.yaml,alerts.yml}}; do
+    [[ -s $1/$file ]] || fail "$1 lacks $file"
+  done
+}
+
 # Waits until a server on port $1 answers, at most a minute, and prints how many milliseconds went by since $2.
 await_pong() {
   local since=${2/./} now give_up=$((${EPOCHREALTIME/./} + 60000000))
@@ -103,6 +110,7 @@ test_archive() {
   tar -xzf "$archive" -C "$place"
   chmod -R a-w "$place"
   chmod 777 "$work/home"
+  expect_manual "$place/$name"
   ln -s "$place/$name/bin/ringtail" "$work/ringtail"
   command=("${as[@]}" env -i PATH=/usr/bin:/bin "$work/ringtail")
   cd "$work/home"
@@ -131,4 +139,27 @@ test_archive() {
   [[ -z $(find "$place" -newer "$work/ringtail") ]] || fail "the program wrote to its own folder"
   cd "$home"
   say "the archive works; first PONG after $millis ms"
+  test_older_processor "$place/$name"
+}
+
+# Runs the program in directory $1 on a processor without AVX. It has to use its cache of classes there.
+test_older_processor() {
+  local server port
+  if [[ $kernel_arch != x86_64 ]] || ! command -v qemu-x86_64 > /dev/null; then
+    say "SKIPPED: running on an older processor, which needs x86-64 and the package qemu-user"
+    return
+  fi
+  printf '#!/usr/bin/env bash\nexec qemu-x86_64 -cpu Westmere %q "$@"\n' "$1/runtime/bin/java" > "$work/older-java"
+  chmod 755 "$work/older-java"
+  # The emulator does not follow a program that it starts, so it takes the place of Java in a copy of the launcher.
+  sed "s:^program=.*:program=\$PROGRAM:; s:^java=.*:java=$work/older-java:" "$1/bin/ringtail" > "$work/older-ringtail"
+  PROGRAM=$1 RINGTAIL_JAVA_OPTS="-XX:AOTMode=on -XX:ErrorFile=$work/crash.log" bash "$work/older-ringtail" \
+    server --port 0 --data-dir "$work/older-data" --memory-limit 64mb --warm-up-max 0 > "$work/log" 2>&1 &
+  server=$!
+  await_port "$server" "$work/log" && await_pong "$port" "$EPOCHREALTIME" > /dev/null \
+    || { cat "$work/log" >&2; fail "the server does not answer on an older processor"; }
+  expect 'SET on an older processor' "$(ask "$port" SET key value)" '+OK*'
+  kill "$server"
+  wait "$server" || fail "the server on an older processor ended with $?"
+  say "the archive works on an older processor"
 }
