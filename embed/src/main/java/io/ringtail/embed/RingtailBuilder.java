@@ -2,6 +2,7 @@ package io.ringtail.embed;
 
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.ConfigurationException;
+import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.config.SettingsReader;
@@ -84,6 +85,10 @@ public final class RingtailBuilder {
     private static SettingsReader read(List<Given> settings, Configuration into) {
         SettingsReader reader = new SettingsReader(into);
         settings.forEach(each -> reader.setting(each.name(), each.value()));
+        if (into.isSocketOnly()) {
+            // An embedded node always has an address.
+            reader.setting(Settings.PORT.name(), "auto");
+        }
         reader.finish();
         if (!reader.problems().isEmpty()) {
             throw new IllegalArgumentException(String.join("; ", reader.problems()));
@@ -104,7 +109,7 @@ public final class RingtailBuilder {
      * Starts several nodes that are one cluster, and returns when each of them serves every key. Their data are
      * temporary.
      *
-     * @throws IllegalStateException when a port or a directory was given, which only one node can have
+     * @throws IllegalStateException when a port, a socket or a directory was given, which only one node can have
      * @throws RingtailException when one of them cannot start
      */
     public RingtailCluster startCluster(int count) {
@@ -113,6 +118,9 @@ public final class RingtailBuilder {
         }
         if (dataDirectory != null || given.stream().anyMatch(each -> each.name().equalsIgnoreCase("port"))) {
             throw new IllegalStateException("the nodes of a cluster have ports and directories of their own");
+        }
+        if (count > 1 && given.stream().anyMatch(each -> each.name().equalsIgnoreCase(Settings.UNIXSOCKET.name()))) {
+            throw new IllegalStateException("the nodes of a cluster cannot share a Unix socket");
         }
         List<Ringtail> nodes = new ArrayList<>();
         try {
@@ -144,7 +152,7 @@ public final class RingtailBuilder {
         try {
             folder = dataDirectory == null ? DataFolder.temporary() : new DataFolder(dataDirectory, false);
         } catch (IOException e) {
-            throw new RingtailException("cannot make a temporary folder for the data: " + e.getMessage(), e);
+            throw new RingtailException("cannot make a temporary folder for the data: " + FileFailure.message(e), e);
         }
         configuration.start(Settings.DATA_DIR.name(), folder.path().toString());
         return new Ringtail(EmbeddedNode.start(configuration, folder), configuration, folder);

@@ -1,5 +1,6 @@
 package io.ringtail.embed;
 
+import io.ringtail.server.config.FileFailure;
 import org.jspecify.annotations.Nullable;
 
 /** A node could not be started, or did not do what it was asked for. The message is one line that says why. */
@@ -12,7 +13,6 @@ public final class RingtailException extends RuntimeException {
 
     /** For a failure whose message says all there is to say. */
     static RingtailException of(Throwable failure) {
-        String message = failure.getMessage();
-        return new RingtailException(message == null ? failure.toString() : message, failure);
+        return new RingtailException(FileFailure.message(failure), failure);
     }
 }

@@ -7,6 +7,11 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -46,6 +51,19 @@ class RingtailTest {
                 RedisClient client = RedisClient.create(second.uri())) {
             assertThat(client.get("kept")).isEqualTo("whole");
         }
+    }
+
+    @Test
+    void unixSocketIsServedBesideTheAddress(@TempDir Path directory) throws IOException {
+        Path socket = directory.resolve("ringtail.sock");
+        try (Ringtail ringtail = Ringtail.builder().setting("unixsocket", socket.toString()).start();
+                RedisClient client = RedisClient.create(ringtail.uri());
+                SocketChannel local = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            client.set("k", "v");
+            local.write(ByteBuffer.wrap("STRLEN k\r\n".getBytes(StandardCharsets.US_ASCII)));
+            assertThat(Channels.newInputStream(local).readNBytes(2)).asString().isEqualTo(":1");
+        }
+        assertThat(socket).doesNotExist();
     }
 
     @Test

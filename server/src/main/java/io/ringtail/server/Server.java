@@ -201,6 +201,11 @@ public final class Server implements AutoCloseable {
         return listener.tlsPort();
     }
 
+    /** The path of the Unix socket, or why there is none, once it is {@linkplain #open open}; empty if none is set. */
+    public String unixSocketState() {
+        return listener.unixSocketState();
+    }
+
     /** The port of the console, the metrics or the Sentinel, once it is {@linkplain #open open}; 0 for none. */
     public int webPort(Setting setting) {
         return upkeep.port(setting);

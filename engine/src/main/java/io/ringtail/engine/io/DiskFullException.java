@@ -15,7 +15,7 @@ public final class DiskFullException extends IOException {
     }
 
     public DiskFullException(Path file, String operation, IOException cause) {
-        super(operation + " " + file + ": " + cause.getMessage(), cause);
+        super(operation + " " + file + ": " + DiskFailedException.reason(cause), cause);
         this.file = file;
     }
 

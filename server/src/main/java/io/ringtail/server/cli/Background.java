@@ -1,6 +1,7 @@
 package io.ringtail.server.cli;
 
 import io.ringtail.server.config.ConfigurationException;
+import io.ringtail.server.config.FileFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -66,7 +67,7 @@ final class Background {
             out.flush();
             return serves ? 0 : process.waitFor();
         } catch (IOException e) {
-            throw new ConfigurationException("cannot start a server in the background: " + e.getMessage());
+            throw new ConfigurationException("cannot start a server in the background: " + FileFailure.message(e));
         }
     }
 

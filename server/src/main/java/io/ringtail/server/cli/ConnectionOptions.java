@@ -15,6 +15,9 @@ final class ConnectionOptions {
     @Option(names = {"-p", "--port"}, paramLabel = "PORT", description = "default: ${DEFAULT-VALUE}")
     int port = Endpoint.USUAL_PORT;
 
+    @Option(names = {"-s", "--socket"}, paramLabel = "FILE", description = "a Unix socket, in place of host and port")
+    @Nullable Path socket;
+
     @Option(names = "--user", paramLabel = "NAME", description = "to log in as")
     @Nullable String user;
 
@@ -59,7 +62,8 @@ final class ConnectionOptions {
                 user,
                 password == null ? System.getenv("REDISCLI_AUTH") : password,
                 tls || !files.equals(ClientTls.USUAL) ? files : null,
-                Math.clamp(1000L * timeoutSeconds, 1000, Integer.MAX_VALUE));
+                Math.clamp(1000L * timeoutSeconds, 1000, Integer.MAX_VALUE),
+                socket);
     }
 
     /** @param given by the option; the variable of the environment counts without it */

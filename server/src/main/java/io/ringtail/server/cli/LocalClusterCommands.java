@@ -1,5 +1,6 @@
 package io.ringtail.server.cli;
 
+import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ final class LocalClusterCommands {
                 run(cluster);
                 return 0;
             } catch (IOException e) {
-                System.err.println("ringtail: " + e.getMessage());
+                System.err.println("ringtail: " + FileFailure.message(e));
                 return 1;
             } finally {
                 System.out.flush();

@@ -2,6 +2,7 @@ package io.ringtail.server.cli;
 
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.ConfigurationException;
+import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.config.SettingsReader;
 import java.io.IOException;
@@ -34,7 +35,7 @@ final class MemoryQuestion {
                 limit = reader.saysMemoryLimit() ? configuration.text(Settings.MEMORY_LIMIT) : "";
             }
         } catch (IOException | ConfigurationException e) {
-            problems = List.of(String.valueOf(e.getMessage()));
+            problems = List.of(FileFailure.message(e));
         }
         if (!problems.isEmpty()) {
             problems.forEach(problem -> System.err.println("ringtail: " + problem.replace('\n', ' ')));

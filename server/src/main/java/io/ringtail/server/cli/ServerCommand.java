@@ -10,6 +10,7 @@ import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.ConfigurationException;
 import io.ringtail.server.config.ConfigurationFile;
 import io.ringtail.server.config.FileDescriptors;
+import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.config.Release;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
@@ -227,7 +228,8 @@ final class ServerCommand {
      * The JVM ends when this returns.
      */
     private void stopOnSignal(Server server, Configuration configuration, DataSource data, CountDownLatch opened, CountDownLatch closed) {
-        long patienceSeconds = configuration.number(Settings.SHUTDOWN_TIMEOUT) + 5;
+        // The clients may use up the timeout, and then the threads that work for them.
+        long patienceSeconds = 2 * configuration.number(Settings.SHUTDOWN_TIMEOUT) + 5;
         server.skipWarmUp();
         if (!awaitQuietly(opened, patienceSeconds) || !hasServed) {
             return;
@@ -299,16 +301,21 @@ final class ServerCommand {
         };
         out.println("Ringtail " + Release.VERSION + ", a durable key-value store that Redis clients can use.");
         int clusterClientPort = server.clusterClientPort();
-        out.println("  listening  " + configuration.text(Settings.BIND) + ", port " + port
+        out.println("  listening  "
+                + (configuration.isSocketOnly() ? "on the socket" : configuration.text(Settings.BIND) + ", port " + port)
                 + (clusterClientPort == port ? "" : "; port " + clusterClientPort + " for clients that know Redis Cluster"));
+        if (!server.unixSocketState().isEmpty()) {
+            out.println("  socket     " + server.unixSocketState());
+        }
         String announced = announced(configuration);
         if (!announced.equals(address)) {
             out.println("  announced  " + announced + ", where other nodes and clients that know Redis Cluster are to find this one");
         }
         out.println("  data       " + Path.of(configuration.text(Settings.DATA_DIR)).toAbsolutePath().normalize());
         out.println("  synced     " + sync);
-        out.println("  connect    redis-cli" + (address.equals("127.0.0.1") || address.equals("*") ? "" : " -h " + address)
-                + (port == 6379 ? "" : " -p " + port) + tlsOptions(configuration)
+        String byTcp = (address.equals("127.0.0.1") || address.equals("*") ? "" : " -h " + address)
+                + (port == 6379 ? "" : " -p " + port) + tlsOptions(configuration);
+        out.println("  connect    redis-cli" + (configuration.isSocketOnly() ? " -s " + server.unixSocketState() : byTcp)
                 + (password ? " --askpass" : ""));
         String host = address.replaceFirst("^-", "").replaceFirst("^(\\*|0\\.0\\.0\\.0|::)$", "localhost");
         String site = (server.tlsPort() == 0 ? "http://" : "https://") + (host.contains(":") ? "[" + host + "]" : host);
@@ -359,8 +366,7 @@ final class ServerCommand {
     }
 
     private static String oneLine(Throwable failure) {
-        @Nullable String message = failure.getMessage();
-        return message == null ? failure.toString() : message;
+        return FileFailure.message(failure);
     }
 
     private static boolean awaitQuietly(CountDownLatch latch, long seconds) {

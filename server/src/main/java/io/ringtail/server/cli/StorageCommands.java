@@ -2,6 +2,7 @@ package io.ringtail.server.cli;
 
 import io.ringtail.engine.io.LocalFileSystem;
 import io.ringtail.engine.tool.OfflineStore;
+import io.ringtail.server.config.FileFailure;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class StorageCommands {
         try {
             return work.run(System.out);
         } catch (IOException e) {
-            System.err.println("ringtail: " + e.getMessage());
+            System.err.println("ringtail: " + FileFailure.message(e));
             return 1;
         } finally {
             System.out.flush();

@@ -46,7 +46,7 @@ final class Supervisor {
         }
     }
 
-    private static void send(String socket, String message) {
+    static void send(String socket, String message) {
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         try {
             // An address that begins with @ is abstract: no file has it.

@@ -1,10 +1,9 @@
 package io.ringtail.server.cli;
 
 import io.ringtail.protocol.Printable;
+import io.ringtail.server.config.FileFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -33,12 +32,8 @@ abstract class Tool implements Callable<Integer> {
         int code = 1;
         try {
             code = run();
-        } catch (NoSuchFileException e) {
-            complain(e.getFile() + ": no such file or directory");
-        } catch (AccessDeniedException e) {
-            complain(e.getFile() + ": permission denied");
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-            complain(String.valueOf(e.getMessage()));
+            complain(FileFailure.message(e));
         } catch (OutOfMemoryError e) {
             complain("out of memory; allow more, as with RINGTAIL_JAVA_OPTS=-Xmx8g");
         } finally {

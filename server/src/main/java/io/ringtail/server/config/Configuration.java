@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use. A change of several settings is checked whole before any of them takes effect.
  */
 public final class Configuration {
+    /** What a node tells as a port that it does not have. A topology cannot hold 0, and nobody serves on this one. */
+    public static final int NO_PORT = 1;
+
     private record Listener(Setting setting, Consumer<Configuration> action) {}
 
     /**
@@ -33,6 +36,8 @@ public final class Configuration {
     private final PipedFiles pipes = new PipedFiles();
     private @Nullable ConfigurationFile file;
     private volatile List<List<String>> users = List.of();
+    /** Whether the data directory was given as {@code dir}, which Redis makes its working directory. */
+    private volatile boolean hasDir;
 
     /** The value in its canonical form. */
     public String text(Setting setting) {
@@ -195,6 +200,11 @@ public final class Configuration {
         return !text(setting).equals(setting.defaultText());
     }
 
+    /** Whether the setting has been given a value, be it the default one. */
+    boolean isGiven(Setting setting) {
+        return values.containsKey(setting);
+    }
+
     /** A copy on which {@link #change} has been tried. */
     public Configuration with(Map<String, String> changes) {
         Configuration copy = new Configuration();
@@ -214,6 +224,19 @@ public final class Configuration {
         }
     }
 
+    /** Where {@code logfile}, {@code pidfile} or {@code unixsocket} is made; empty for none. */
+    public String outputFile(Setting setting) {
+        return relativePaths().output(text(setting));
+    }
+
+    RelativePaths relativePaths() {
+        return new RelativePaths(Path.of(text(Settings.DATA_DIR)), hasDir);
+    }
+
+    void dataDirectoryIsDir() {
+        hasDir = true;
+    }
+
     /** The words behind {@code user}, of each such line. */
     public List<List<String>> users() {
         return users;
@@ -225,16 +248,39 @@ public final class Configuration {
 
     /** Whether clients have no port without TLS. */
     public boolean isTlsOnly() {
-        return integer(Settings.PORT) == 0 && differs(Settings.TLS_PORT);
+        return text(Settings.PORT).equals("0") && differs(Settings.TLS_PORT);
+    }
+
+    /** Whether clients have a Unix socket and no port. Then no other port is opened unless a setting names it. */
+    public boolean isSocketOnly() {
+        return text(Settings.PORT).equals("0") && needsUnixSocket();
+    }
+
+    /** Whether the Unix socket is the only address of the server that clients can know beforehand. */
+    public boolean needsUnixSocket() {
+        return differs(Settings.UNIXSOCKET) && !hasKnownPort();
+    }
+
+    boolean hasKnownPort() {
+        return isTlsOnly() || clientPort() != 0;
+    }
+
+    /** Whether other nodes can connect to this one. */
+    public boolean hasNodePort() {
+        return !isSocketOnly() || differs(Settings.NODE_PORT);
     }
 
     /** The port for TLS, if there is one; 0 for any. */
     public int tlsPort() {
-        return text(Settings.TLS_PORT).equals("auto") ? 0 : integer(Settings.TLS_PORT);
+        return port(Settings.TLS_PORT);
     }
 
     /** The port that the node is known by, and that its other ports follow from; 0 for any. */
     public int clientPort() {
-        return isTlsOnly() ? tlsPort() : integer(Settings.PORT);
+        return isTlsOnly() ? tlsPort() : port(Settings.PORT);
+    }
+
+    private int port(Setting setting) {
+        return text(setting).equals("auto") ? 0 : integer(setting);
     }
 }

@@ -31,7 +31,8 @@ public final class DataDirectory {
             throw new ConfigurationException("data-dir " + given + " cannot be used: " + existing + " is no directory");
         }
         if (!Files.isWritable(existing) || !Files.isExecutable(existing)) {
-            throw new ConfigurationException("data-dir " + given + " cannot be used: user " + System.getProperty("user.name") + " may not write to " + existing);
+            throw new ConfigurationException("data-dir " + given + " cannot be used: permission denied: user "
+                    + System.getProperty("user.name") + " may not write to " + existing);
         }
     }
 }

@@ -99,7 +99,7 @@ final class RedisDirectives {
             syslog-enabled syslog-facility syslog-ident tcp-keepalive-probes
             tls-auth-clients-user tls-dh-params-file tls-session-cache-size tls-session-cache-timeout
             tls-auto-reload-interval tls-session-caching
-            unixsocket unixsocketgroup unixsocketperm vset-force-single-threaded-execution
+            vset-force-single-threaded-execution
             zset-max-listpack-entries zset-max-listpack-value zset-max-ziplist-entries zset-max-ziplist-value
             """
                     .strip()

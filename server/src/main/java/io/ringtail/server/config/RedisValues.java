@@ -24,10 +24,6 @@ final class RedisValues {
 
     /** The value itself if it needs no change, and also if it is wrong for Redis too. */
     static String nearest(Setting setting, String value) {
-        if (setting == Settings.NOTIFY_KEYSPACE_EVENTS) {
-            // The letters of events that came after Redis 7.4.
-            return value.replaceAll("[aocSTIV]", "");
-        }
         Long ceiling = CEILINGS.get(setting);
         if (ceiling != null && value.matches("(?i)[0-9]{1,18}|[0-9]{1,9}[kmg]b?")) {
             return SettingType.parseBytes(value) > ceiling ? ceiling.toString() : value;

@@ -18,7 +18,8 @@ record RelativePaths(Path data, boolean isDir) {
 
     /** What a node keeps in its data directory. A log must not be written into any of it. */
     private static final Pattern OF_THE_STORE =
-            Pattern.compile("LOCK|archive|functions|hints|log|manifest-.*|peers|reserve|tables|topology|users");
+            Pattern.compile("LOCK|archive|bootstrap|cluster-version|functions|hints|log|manifest-.*|peers|reserve"
+                    + "|spill|tables|topology|users");
 
     /** The files of an {@code include}, from the first of the two directories that has any. */
     List<Path> included(String pattern, Consumer<String> remarks) {
@@ -49,7 +50,7 @@ record RelativePaths(Path data, boolean isDir) {
     }
 
     /**
-     * Where a log or a pid file is written. The name begins in {@code dir}, unless it leads through a directory that
+     * Where a log, a pid file or a socket is made. The name begins in {@code dir}, unless it leads through a directory that
      * {@code dir} lacks: Redis would not start with such a name.
      */
     String output(String name) {

@@ -122,6 +122,26 @@ public interface SettingType {
         });
     }
 
+    /** The path of a Unix socket, or nothing. It becomes a part of lines that clients are sent. */
+    static SettingType socketPath() {
+        return of("FILE", text -> {
+            if (text.chars().anyMatch(Character::isISOControl)) {
+                throw new IllegalArgumentException("argument must be printable text");
+            }
+            return text;
+        });
+    }
+
+    /** The permission bits of a file, in octal. */
+    static SettingType permissions() {
+        return of("OCTAL", text -> {
+            if (!text.matches("0*[0-7]{1,3}")) {
+                throw new IllegalArgumentException("argument must be an octal number from 0 to 777");
+            }
+            return Integer.toOctalString(Integer.parseInt(text, 8));
+        });
+    }
+
     /** Three numbers from 0 to 255, with dots between them. */
     static SettingType version() {
         return of("MAJOR.MINOR.PATCH", text -> {

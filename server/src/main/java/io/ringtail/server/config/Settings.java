@@ -17,7 +17,14 @@ public final class Settings {
     private static final long GIB = 1L << 30;
 
     public static final Setting PORT = fixedAtStart(
-            "port", SettingType.number(0, 65535, "PORT"), "6379", "TCP port to listen on; 0 takes any free one");
+            "port", SettingType.numberOrAuto(0, 65535, "PORT"), "6379",
+            "TCP port to listen on; auto is any free one, and so is 0 without tls-port and unixsocket");
+    public static final Setting UNIXSOCKET = fixedAtStart(
+            "unixsocket", SettingType.socketPath(), "", "Unix socket to listen on; with it, port 0 is none");
+    public static final Setting UNIXSOCKETPERM = fixedAtStart(
+            "unixsocketperm", SettingType.permissions(), "0", "its permissions, such as 770; 0 follows the umask");
+    public static final Setting UNIXSOCKETGROUP =
+            fixedAtStart("unixsocketgroup", SettingType.text("GROUP"), "", "the group that its file belongs to");
     public static final Setting BIND = fixedAtStart(
             "bind", SettingType.words("ADDRESS ...", 16), "127.0.0.1", "addresses to listen on; * is every one");
     public static final Setting DATA_DIR =

@@ -28,10 +28,9 @@ public final class SettingsReader {
     private final Set<String> withoutEffect = new LinkedHashSet<>();
     private final List<String> remarks = new ArrayList<>();
     private final List<List<String>> users = new ArrayList<>();
-    private boolean hasUnixSocket;
+    private final SocketLines socketLines = new SocketLines();
+    private final Synonyms synonyms = new Synonyms();
     private boolean hasMemoryLimit;
-    /** Whether the data directory was given as {@code dir}, which Redis makes its working directory. */
-    private boolean hasDir;
     private int files;
 
     public SettingsReader(Configuration configuration) {
@@ -160,7 +159,6 @@ public final class SettingsReader {
         }
         if (RedisDirectives.isWithoutEffect(name)) {
             checkSwallowsNothing(directive);
-            hasUnixSocket |= name.equals("unixsocket") && !value.isEmpty();
             withoutEffect.add(name);
             return;
         }
@@ -169,13 +167,16 @@ public final class SettingsReader {
             takeUnknown(directive, line);
             return;
         }
-        if (directive.values().isEmpty()) {
-            throw new ConfigurationException("'" + directive.name() + "' has no value");
+        if (SocketLines.concern(setting)) {
+            takeOfSocket(directive, setting, line);
+            return;
         }
         checkCount(directive, setting);
         if (setting.isSettable()) {
             hasMemoryLimit |= setting == Settings.MEMORY_LIMIT;
-            hasDir |= name.equals(Settings.DIR.name());
+            if (name.equals(Settings.DIR.name())) {
+                configuration.dataDirectoryIsDir();
+            }
             String taken = line == null ? value : RedisValues.nearest(setting, value);
             if (!taken.equals(value)) {
                 remarks.add(line + ": '" + name + "' is taken as '" + taken + "', the most that there is here");
@@ -187,16 +188,36 @@ public final class SettingsReader {
         }
     }
 
+    private void takeOfSocket(Directive directive, Setting setting, @Nullable String line) {
+        if (directive.values().size() > 1) {
+            checkSwallowsNothing(directive);
+        }
+        try {
+            checkCount(directive, setting);
+            configuration.start(setting.name(), directive.values().getFirst());
+        } catch (ConfigurationException e) {
+            socketLines.addMistake(setting, (line == null ? "" : line + ": ") + e.getMessage());
+        }
+    }
+
     private void takeUnknown(Directive directive, @Nullable String line) {
         String unknown = (directive.isOption() ? "unknown option '--" : "unknown setting '") + directive.name() + "'";
-        if (line == null || !advice(directive).isEmpty()) {
+        if (!advice(directive).isEmpty()) {
             throw new ConfigurationException(unknown + advice(directive));
+        }
+        Setting meant = Synonyms.of(directive.name());
+        if (line == null) {
+            throw new ConfigurationException(unknown + (meant == null ? "" : ": did you mean '" + meant.name() + "'?"));
         }
         String danger = IgnoredLines.dangerOfUnknown(directive);
         if (danger != null) {
             throw new ConfigurationException(unknown + ": " + danger);
         }
-        remarks.add(line + ": " + unknown + " is passed over");
+        if (meant == null) {
+            remarks.add(line + ": " + unknown + " is passed over");
+        } else {
+            synonyms.add(line + ": " + unknown, meant);
+        }
     }
 
     private static void checkSwallowsNothing(Directive directive) {
@@ -214,6 +235,9 @@ public final class SettingsReader {
     }
 
     private static void checkCount(Directive directive, Setting setting) {
+        if (directive.values().isEmpty()) {
+            throw new ConfigurationException("'" + directive.name() + "' has no value");
+        }
         boolean takesWords = setting.type().takesWords();
         if (directive.commentIndex() > 0 || (directive.commentIndex() == 0 && takesWords)) {
             throw new ConfigurationException("there is a comment behind the value of '" + directive.name()
@@ -259,7 +283,7 @@ public final class SettingsReader {
         for (String pattern : directive.values()) {
             List<Path> included;
             try {
-                included = relativePaths().included(pattern, remarks::add);
+                included = configuration.relativePaths().included(pattern, remarks::add);
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException("'" + pattern + "' names no file: " + e.getMessage());
             }
@@ -269,11 +293,7 @@ public final class SettingsReader {
 
     /** Where {@code logfile} or {@code pidfile} is written; empty for none. */
     public String outputFile(Setting setting) {
-        return relativePaths().output(configuration.text(setting));
-    }
-
-    private RelativePaths relativePaths() {
-        return new RelativePaths(Path.of(configuration.text(Settings.DATA_DIR)), hasDir);
+        return configuration.outputFile(setting);
     }
 
     /** Sees to what only the whole of it tells. */
@@ -288,8 +308,7 @@ public final class SettingsReader {
             }
         }
         configuration.users(users);
-        if (hasUnixSocket && configuration.integer(Settings.PORT) == 0 && !configuration.isTlsOnly()) {
-            problems.add("'port 0' with 'unixsocket' cannot be had: there are no Unix sockets here, and port 0 is any free one");
-        }
+        socketLines.finish(configuration, problems, remarks);
+        synonyms.finish(configuration, problems, remarks);
     }
 }

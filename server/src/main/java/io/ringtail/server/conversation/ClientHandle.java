@@ -61,6 +61,11 @@ final class ClientHandle implements Connection {
     }
 
     @Override
+    public boolean isUnixSocket() {
+        return wire.isUnixSocket();
+    }
+
+    @Override
     public void kill() {
         wire.close();
     }

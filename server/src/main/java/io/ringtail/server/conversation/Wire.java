@@ -14,6 +14,9 @@ public interface Wire {
     /** The address that the client has connected to. */
     String local();
 
+    /** Whether the client has come by the Unix socket. Any thread may ask. */
+    boolean isUnixSocket();
+
     ByteBufAllocator allocator();
 
     /** Takes over a buffer, to be sent with the next {@link #flush}. */

@@ -33,6 +33,7 @@ import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.command.service.DataStatistics;
 import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.config.Configuration;
+import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.loop.ControlLoop;
@@ -229,8 +230,7 @@ public final class ClusterDataSource implements DataSource {
                 throw e;
             }
         } catch (FileSystemException e) {
-            String reason = e.getReason() == null ? e.getClass().getSimpleName() : e.getReason();
-            throw new IOException("data-dir " + directory + " cannot be used: " + e.getFile() + ": " + reason, e);
+            throw new IOException("data-dir " + directory + " cannot be used: " + FileFailure.message(e), e);
         }
     }
 

@@ -2,15 +2,18 @@ package io.ringtail.server.data;
 
 import io.ringtail.cluster.membership.MembershipSettings;
 import io.ringtail.cluster.membership.Seed;
+import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.KeyspaceSyntax;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Replication;
+import io.ringtail.engine.io.LocalFileSystem;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -43,6 +46,11 @@ final class ClusterSettings {
         List<Seed> seeds = seeds(configuration.text(Settings.JOIN));
         if (isOfThisMachine(self.host()) && !seeds.stream().allMatch(seed -> isOfThisMachine(seed.host()))) {
             LOG.warn("this node announces {}, by which members on other machines reach themselves: set bind or announce-address", self.host());
+        }
+        Path directory = Path.of(configuration.text(Settings.DATA_DIR));
+        if (!configuration.hasNodePort() && !TopologyFile.othersBefore(new LocalFileSystem(), directory).isEmpty()) {
+            throw new IOException("'port 0' with 'unixsocket' opens no TCP port, and this node is a member of a"
+                    + " cluster: give 'node-port'");
         }
         int partitions = configuration.integer(Settings.PARTITIONS);
         if (Integer.bitCount(partitions) != 1) {

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.ringtail.server.config.FileFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -45,7 +46,7 @@ final class Spool extends InputStream {
             }
             Channels.newOutputStream(files.getLast()).write(bytes, 0, count);
         } catch (IOException e) {
-            throw new IOException("cannot keep what Redis sends in " + directory + ": " + e.getMessage(), e);
+            throw new IOException("cannot keep what Redis sends in " + directory + ": " + FileFailure.message(e), e);
         }
         unreadBytes += count;
         notifyAll();

@@ -33,7 +33,7 @@ public final class DirectClients {
     /** Has a channel that is being made serve a client. */
     public Session serve(Channel channel) {
         boolean ignored = context.services.sessions().tryEnter(Integer.MAX_VALUE);
-        SocketWire handler = new SocketWire(context, channel, true);
+        SocketWire handler = new SocketWire(context, channel, true, null);
         channel.pipeline().addLast(handler);
         return handler.session();
     }

@@ -14,23 +14,23 @@ import java.util.function.BooleanSupplier;
  * gets it. And consumers go first, because a worker notes on another connection that it has taken a job.
  */
 final class Dismissal {
-    /** A client that reads no replies holds up a stop for so long. */
-    private static final long WAIT_MILLIS_MAX = 3_000;
-
     private static final long FOLLOW_UP_MILLIS = 250;
 
     private Dismissal() {}
 
     /** Blocks until the clients are gone, or the time is up. */
     static void ofAll(Services services, long timeoutMillis) {
-        long endNanos = nanosIn(Math.min(timeoutMillis, WAIT_MILLIS_MAX));
+        long endNanos = nanosIn(timeoutMillis);
         Sessions sessions = services.sessions();
         List<Session> consumers = sessions.all().stream()
                 .filter(session -> consumes(services, session))
                 .toList();
         if (!consumers.isEmpty()) {
             consumers.forEach(session -> session.connection().dismiss());
-            await(() -> consumers.stream().allMatch(session -> sessions.find(session.id()) == null), endNanos);
+            // A consumer that reads no replies must leave time for the commands of the other clients.
+            await(
+                    () -> consumers.stream().allMatch(session -> sessions.find(session.id()) == null),
+                    nanosIn(timeoutMillis / 2));
             await(() -> sessions.all().isEmpty(), nanosIn(Math.min(timeoutMillis, FOLLOW_UP_MILLIS)));
         }
         sessions.all().forEach(session -> session.connection().dismiss());

@@ -12,6 +12,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -34,6 +35,7 @@ import io.ringtail.server.session.Sessions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -45,12 +47,16 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The server's event loops and the sockets it listens on. Made by the server's assembly, which calls {@link #reserve},
  * perhaps {@link #warmUp}, {@link #serve}, {@link #dismissClients} and {@link #close}, once each and in this order.
  */
 public final class Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
     private static final int ACCEPTED_AT_ONCE_MAX = 64;
     private static final byte[] TOO_MANY = ascii("-ERR max number of clients reached\r\n");
     private static final byte[] PROTECTED = ascii("-DENIED Redis protocol is served to this machine only, because protected-mode is on and there is"
@@ -66,6 +72,8 @@ public final class Listener {
     private final List<Channel> channels = new ArrayList<>();
     private final Sockets sockets = Sockets.best();
     private ReservedAddresses reserved = ReservedAddresses.NONE;
+    private @Nullable UnixSocket unixSocket;
+    private String unixSocketState = "";
 
     public Listener(Services services) {
         Configuration configuration = services.configuration();
@@ -101,7 +109,11 @@ public final class Listener {
      * @throws IOException naming the address that cannot be had
      */
     public int reserve() throws IOException {
+        if (services.configuration().needsUnixSocket()) {
+            Path ignored = UnixSocket.makeRoom(services.configuration());
+        }
         reserved = ReservedAddresses.of(services.configuration());
+        services.maps().tcpAddress(reserved.tcpAddress());
         if (reserved.clusterClientPort() != reserved.port()) {
             services.maps().ownPortOfClusterClients(reserved.clusterClientPort());
         }
@@ -144,7 +156,7 @@ public final class Listener {
                     @Override
                     protected void initChannel(Channel channel) {
                         boolean ignored = services.sessions().tryEnter(Integer.MAX_VALUE);
-                        serve(channel, true).database(WarmUp.DATABASE);
+                        serve(channel, true, null).database(WarmUp.DATABASE);
                     }
                 })
                 .connect(client)
@@ -161,25 +173,9 @@ public final class Listener {
      * @throws IOException naming the address that cannot be listened on
      */
     public void serve() throws IOException {
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(loops, loops)
-                .channel(sockets.listening())
-                .option(ChannelOption.SO_BACKLOG, services.configuration().integer(Settings.TCP_BACKLOG))
+        ServerBootstrap bootstrap = acceptor(sockets.listening(), null)
                 .option(ChannelOption.SO_REUSEADDR, true)
-                // Else a loop accepts one connection in each iteration, and under load many clients wait for long.
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator()
-                        .respectMaybeMoreData(false)
-                        .maxMessagesPerRead(ACCEPTED_AT_ONCE_MAX))
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .childHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        accept(channel);
-                    }
-                });
+                .childOption(ChannelOption.TCP_NODELAY, true);
         // Not every system lets one socket listen where another is bound.
         reserved.close();
         for (ReservedAddresses.Reserved address : reserved.addresses()) {
@@ -190,10 +186,54 @@ public final class Listener {
                 throw ReservedAddresses.refused(address.address(), bound.cause());
             }
         }
+        if (services.configuration().differs(Settings.UNIXSOCKET)) {
+            serveUnixSocket(services.configuration());
+        }
         for (EventLoopContext context : contexts.values()) {
             context.loop.scheduleAtFixedRate(context::everySecond, 1, 1, TimeUnit.SECONDS);
         }
         loops.next().scheduleAtFixedRate(this::measureRates, 1, 1, TimeUnit.SECONDS);
+    }
+
+    /** @param socketPath as clients are shown it; null for TCP */
+    private ServerBootstrap acceptor(Class<? extends ServerChannel> kind, @Nullable String socketPath) {
+        return new ServerBootstrap()
+                .group(loops, loops)
+                .channel(kind)
+                .option(ChannelOption.SO_BACKLOG, services.configuration().integer(Settings.TCP_BACKLOG))
+                // Else a loop accepts one connection in each iteration, and under load many clients wait for long.
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator()
+                        .respectMaybeMoreData(false)
+                        .maxMessagesPerRead(ACCEPTED_AT_ONCE_MAX))
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        accept(channel, socketPath);
+                    }
+                });
+    }
+
+    /** Released versions ignored the setting, so a server that has a known port goes on without its socket. */
+    private void serveUnixSocket(Configuration configuration) throws IOException {
+        ServerBootstrap bootstrap = acceptor(sockets.listeningOnPath(), configuration.text(Settings.UNIXSOCKET));
+        try {
+            unixSocket = UnixSocket.open(configuration, path -> bootstrap.bind(sockets.addressOf(path)));
+            unixSocketState = unixSocket.path().toAbsolutePath().normalize().toString();
+        } catch (IOException e) {
+            if (configuration.needsUnixSocket()) {
+                throw e;
+            }
+            LOG.warn("{}; clients are served by TCP only", e.getMessage());
+            unixSocketState = "none: " + e.getMessage();
+        }
+    }
+
+    /** For people: the path of the Unix socket, or why there is none; empty if none is wanted. After {@link #serve}. */
+    public String unixSocketState() {
+        return unixSocketState;
     }
 
     public OwnCommands ownCommands() {
@@ -213,13 +253,16 @@ public final class Listener {
         services.metrics().tick(commands);
     }
 
-    private void accept(Channel channel) {
+    private void accept(Channel channel, @Nullable String socketPath) {
         services.metrics().connectionsReceived.increment();
         Sessions sessions = services.sessions();
-        maybeEncrypt(channel);
+        boolean isTcp = socketPath == null;
+        if (isTcp) {
+            maybeEncrypt(channel);
+        }
         Accounts accounts = services.security().accounts();
         boolean isOpen = accounts.isOpen();
-        if (limits.protectedMode() && isOpen && !Addresses.isLoopback(channel.remoteAddress())) {
+        if (limits.protectedMode() && isOpen && isTcp && !Addresses.isLoopback(channel.remoteAddress())) {
             refuse(channel, PROTECTED);
             return;
         }
@@ -227,8 +270,10 @@ public final class Listener {
             refuse(channel, TOO_MANY);
             return;
         }
-        keepAlive(channel);
-        Session session = serve(channel, isOpen);
+        if (isTcp) {
+            keepAlive(channel);
+        }
+        Session session = serve(channel, isOpen, socketPath);
         session.principal(accounts.defaultAccount());
         if (reserved.isForClusterClients(channel.localAddress())) {
             session.state().answeredTokens(services.maps()::ownTokens);
@@ -250,7 +295,7 @@ public final class Listener {
         return reserved.tlsPort();
     }
 
-    private Session serve(Channel channel, boolean authenticated) {
+    private Session serve(Channel channel, boolean authenticated, @Nullable String socketPath) {
         EventLoopContext context = contexts.get(channel.eventLoop());
         if (context == null) {
             throw new IllegalStateException("a connection on an unknown event loop");
@@ -259,7 +304,7 @@ public final class Listener {
             // TLS may keep what was read until a record is whole, so it cannot share the loop's buffer.
             channel.config().setRecvByteBufAllocator(context.receiveBuffer);
         }
-        SocketWire handler = new SocketWire(context, channel, authenticated);
+        SocketWire handler = new SocketWire(context, channel, authenticated, socketPath);
         channel.pipeline().addLast(handler);
         return handler.session();
     }
@@ -285,6 +330,9 @@ public final class Listener {
         reserved.close();
         for (Channel channel : channels) {
             channel.close().awaitUninterruptibly(timeoutMillis);
+        }
+        if (unixSocket != null) {
+            unixSocket.close(timeoutMillis);
         }
         Dismissal.ofAll(services, timeoutMillis);
     }

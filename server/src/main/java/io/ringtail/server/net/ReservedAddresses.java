@@ -2,6 +2,7 @@ package io.ringtail.server.net;
 
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.loop.Addresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * The addresses that a server is to listen on, taken so that no other program listens there, while nobody does yet:
  * sockets that are bound and no more. Confined to the thread that starts the server.
  *
- * @param port the one of all clients
+ * @param port the one of all clients; {@link Configuration#NO_PORT} when they have only a Unix socket
  * @param tlsPort 0 for none; the same as {@code port} when all clients need TLS
  * @param clusterClientPort the one of clients that know clusters; the same as {@code port} when they have none of their
  * own
@@ -43,11 +44,13 @@ record ReservedAddresses(int port, int tlsPort, int clusterClientPort, List<Rese
     static ReservedAddresses of(Configuration configuration) throws IOException {
         List<String> hosts = configuration.words(Settings.BIND);
         List<Reserved> taken = new ArrayList<>();
-        int port = take(hosts, configuration.clientPort(), taken);
+        int port = configuration.isSocketOnly()
+                ? Configuration.NO_PORT
+                : take(hosts, configuration.clientPort(), taken);
         int tlsPort = configuration.isTlsOnly() ? port
                 : configuration.differs(Settings.TLS_PORT) ? take(hosts, configuration.tlsPort(), taken) : 0;
         String wanted = configuration.text(Settings.CLUSTER_CLIENT_PORT);
-        if (wanted.equals("off")) {
+        if (wanted.equals("off") || (wanted.equals("auto") && configuration.isSocketOnly())) {
             return new ReservedAddresses(port, tlsPort, port, taken);
         }
         boolean isAuto = wanted.equals("auto");
@@ -112,6 +115,15 @@ record ReservedAddresses(int port, int tlsPort, int clusterClientPort, List<Rese
     static IOException refused(InetSocketAddress address, @Nullable Throwable cause) {
         String reason = address.isUnresolved() ? "unknown host" : cause == null ? "unknown reason" : String.valueOf(cause.getMessage());
         return new IOException("cannot listen on " + address.getHostString() + ":" + address.getPort() + ": " + reason, cause);
+    }
+
+    /** A TCP address of the server, as {@code host:port}, for clients that have come by the Unix socket. */
+    String tcpAddress() {
+        if (addresses.isEmpty() || port == Configuration.NO_PORT) {
+            return "127.0.0.1:0";
+        }
+        InetSocketAddress first = addresses.getFirst().address();
+        return first.getAddress().isAnyLocalAddress() ? "127.0.0.1:" + port : Addresses.text(first);
     }
 
     /** Whether it is the port that only clients that know clusters are told of. */

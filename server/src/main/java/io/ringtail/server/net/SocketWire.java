@@ -35,11 +35,15 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
     private final ReadingWatch reading;
     /** Null where bytes have to pass the channel: with TLS, and without epoll. */
     private final @Nullable Socket socket;
+    /** Both ends of a connection by the Unix socket, as Redis names them; null for TCP. */
+    private final @Nullable String unixAddress;
 
     private boolean wasActive;
 
-    SocketWire(EventLoopContext context, Channel channel, boolean authenticated) {
+    /** @param socketPath of the Unix socket by which the client has come; null for TCP */
+    SocketWire(EventLoopContext context, Channel channel, boolean authenticated, @Nullable String socketPath) {
         this.channel = channel;
+        unixAddress = socketPath == null ? null : socketPath + ":0";
         boolean isPlain = channel.pipeline().get(TlsGate.class) == null;
         socket = isPlain && channel instanceof UnixChannel unix && unix.fd() instanceof Socket own ? own : null;
         sessions = context.services.sessions();
@@ -96,12 +100,17 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
 
     @Override
     public String peer() {
-        return Addresses.text(channel.remoteAddress());
+        return unixAddress == null ? Addresses.text(channel.remoteAddress()) : unixAddress;
     }
 
     @Override
     public String local() {
-        return Addresses.text(channel.localAddress());
+        return unixAddress == null ? Addresses.text(channel.localAddress()) : unixAddress;
+    }
+
+    @Override
+    public boolean isUnixSocket() {
+        return unixAddress != null;
     }
 
     @Override

@@ -58,13 +58,14 @@ public record PeerOptions(
     /** As configured. @param clientPort the one that clients are really served at */
     public static PeerOptions of(Configuration configuration, long nodeId, long incarnation, int clientPort) {
         String bind = configuration.text(Settings.NODE_BIND).strip();
+        List<String> hosts = bind.isEmpty() ? configuration.words(Settings.BIND) : List.of(bind.split("\\s+", -1));
         int timeoutMillis = configuration.integer(Settings.PEER_TIMEOUT);
         return new PeerOptions(
                 nodeId,
                 incarnation,
                 configuration.text(Settings.CLUSTER_NAME),
                 configuration.text(Settings.CLUSTER_SECRET),
-                bind.isEmpty() ? configuration.words(Settings.BIND) : List.of(bind.split("\\s+", -1)),
+                configuration.hasNodePort() ? hosts : List.of(),
                 port(configuration, clientPort),
                 timeoutMillis,
                 Math.max(CLOSE_AFTER_MILLIS, 2 * timeoutMillis),
@@ -85,7 +86,7 @@ public record PeerOptions(
             return Integer.parseInt(port);
         }
         if (configuration.clientPort() == 0) {
-            return 0;
+            return configuration.hasNodePort() ? 0 : Configuration.NO_PORT;
         }
         return clientPort + PORT_DISTANCE <= 65535 ? clientPort + PORT_DISTANCE : clientPort - PORT_DISTANCE;
     }

@@ -9,9 +9,18 @@ import io.ringtail.protocol.client.Reply;
 import io.ringtail.protocol.client.RequestEncoder;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,23 +35,41 @@ public final class RemoteServer implements Closeable {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final Endpoint endpoint;
-    private final Socket plain = new Socket();
-    private final Socket socket;
+    /** Closing it ends a read or write of another thread, also with TLS. */
+    private final Closeable plain;
+
+    private final InputStream in;
+    private final OutputStream out;
     private final byte[] incoming = new byte[BUFFER_BYTES];
     private final ByteBuf outgoing = Unpooled.buffer();
     private final IncomingReplies replies = new IncomingReplies();
 
     private RemoteServer(Endpoint endpoint) throws IOException {
         this.endpoint = endpoint;
+        Path path = endpoint.socket();
+        plain = path == null ? new Socket() : SocketChannel.open(StandardProtocolFamily.UNIX);
         try {
-            plain.setTcpNoDelay(true);
-            plain.setSoTimeout(endpoint.timeoutMillis());
-            plain.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), endpoint.timeoutMillis());
-            socket = endpoint.tls() == null ? plain : endpoint.tls().handshake(plain, endpoint.host());
+            if (path == null) {
+                Socket socket = connectByTcp((Socket) plain, endpoint);
+                in = socket.getInputStream();
+                out = socket.getOutputStream();
+            } else {
+                SocketChannel channel = (SocketChannel) plain;
+                boolean ignored = inTime(() -> channel.connect(UnixDomainSocketAddress.of(path)));
+                in = Channels.newInputStream(channel);
+                out = Channels.newOutputStream(channel);
+            }
         } catch (IOException | IllegalArgumentException e) {
             plain.close();
             throw new IOException("cannot connect to " + endpoint + ": " + e.getMessage(), e);
         }
+    }
+
+    private static Socket connectByTcp(Socket socket, Endpoint endpoint) throws IOException {
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(endpoint.timeoutMillis());
+        socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), endpoint.timeoutMillis());
+        return endpoint.tls() == null ? socket : endpoint.tls().handshake(socket, endpoint.host());
     }
 
     /** Connects and logs in. */
@@ -99,19 +126,31 @@ public final class RemoteServer implements Closeable {
 
     public void flush() throws IOException {
         while (outgoing.isReadable()) {
-            // A socket has no timeout for writing.
-            CompletableFuture<Boolean> isLate = new CompletableFuture<Boolean>()
-                    .completeOnTimeout(true, endpoint.timeoutMillis(), TimeUnit.MILLISECONDS);
-            var _ = isLate.thenAccept(this::closeIf);
             try {
-                outgoing.readBytes(socket.getOutputStream(), Math.min(outgoing.readableBytes(), 4 * BUFFER_BYTES));
+                var _ = inTime(() -> outgoing.readBytes(out, Math.min(outgoing.readableBytes(), 4 * BUFFER_BYTES)));
             } catch (IOException e) {
                 throw new IOException("cannot write to " + endpoint + ": " + e.getMessage(), e);
-            } finally {
-                isLate.complete(false);
             }
         }
         outgoing.clear();
+    }
+
+    private interface Blocking<T> {
+        T call() throws IOException;
+    }
+
+    /** Ends a call that takes too long. A TCP socket has no timeout for writing, and a Unix socket has none at all. */
+    private <T> T inTime(Blocking<T> blocking) throws IOException {
+        CompletableFuture<Boolean> isLate = new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, endpoint.timeoutMillis(), TimeUnit.MILLISECONDS);
+        var _ = isLate.thenAccept(this::closeIf);
+        try {
+            return blocking.call();
+        } catch (ClosedChannelException e) {
+            throw isLate.getNow(false) ? new SocketTimeoutException("timed out") : new IOException("Socket closed", e);
+        } finally {
+            isLate.complete(false);
+        }
     }
 
     private void closeIf(boolean isLate) {
@@ -143,7 +182,7 @@ public final class RemoteServer implements Closeable {
     public int read(byte[] into, int countMax) throws IOException {
         int count;
         try {
-            count = socket.getInputStream().read(into, 0, countMax);
+            count = plain instanceof Socket ? in.read(into, 0, countMax) : inTime(() -> in.read(into, 0, countMax));
         } catch (IOException e) {
             throw new IOException("cannot read from " + endpoint + ": " + e.getMessage(), e);
         }

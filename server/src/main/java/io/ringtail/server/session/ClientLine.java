@@ -40,6 +40,7 @@ public final class ClientLine {
                 + (session.isPostponed() || session.isBlocked() ? "b" : "")
                 + trackingFlags(session)
                 + (session.isClosing() ? "c" : "")
+                + (session.connection().isUnixSocket() ? "U" : "")
                 + (session.noEvict() ? "e" : "")
                 + (session.noTouch() ? "T" : "");
         return flags.isEmpty() ? "N" : flags;

@@ -4,6 +4,11 @@ import java.util.function.BooleanSupplier;
 
 /** A session's socket, as far as commands may act on it. Safe for concurrent use. */
 public interface Connection {
+    /** Whether the client has come by the Unix socket. Both its addresses are then {@code PATH:0}. */
+    default boolean isUnixSocket() {
+        return false;
+    }
+
     /** Closes it at once; what was not sent is lost. */
     void kill();
 

@@ -25,8 +25,8 @@ class SupervisorTest {
     @SuppressWarnings("NullAway.Init")
     Path directory;
 
-    /** What a socket in the place of systemd's is told. */
-    private static String told(String bound, String socket) throws Exception {
+    /** What a socket in the place of systemd's is told first. */
+    private static String told(String bound, Runnable tell) throws Exception {
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         try {
             CompletableFuture<String> received = new CompletableFuture<>();
@@ -41,7 +41,7 @@ class SupervisorTest {
                     })
                     .bind(new DomainSocketAddress(bound))
                     .sync();
-            Supervisor.ready("auto", socket);
+            tell.run();
             return received.get(60, TimeUnit.SECONDS);
         } finally {
             loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
@@ -52,14 +52,22 @@ class SupervisorTest {
     void systemdIsToldAtTheSocketItNames() throws Exception {
         assumeTrue(Epoll.isAvailable());
         String file = directory.resolve("notify").toString();
-        assertThat(told(file, file)).startsWith("READY=1\n");
+        assertThat(told(file, () -> Supervisor.ready("auto", file))).startsWith("READY=1\n");
         String name = "ringtail-test-" + ProcessHandle.current().pid();
-        assertThat(told("\0" + name, "@" + name)).startsWith("READY=1\n");
+        assertThat(told("\0" + name, () -> Supervisor.ready("auto", "@" + name)))
+                .startsWith("READY=1\n");
     }
 
     @Test
-    void whoIsNotSupervisedTellsNobody() {
-        Supervisor.ready("no", "/no/such/socket");
-        Supervisor.ready("auto", null);
+    void whoIsNotSupervisedTellsNobody() throws Exception {
+        assumeTrue(Epoll.isAvailable());
+        String file = directory.resolve("notify").toString();
+        String first = told(file, () -> {
+            Supervisor.ready("no", file);
+            Supervisor.ready("upstart", file);
+            Supervisor.ready("auto", null);
+            Supervisor.send(file, "last");
+        });
+        assertThat(first).isEqualTo("last");
     }
 }

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -104,6 +107,38 @@ class NewerConfigurationsTest {
     }
 
     @Test
+    void fileKeepsAllLettersOfEvents() {
+        read("notify-keyspace-events KEAaocSTIV\n");
+        assertThat(reader.remarks()).isEmpty();
+        assertThat(configuration.text(Settings.NOTIFY_KEYSPACE_EVENTS)).isEqualTo("AaocKESTIV");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "data-directory ./elsewhere, data-dir", "storage_path /data, data-dir", "dbpath /data, data-dir",
+        "seeds 10.0.0.1:16379, join", "seed-nodes 10.0.0.1:16379, join", "peers 10.0.0.1:16379, join",
+        "retry_join 10.0.0.1, join", "cluster-size 3, bootstrap-expect", "replicas 5, replication-factor"
+    })
+    void otherNameForWhereDataOrClusterAreStopsANewNode(String line, String meant) {
+        read(line + "\n");
+        assertThat(reader.problems()).singleElement().asString().contains("line 1", "did you mean '" + meant + "'");
+    }
+
+    @Test
+    void nodeThatHasRunWithSuchANameStartsAgain(@TempDir Path directory) throws IOException {
+        Files.createFile(directory.resolve("manifest-000000000001"));
+        read("seeds 10.0.0.1:16379\ndata-dir " + directory + "\n");
+        assertThat(reader.problems()).isEmpty();
+        assertThat(reader.remarks()).singleElement().asString().endsWith("is passed over; did you mean 'join'?");
+    }
+
+    @Test
+    void suchANameBesideTheRightOneIsPassedOver() {
+        read("seeds 10.0.0.1:16379\njoin 10.0.0.1:16379\n");
+        assertThat(reader.problems()).isEmpty();
+    }
+
+    @Test
     void unknownOptionIsAMistake() {
         reader.option("trie-node-size", List.of("4096"));
         reader.setting("trie-node-size", "4096");
@@ -112,11 +147,10 @@ class NewerConfigurationsTest {
 
     @Test
     void valuesBeyondWhatThereIsHereAreLoweredAndSaid() {
-        read("databases 1000\nproto-max-bulk-len 4gb\ntcp-backlog 65536\nnotify-keyspace-events KEAocS\n");
+        read("databases 1000\nproto-max-bulk-len 4gb\ntcp-backlog 65536\n");
         assertThat(reader.problems()).isEmpty();
-        assertThat(reader.remarks()).hasSize(4);
+        assertThat(reader.remarks()).hasSize(3);
         assertThat(configuration.integer(Settings.DATABASES)).isEqualTo(255);
-        assertThat(configuration.text(Settings.NOTIFY_KEYSPACE_EVENTS)).isEqualTo("AKE");
         RedisValues.CEILINGS.forEach((setting, ceiling) -> {
             assertThat(setting.parse(ceiling.toString())).isEqualTo(ceiling.toString());
             assertThatThrownBy(() -> setting.parse(Long.toString(ceiling + 1))).hasMessageContaining("between");

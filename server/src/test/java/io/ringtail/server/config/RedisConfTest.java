@@ -172,9 +172,29 @@ class RedisConfTest {
     }
 
     @Test
-    void portZeroWithAUnixSocketWouldOpenAPortThatWasToBeShut() {
-        read("port 0\nunixsocket /run/redis.sock\n");
-        assertThat(reader.problems()).singleElement().asString().contains("unixsocket");
+    void portZeroWithAUnixSocketOpensNoPortThatIsNotNamed() {
+        read("port 0\nunixsocket redis.sock\nunixsocketperm 0770\ndir /var/lib/redis\n");
+        assertThat(reader.problems()).isEmpty();
+        assertThat(reader.remarks()).isEmpty();
+        assertThat(configuration.isSocketOnly()).isTrue();
+        assertThat(configuration.hasNodePort()).isFalse();
+        assertThat(configuration.text(Settings.UNIXSOCKETPERM)).isEqualTo("770");
+        assertThat(configuration.outputFile(Settings.UNIXSOCKET)).isEqualTo("/var/lib/redis/redis.sock");
+        read("join 10.0.0.1:16379\n");
+        assertThat(reader.problems()).singleElement().asString().contains("give 'node-port'");
+    }
+
+    @Test
+    void mistakeAboutTheSocketStopsOnlyAServerThatHasNoOtherAddress() {
+        read("unixsocket /run/redis.sock\nunixsocketperm 780\n");
+        assertThat(reader.problems()).isEmpty();
+        assertThat(reader.remarks()).singleElement().asString().contains("line 2", "octal", "without a Unix socket");
+        assertThat(configuration.text(Settings.UNIXSOCKET)).isEmpty();
+
+        SettingsReader second = new SettingsReader(new Configuration());
+        second.text("redis.conf", "port 0\nunixsocket /run/two words\n".getBytes(StandardCharsets.UTF_8));
+        second.finish();
+        assertThat(second.problems()).singleElement().asString().contains("takes one value");
     }
 
     @Test

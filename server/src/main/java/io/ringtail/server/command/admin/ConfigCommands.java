@@ -19,6 +19,7 @@ import io.ringtail.server.config.ByteText;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.ConfigurationException;
 import io.ringtail.server.config.ConfigurationFile;
+import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.config.InertSettings;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
@@ -174,7 +175,7 @@ final class ConfigCommands {
         try {
             services.security().users().rewrite(file);
         } catch (IOException | ConfigurationException e) {
-            throw new CommandException("ERR Rewriting config file: " + e.getMessage());
+            throw new CommandException("ERR Rewriting config file: " + FileFailure.message(e));
         }
         call.reply().ok();
     }

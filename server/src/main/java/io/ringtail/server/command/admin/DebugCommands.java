@@ -20,6 +20,7 @@ import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.data.InspectionCommands;
 import io.ringtail.server.command.data.ValueDigest;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.script.LoggingHost;
 import java.io.IOException;
 
@@ -171,7 +172,7 @@ final class DebugCommands {
         try {
             services.data().flush();
         } catch (IOException e) {
-            throw new CommandException("ERR Error trying to flush: " + e.getMessage());
+            throw new CommandException("ERR Error trying to flush: " + FileFailure.message(e));
         }
         call.reply().ok();
     }

@@ -15,6 +15,7 @@ import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.dump.FunctionPayload;
 import io.ringtail.server.command.dump.RdbWriter;
+import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.script.Libraries;
 import io.ringtail.server.script.ScriptThreads;
 import io.ringtail.server.script.Scripts;
@@ -65,7 +66,7 @@ final class FunctionCommands {
         try {
             change.make();
         } catch (IOException e) {
-            throw new CommandException("MISCONF the functions cannot be written: " + e.getMessage());
+            throw new CommandException("MISCONF the functions cannot be written: " + FileFailure.message(e));
         }
         scripts.replyWhenAnnounced(call);
     }

@@ -129,7 +129,7 @@ final class InfoCommand {
         Metrics metrics = services.metrics();
         long uptime = metrics.uptimeSeconds();
         Session session = call.job().session();
-        String local = session == null ? ":0" : session.local();
+        String local = session == null ? ":0" : services.maps().tcpAddressFor(session);
         lines.add("redis_version", services.configuration().text(Settings.REDIS_VERSION))
                 .add("ringtail_version", Release.VERSION)
                 .add("redis_mode", services.maps().knowsClusters(call.job().session()) ? "cluster" : "standalone")

@@ -18,6 +18,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.session.ReplyMode;
 import java.io.IOException;
@@ -100,7 +101,7 @@ final class ServerCommands {
             services.data().flush();
         } catch (IOException e) {
             LOG.error("saving failed", e);
-            throw new CommandException("ERR saving failed: " + e.getMessage());
+            throw new CommandException("ERR saving failed: " + FileFailure.message(e));
         }
     }
 

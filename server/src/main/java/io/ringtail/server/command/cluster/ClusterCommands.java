@@ -200,8 +200,8 @@ public final class ClusterCommands {
                 + "\r\ntotal_cluster_links_buffer_limit_exceeded:0\r\n";
     }
 
-    private static String host(Call call) {
-        String local = call.session().local();
+    private String host(Call call) {
+        String local = services.maps().tcpAddressFor(call.session());
         String host = local.substring(0, local.lastIndexOf(':'));
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
@@ -212,7 +212,7 @@ public final class ClusterCommands {
         if (cluster != null && cluster.node().clusterClientPort() != 0) {
             return cluster.node().clusterClientPort();
         }
-        String local = call.session().local();
+        String local = services.maps().tcpAddressFor(call.session());
         return Integer.parseInt(local.substring(local.lastIndexOf(':') + 1));
     }
 
@@ -397,6 +397,9 @@ public final class ClusterCommands {
                     return;
                 }
             }
+        }
+        if (!services.configuration().hasNodePort()) {
+            throw new CommandException("ERR this node opens no TCP port for other nodes: start it with a node-port");
         }
         Seed other = new Seed(call.text(2), (int) nodePort);
         ChangeOutcome outcome = cluster.onControlLoop(answer -> cluster.node().membership().meet(other, answer));

@@ -14,6 +14,7 @@ public final class ClusterMaps {
     private final DataSource data;
     private volatile @Nullable ClusterMap last;
     private volatile int ownPort;
+    private volatile String tcpAddress = ":0";
 
     public ClusterMaps(DataSource data) {
         this.data = data;
@@ -37,6 +38,16 @@ public final class ClusterMaps {
     /** Names the port of clients that know clusters. Not called if they share the port of all clients. */
     public void ownPortOfClusterClients(int port) {
         ownPort = port;
+    }
+
+    /** Names the TCP address that clients of the Unix socket are told. */
+    public void tcpAddress(String hostAndPort) {
+        tcpAddress = hostAndPort;
+    }
+
+    /** Where a client reaches this server by TCP, as {@code host:port}. */
+    public String tcpAddressFor(Session session) {
+        return session.connection().isUnixSocket() ? tcpAddress : session.local();
     }
 
     /** Whether a client is to behave as for a cluster: it has come by the port that only such clients use. */

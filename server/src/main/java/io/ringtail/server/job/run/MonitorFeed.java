@@ -31,8 +31,13 @@ public final class MonitorFeed {
     public static void send(Services services, Session session, int database, Request request) {
         Command command = services.sessions().isMonitored() ? services.table().resolve(request) : null;
         if (command != null && !command.has(CommandFlag.SKIP_MONITOR) && !command.has(CommandFlag.ADMIN)) {
-            send(services.sessions(), database, session.peer(), request);
+            send(services.sessions(), database, origin(session), request);
         }
+    }
+
+    private static String origin(Session session) {
+        String peer = session.peer();
+        return session.connection().isUnixSocket() ? "unix:" + peer.substring(0, peer.lastIndexOf(':')) : peer;
     }
 
     /** Shows a command that a script has called, at the node that runs the script. */
@@ -60,7 +65,7 @@ public final class MonitorFeed {
             }
             line.append(size < request.size(i) ? "...\"" : "\"");
         }
-        byte[] encoded = line.append("\r\n").toString().getBytes(StandardCharsets.US_ASCII);
+        byte[] encoded = line.append("\r\n").toString().getBytes(StandardCharsets.UTF_8);
         for (Session monitor : sessions.monitors()) {
             monitor.connection().push(encoded);
         }
