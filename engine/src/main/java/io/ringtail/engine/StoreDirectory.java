@@ -36,12 +36,12 @@ final class StoreDirectory implements Closeable {
     static final String TABLES = "tables";
     static final String LOG = "log";
 
-    private static final long ATTRIBUTE_NODE_ID = 1;
+    private static final long ATTRIBUTE_NODE_ID = ManifestState.ATTRIBUTE_NODE_ID;
     private static final long ATTRIBUTE_INCARNATION = 2;
     private static final long ATTRIBUTE_CLEAN = 3;
     private static final long ATTRIBUTE_LAST_HLC = 4;
     private static final long ATTRIBUTE_PLACE = 5;
-    private static final long ATTRIBUTE_LOG_END = 6;
+    private static final long ATTRIBUTE_LOG_END = ManifestState.ATTRIBUTE_LOG_END;
     private static final long ATTRIBUTE_MOUNT = 7;
     private static final long ATTRIBUTE_ALL_SYNCED = 8;
     private static final long ATTRIBUTE_AMNESIA = 9;

@@ -109,6 +109,19 @@ public final class CommitLogRepair {
         return report;
     }
 
+    /** What is damaged in one segment, whatever comes before it. Changes nothing. */
+    public static List<String> damagesOf(FileSystem fileSystem, Path segment, long id) throws IOException {
+        CommitLogRepair dryRun = new CommitLogRepair(fileSystem, segment, true, false);
+        try {
+            if (fileSystem.size(segment) > LogFormat.FRAMES_OFFSET) {
+                dryRun.look(id, segment);
+            }
+        } finally {
+            dryRun.frame.close();
+        }
+        return List.copyOf(dryRun.damages);
+    }
+
     private Report repair() throws IOException {
         try {
             run();

@@ -108,6 +108,21 @@ final class Recovery {
         return recovery;
     }
 
+    /** Replays and judges the log as {@link #run} does, and changes no file. */
+    static void rehearse(
+            FileSystem fileSystem,
+            Path directory,
+            CommitLogOptions options,
+            LogPosition replayFrom,
+            CommitLogReplay target)
+            throws IOException {
+        Recovery recovery = new Recovery(fileSystem, directory, options, replayFrom, target, CommitLogListener.NONE);
+        try (Differences _ = recovery.target) {
+            recovery.readAll(replayFrom.segmentId());
+            recovery.judge();
+        }
+    }
+
     long replayFrom() {
         return replayFrom;
     }

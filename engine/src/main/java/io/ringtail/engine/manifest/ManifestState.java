@@ -27,6 +27,12 @@ public record ManifestState(
         SortedSet<Long> tables,
         SortedMap<Integer, Long> clearFloors,
         SortedMap<Long, Long> attributes) {
+    /** The attribute with the id of the node. Tools read it too; the store keeps its other attributes to itself. */
+    public static final long ATTRIBUTE_NODE_ID = 1;
+
+    /** The attribute with the position up to which the commit log is known to have been durable. */
+    public static final long ATTRIBUTE_LOG_END = 6;
+
     public ManifestState {
         tables = Collections.unmodifiableSortedSet(new TreeSet<>(tables));
         clearFloors = Collections.unmodifiableSortedMap(new TreeMap<>(clearFloors));

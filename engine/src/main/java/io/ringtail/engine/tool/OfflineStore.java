@@ -5,17 +5,13 @@ import io.ringtail.engine.commitlog.CommitLogRepair;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.manifest.Manifest;
-import io.ringtail.engine.sstable.BlockCache;
-import io.ringtail.engine.sstable.Sstable;
-import io.ringtail.engine.sstable.SstableContext;
 import io.ringtail.engine.sstable.SstableDump;
 import io.ringtail.engine.sstable.SstableFiles;
-import io.ringtail.engine.sstable.SstableVerifier;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +39,7 @@ public final class OfflineStore {
         }
     }
 
-    private static boolean isManifest(Path file) {
+    static boolean isManifest(Path file) {
         return file.getFileName().toString().startsWith("manifest-");
     }
 
@@ -124,38 +120,17 @@ public final class OfflineStore {
     }
 
     /**
-     * Reads every byte of the store and compares it with its checksums; of tables also order, counts and filters.
+     * Runs a {@link StoreCheck}.
      *
      * @param out is told what was read
      * @return what is damaged, a line each; empty when all is well
      */
     public List<String> check(Appendable out) throws IOException {
         requireStore();
-        List<String> damages = new ArrayList<>();
+        CheckReport report = new CheckReport(out);
         try (Closeable lock = files.lock(directory)) {
-            Manifest manifest = Manifest.open(files, directory).orElseThrow();
-            SstableContext context =
-                    new SstableContext(files, new BlockCache(0), Runnable::run, (path, e) -> damages.add(e.toString()));
-            long entries = 0;
-            for (long id : manifest.state().tables()) {
-                Path path = SstableFiles.path(directory.resolve("tables"), id);
-                try {
-                    Sstable table = Sstable.open(context, path, id);
-                    try {
-                        entries += SstableVerifier.verify(table);
-                    } finally {
-                        table.release();
-                    }
-                } catch (CorruptionException e) {
-                    damages.add(e.getMessage());
-                }
-            }
-            CommitLogRepair.Report log = CommitLogRepair.repair(files, logDirectory(), true);
-            damages.addAll(log.damages());
-            out.append(manifest.state().tables().size() + " tables with " + entries + " entries, and the commit log\n");
-        } catch (CorruptionException e) {
-            damages.add(e.getMessage());
+            OptionalLong ignored = StoreCheck.run(files, directory, report);
         }
-        return damages;
+        return report.damages();
     }
 }

@@ -3,6 +3,7 @@ package io.ringtail.server.cli;
 import io.ringtail.engine.io.LocalFileSystem;
 import io.ringtail.engine.tool.OfflineStore;
 import io.ringtail.server.config.FileFailure;
+import io.ringtail.server.data.NodeCheck;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -125,7 +126,7 @@ final class StorageCommands {
         @Override
         public Integer call() {
             return attempt(out -> {
-                List<String> damages = store(directory).check(out);
+                List<String> damages = NodeCheck.run(directory, out);
                 damages.forEach(damage -> out.println("damaged: " + damage));
                 out.println(damages.isEmpty() ? "everything is well" : damages.size() + " places are damaged");
                 return damages.isEmpty() ? 0 : 1;
