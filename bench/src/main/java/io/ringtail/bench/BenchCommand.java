@@ -18,6 +18,7 @@ import io.ringtail.bench.mixes.DiskCommand;
 import io.ringtail.bench.mixes.LargeCommand;
 import io.ringtail.bench.mixes.LatencyCommand;
 import io.ringtail.bench.mixes.MixesCommand;
+import io.ringtail.bench.mixes.PresetMixes;
 import io.ringtail.bench.mixes.TrainCommand;
 import io.ringtail.bench.scripts.ScriptsCommand;
 import io.ringtail.bench.types.MigrationBenchCommand;
@@ -52,13 +53,15 @@ import picocli.CommandLine.Spec;
             GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, MigrationBenchCommand.class,
             TypeSizesCommand.class, SiblingsBenchCommand.class, TlsBenchCommand.class, ValuesBenchCommand.class,
             ScriptsCommand.class, TrainCommand.class,
-            ReplacedCommand.HashSizes.class, ReplacedCommand.Sets.class, ReplacedCommand.Types.class
+            PresetMixes.HashSizes.class, PresetMixes.Sets.class, PresetMixes.Types.class
         },
         description = {
             "Measures a server under load, beside Redis where a redis-server is installed.",
             "Figures are warm: each measurement follows some seconds of the same load, for the compiler.",
         })
 public final class BenchCommand implements Callable<Integer> {
+    private static final int WARM_UPS_OF_A_ROW = 8;
+
     enum Peer {
         none,
         redis
@@ -113,7 +116,7 @@ public final class BenchCommand implements Callable<Integer> {
             description = "requests sent at once; a list (default: ${DEFAULT-VALUE})")
     private List<Integer> pipelines = new ArrayList<>();
 
-    @Option(names = "--hashes", hidden = true)
+    @Option(names = "--hashes", description = "hashes of ten fields instead of strings: hset, hget, hgetall, hset-p16, ...")
     private boolean hashes;
 
     @Option(
@@ -179,7 +182,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (hashes) {
-            return ReplacedCommand.nameSuccessor(spec, "--hashes", "mixes --only sessions,counters");
+            return PresetMixes.hashes(spec, keys, valueBytes, pipelines, only, optionsOfMixes());
         }
         PrintWriter out = spec.commandLine().getOut();
         LoadComparison.Plan plan = plan();
@@ -210,6 +213,31 @@ public final class BenchCommand implements Callable<Integer> {
             spec.commandLine().getErr().println("ringtail: " + e.getMessage());
             return 1;
         }
+    }
+
+    /** The same options as {@code bench mixes} takes them. It starts new servers for each row, and warms them longer. */
+    private List<String> optionsOfMixes() {
+        if (!driver.equals("own")) {
+            throw new ParameterException(spec.commandLine(), "--hashes: only the driver 'own' sends these commands");
+        }
+        List<String> words = new ArrayList<>(List.of(
+                "--rounds=" + rounds,
+                "--seconds=" + Math.max(seconds, 0.01),
+                "--warmup-seconds=" + WARM_UPS_OF_A_ROW * warmupSeconds,
+                "--clients=" + clients,
+                "--server-core=" + serverCore,
+                "--driver-core=" + driverCore,
+                "--memory-limit=" + memoryLimitMegabytes,
+                PresetMixes.peers(peer == Peer.redis)));
+        if (requests < Long.MAX_VALUE) {
+            words.add("--requests=" + requests);
+        }
+        if (other != null) {
+            words.add("--other=" + other);
+        }
+        ringtailOptions.forEach(word -> words.add("--ringtail-option=" + word));
+        redisOptions.forEach(word -> words.add("--redis-option=" + word));
+        return words;
     }
 
     private LoadComparison.Plan plan() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openjdk.jmh.runner.Runner;
@@ -69,12 +68,14 @@ class BenchSmokeTest {
     }
 
     @Test
-    void aReplacedBenchmarkNamesItsSuccessorInOneLine() {
-        for (String old : List.of("--hashes --only hset", "hash-sizes --large 1000", "sets --help", "types")) {
-            Run run = bench(old.split(" "));
-            assertThat(run.code).as(old).isEqualTo(2);
-            assertThat(run.output).hasLineCount(1).contains("'ringtail bench mixes");
-        }
+    void hashesAreMeasuredByTheNamesOfTheirRows() {
+        Run run = bench(
+                "--hashes", "--only", "hget-p16", "--rounds", "1", "--requests", "160", "--seconds", "0.1",
+                "--warmup-seconds", "0", "--keys", "100", "--clients", "2", "--peer", "none", "--server-core", "-1",
+                "--driver-core", "-1", "--memory-limit", "64", "--ringtail-option=--io-threads",
+                "--ringtail-option=1");
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).containsPattern("(?m)^\\| `hget-p16` \\| 16 \\| [1-9]").doesNotContain("`hget`");
     }
 
     @Test

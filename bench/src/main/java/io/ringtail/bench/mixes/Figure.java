@@ -11,7 +11,8 @@ enum Figure {
     ALLOCATED("allocated B/op"),
     RESIDENT("resident MB"),
     ABOVE_IDLE("MB above idle"),
-    DRIVER_BUSY("driver busy");
+    DRIVER_BUSY("driver busy"),
+    SAVED("saved MB");
 
     private final String title;
 

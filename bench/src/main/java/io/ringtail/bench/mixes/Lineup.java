@@ -55,6 +55,12 @@ final class Lineup {
     private @Nullable List<String> ringtailOptions;
 
     @Option(
+            names = "--redis-option",
+            paramLabel = "WORD",
+            description = "a further option for Redis and Valkey; may be repeated")
+    private @Nullable List<String> redisOptions;
+
+    @Option(
             names = "--also-java",
             paramLabel = "OPTIONS",
             description = "measure Ringtail with these JVM options too, as in --also-java=-XX:+UseZGC; may be repeated")
@@ -146,12 +152,13 @@ final class Lineup {
     }
 
     private Contestant likeRedis(String name, String program, int core) {
+        List<String> options = redisOptions == null ? List.of() : redisOptions;
         return new Contestant(
                 name,
                 true,
                 _ -> nodes == 1
-                        ? SystemUnderTest.of(name, ServerUnderTest.redis(program, core, List.of()))
-                        : SystemUnderTest.redisWithReplicas(program, nodes - 1, core, List.of()));
+                        ? SystemUnderTest.of(name, ServerUnderTest.redis(program, core, options))
+                        : SystemUnderTest.redisWithReplicas(program, nodes - 1, core, options));
     }
 
     private List<String> with(List<String> options) {

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -13,16 +14,20 @@ import java.util.stream.Stream;
  * The work of one kind of application: the data it starts with, and the operations it draws from. {@code
  * docs/benchmarks.md} describes the text that mixes are read from. Immutable.
  *
+ * @param pipelineMin shallower pipelines are not measured
  * @param pipelineMax deeper pipelines are not measured
  * @param memoryLimitMegabytes of each node of Ringtail, in place of the usual limit
  * @param fills each is sent {@code count} times before anything is measured
+ * @param saves whether {@code SAVE} follows the fills, and the size of its result is told
  * @param operations each is drawn with a weight of {@code count}
  */
 record Mix(
         String name,
+        int pipelineMin,
         int pipelineMax,
         OptionalInt memoryLimitMegabytes,
         List<Operation> fills,
+        boolean saves,
         List<Operation> operations) {
     /** Commands that are sent together and count as one operation. */
     record Operation(int count, boolean writes, Template template) {}
@@ -37,8 +42,17 @@ record Mix(
     }
 
     static List<Mix> read(String resource) throws IOException {
+        return read(resource, Map.of());
+    }
+
+    /** @param variables each value takes the place of a dollar sign and its name */
+    static List<Mix> read(String resource, Map<String, Integer> variables) throws IOException {
         try (InputStream in = Objects.requireNonNull(Mix.class.getResourceAsStream(resource))) {
-            return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            for (Map.Entry<String, Integer> variable : variables.entrySet()) {
+                text = text.replace("$" + variable.getKey(), variable.getValue().toString());
+            }
+            return parse(text);
         }
     }
 
@@ -71,6 +85,9 @@ record Mix(
         List<Operation> fills = new ArrayList<>();
         List<Operation> operations = new ArrayList<>();
         for (String line : lines.subList(1, lines.size())) {
+            if (line.equals("save")) {
+                continue;
+            }
             String[] words = line.split("\\s+", 3);
             try {
                 int count = Template.positive(words.length > 1 ? words[1] : "");
@@ -82,7 +99,8 @@ record Mix(
                     case "read" -> operations.add(new Operation(count, false, new Template(commands)));
                     case "write" -> operations.add(new Operation(count, true, new Template(commands)));
                     default ->
-                        throw new IllegalArgumentException("expected fill, read, write, pipeline-max or memory-limit");
+                        throw new IllegalArgumentException(
+                                "expected fill, save, read, write, pipeline-max or memory-limit");
                 }
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("'" + line + "': " + e.getMessage(), e);
@@ -91,7 +109,8 @@ record Mix(
         if (operations.isEmpty()) {
             throw new IllegalArgumentException("the mix " + name + " neither reads nor writes");
         }
-        return new Mix(name, pipelineMax, memoryLimit, List.copyOf(fills), List.copyOf(operations));
+        return new Mix(
+                name, 1, pipelineMax, memoryLimit, List.copyOf(fills), lines.contains("save"), List.copyOf(operations));
     }
 
     /** @throws IllegalArgumentException if a name is not among the mixes */
@@ -99,14 +118,22 @@ record Mix(
         List<String> names = all.stream().map(Mix::name).toList();
         for (String name : wanted) {
             if (!names.contains(name)) {
-                throw new IllegalArgumentException("--only " + name + ": there are " + String.join(", ", names));
+                throw new IllegalArgumentException("there is no mix " + name + ": there are " + String.join(", ", names));
             }
         }
         return all.stream().filter(mix -> wanted.contains(mix.name())).toList();
     }
 
+    /** This mix at one depth of pipeline, which its name tells unless it is 1. */
+    Mix onlyWithPipeline(int depth) {
+        String suffix = depth == 1 ? "" : "-p" + depth;
+        return new Mix(name + suffix, depth, depth, memoryLimitMegabytes, fills, saves, operations);
+    }
+
     /** Those of {@code pipelines} that this mix is measured with. */
     List<Integer> pipelinesOf(List<Integer> pipelines) {
-        return pipelines.stream().filter(depth -> depth <= pipelineMax).toList();
+        return pipelines.stream()
+                .filter(depth -> depth >= pipelineMin && depth <= pipelineMax)
+                .toList();
     }
 }

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,6 +39,9 @@ public final class MixesCommand implements Callable<Integer> {
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "of each measurement")
     private double seconds = 3;
 
+    @Option(names = "--requests", paramLabel = "COUNT", description = "operations of each measurement at most")
+    private @Nullable Long requests;
+
     @Option(names = "--rounds", paramLabel = "COUNT", description = "each with new servers; figures are medians")
     private int rounds = 1;
 
@@ -48,6 +52,17 @@ public final class MixesCommand implements Callable<Integer> {
     private final Map<String, String> versions = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
 
+    /** In place of the built-in mixes; null for those. */
+    private final @Nullable List<Mix> preset;
+
+    public MixesCommand() {
+        this(null);
+    }
+
+    MixesCommand(@Nullable List<Mix> preset) {
+        this.preset = preset;
+    }
+
     @Override
     public Integer call() throws IOException {
         Trial.Plan plan;
@@ -56,8 +71,10 @@ public final class MixesCommand implements Callable<Integer> {
         try {
             TrialOptions.requireWithin("--rounds", rounds, 1, 1000);
             TrialOptions.requireWithin("--seconds", seconds, 0.01, 3600);
-            plan = options.plan(pipelines, seconds);
-            mixes = options.mixes(Mix.builtIn(), Mix.known(), plan.pipelines());
+            long operationsMax = requests == null ? Long.MAX_VALUE : requests;
+            TrialOptions.requireWithin("--requests", operationsMax, 1, Long.MAX_VALUE);
+            plan = options.plan(pipelines, seconds, operationsMax);
+            mixes = preset == null ? options.mixes(Mix.builtIn(), Mix.known(), plan.pipelines()) : preset;
             contestants = options.takePlaces(spec.commandLine().getErr());
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
@@ -71,7 +88,8 @@ public final class MixesCommand implements Callable<Integer> {
             }
         }
         PrintWriter out = spec.commandLine().getOut();
-        String measurements = String.format(Locale.ROOT, "measurements of %.1f s, rounds: %d", seconds, rounds);
+        String count = requests == null ? "" : " or " + requests + " operations";
+        String measurements = String.format(Locale.ROOT, "measurements of %.1f s%s, rounds: %d", seconds, count, rounds);
         out.println(options.conditions(versions, plan, measurements));
         out.println(report.rates());
         if (contestants.size() > 1) {

@@ -121,7 +121,7 @@ final class Report {
     /** Each cell has the figures of all contestants, in their order; those of a JVM are left out for peers. */
     String costs() {
         List<Figure> figures = Arrays.stream(Figure.values())
-                .filter(figure -> figure != Figure.RATE)
+                .filter(figure -> figure != Figure.RATE && (figure != Figure.SAVED || hasSaved()))
                 .toList();
         StringBuilder table = head(figures.stream().map(Figure::title).toList());
         for (Row row : rows.keySet()) {
@@ -129,6 +129,10 @@ final class Report {
                     line(row, figures.stream().map(figure -> cell(row, figure)).toList()));
         }
         return table.toString();
+    }
+
+    private boolean hasSaved() {
+        return rows.keySet().stream().anyMatch(row -> !Double.isNaN(median(row, contestants.getFirst(), Figure.SAVED)));
     }
 
     private String cell(Row row, Figure figure) {

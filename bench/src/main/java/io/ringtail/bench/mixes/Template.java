@@ -43,6 +43,10 @@ final class Template {
                 throw new IllegalArgumentException("a command is missing");
             }
             String[] words = command.strip().split("\\s+", -1);
+            if (words[0].equals("inline") && words.length > 1) {
+                add(parsed, new Constant(bytes(command.strip().substring("inline".length()).strip() + "\r\n")));
+                continue;
+            }
             add(parsed, new Constant(bytes("*" + words.length + "\r\n")));
             for (String word : words) {
                 add(parsed, parseWord(word));

@@ -11,6 +11,8 @@ import io.ringtail.bench.load.Waits;
 import io.ringtail.bench.mixes.Mix.Operation;
 import io.ringtail.bench.mixes.MixClient.Waiting;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -43,6 +45,7 @@ final class Trial {
      *
      * @param fillShare of the data that a mix starts with, 0 to 1
      * @param warmupSeconds for Ringtail; a peer has no compiler, and gets one step of each pipeline
+     * @param operationsMax a measurement ends before its seconds when so many are done
      * @param waiting applies to systems whose clients must wait for replicas themselves
      */
     record Plan(
@@ -51,6 +54,7 @@ final class Trial {
             double fillShare,
             double warmupSeconds,
             double seconds,
+            long operationsMax,
             Waiting waiting) {}
 
     /** What a run on schedule came to. Counts are sums over all nodes, and NaN for a peer. Immutable. */
@@ -70,6 +74,7 @@ final class Trial {
     private final Draws draws = new Draws(1, System::currentTimeMillis);
     private boolean isRingtail;
     private double idleMegabytes;
+    private double savedMegabytes = Double.NaN;
 
     Trial(Plan plan, Mix mix, SystemUnderTest system, ErrorTally errors) {
         this.plan = plan;
@@ -86,9 +91,23 @@ final class Trial {
         for (Operation fill : mix.fills()) {
             fill(fill);
         }
+        if (mix.saves()) {
+            savedMegabytes = save() / 1e6;
+        }
         if (plan.warmupSeconds > 0) {
             warmUp(mix.pipelinesOf(plan.pipelines), isRingtail ? plan.warmupSeconds : 0);
         }
+    }
+
+    /** Returns the bytes of Ringtail's tables, or of a peer's RDB file; NaN for a peer that has none. */
+    private double save() throws IOException {
+        double bytes = 0;
+        for (ServerUnderTest server : system.servers()) {
+            server.request("SAVE");
+            Path dump = server.directory().resolve("dump.rdb");
+            bytes += Files.exists(dump) ? Files.size(dump) : Info.of(server).number("table_bytes");
+        }
+        return bytes;
     }
 
     /** Operations a second of a system that is prepared. */
@@ -208,7 +227,7 @@ final class Trial {
         long errorsBefore = errors.count();
         double compilerBefore = system.compilerSeconds();
         double cpuBefore = system.cpuSeconds();
-        LoadResult result = drive(pipeline, plan.seconds);
+        LoadResult result = drive(pipeline, plan.seconds, plan.operationsMax);
         double cpuSeconds = system.cpuSeconds() - cpuBefore;
         double compilerSeconds = Math.max(0, system.compilerSeconds() - compilerBefore);
         double megabytes = residentMegabytes();
@@ -221,6 +240,7 @@ final class Trial {
         figures.put(Figure.RESIDENT, megabytes);
         figures.put(Figure.ABOVE_IDLE, Math.max(0, megabytes - idleMegabytes));
         figures.put(Figure.DRIVER_BUSY, result.driverBusy());
+        figures.put(Figure.SAVED, savedMegabytes);
         return figures;
     }
 
@@ -254,7 +274,11 @@ final class Trial {
     }
 
     private LoadResult drive(int pipeline, double seconds) throws IOException {
-        Extent extent = new Extent(plan.clients, pipeline, Long.MAX_VALUE, seconds);
+        return drive(pipeline, seconds, Long.MAX_VALUE);
+    }
+
+    private LoadResult drive(int pipeline, double seconds, long operationsMax) throws IOException {
+        Extent extent = new Extent(plan.clients, pipeline, operationsMax, seconds);
         return new LoadGenerator().run(system.ports(), extent, _ -> client(pipeline));
     }
 

@@ -72,14 +72,19 @@ final class TrialOptions {
 
     /** @param seconds of each measurement of the highest rate */
     Trial.Plan plan(List<Integer> pipelines, double seconds) {
+        return plan(pipelines, seconds, Long.MAX_VALUE);
+    }
+
+    Trial.Plan plan(List<Integer> pipelines, double seconds, long operationsMax) {
         double usualWarmup = lineup.nodes() == 1 ? WARMUP_SECONDS : CLUSTER_WARMUP_SECONDS;
         double warmup = warmupSeconds == null ? usualWarmup : warmupSeconds;
-        requireWithin("--clients", clients, 1, 1000);
+        requireWithin("--clients", clients, 1, 10_000);
         requireWithin("--warmup-seconds", warmup, 0, 3600);
         requireWithin("--fill", fillShare, 0, 1);
         pipelines.forEach(pipeline -> requireWithin("--pipeline", pipeline, 1, 1024));
         Waiting waiting = waitsPerBatch ? Waiting.AFTER_EACH_BATCH : Waiting.AFTER_EACH_WRITE;
-        return new Trial.Plan(clients, pipelines.stream().distinct().toList(), fillShare, warmup, seconds, waiting);
+        return new Trial.Plan(
+                clients, pipelines.stream().distinct().toList(), fillShare, warmup, seconds, operationsMax, waiting);
     }
 
     static void requireWithin(String option, Number value, Number min, Number max) {
