@@ -361,8 +361,8 @@ class ArchitectureTest {
 
     @Test
     void theClassesThatRunJobsDependOnEachOtherInOneDirectionOnly() {
-        String[] rooms = ROOMS.stream().map(room -> ROOT + "." + room).toArray(String[]::new);
-        slices().assignedFrom(byFile(resideInAnyPackage(rooms))).should().beFreeOfCycles().check(CODE);
+        String[] packages = ACYCLIC.stream().map(name -> ROOT + "." + name).toArray(String[]::new);
+        slices().assignedFrom(byFile(resideInAnyPackage(packages))).should().beFreeOfCycles().check(CODE);
     }
 
     @Test

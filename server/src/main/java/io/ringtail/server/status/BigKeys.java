@@ -21,6 +21,18 @@ import java.util.stream.Stream;
  * asks. A search that is left goes on from where it was. Safe for concurrent use.
  */
 final class BigKeys implements AutoCloseable {
+    /** A smaller key is not big, even if it is the largest one. */
+    private static final long BYTES_MIN = 10 << 10;
+
+    /** {@code TYPE} answers with the nine letters that Redis' modules have for their types. People get these words. */
+    private static final Map<String, String> TYPE_NAMES = Map.of(
+            CollectionType.JSON.title(), "JSON",
+            CollectionType.BLOOM.title(), "Bloom filter",
+            CollectionType.CUCKOO.title(), "Cuckoo filter",
+            CollectionType.COUNT_MIN.title(), "count-min sketch",
+            CollectionType.TOP_K.title(), "top-k",
+            CollectionType.T_DIGEST.title(), "t-digest");
+
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int REST = 19;
     private static final long REST_MILLIS_MIN = 2_000;
@@ -51,8 +63,12 @@ final class BigKeys implements AutoCloseable {
         return largest(found.values().stream().flatMap(List::stream));
     }
 
+    /** The keys to show, also of those that members of an earlier release report. */
     static List<Status.BigKey> largest(Stream<Status.BigKey> keys) {
-        return keys.distinct()
+        return keys.filter(key -> key.bytes() >= BYTES_MIN)
+                .map(key -> new Status.BigKey(
+                        key.database(), key.name(), TYPE_NAMES.getOrDefault(key.type(), key.type()), key.bytes()))
+                .distinct()
                 .sorted(Comparator.comparingLong(Status.BigKey::bytes).reversed())
                 .limit(Status.LISTED)
                 .toList();

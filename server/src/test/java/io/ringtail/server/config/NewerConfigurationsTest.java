@@ -117,7 +117,7 @@ class NewerConfigurationsTest {
     @CsvSource({
         "data-directory ./elsewhere, data-dir", "storage_path /data, data-dir", "dbpath /data, data-dir",
         "seeds 10.0.0.1:16379, join", "seed-nodes 10.0.0.1:16379, join", "peers 10.0.0.1:16379, join",
-        "retry_join 10.0.0.1, join", "cluster-size 3, bootstrap-expect", "replicas 5, replication-factor"
+        "retry_join 10.0.0.1, join", "cluster-size 3, bootstrap-expect", "copies 5, replication-factor"
     })
     void otherNameForWhereDataOrClusterAreStopsANewNode(String line, String meant) {
         read(line + "\n");
