@@ -5,14 +5,17 @@ import io.ringtail.protocol.client.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /** What the stores under {@code src/test/resources/stored} were filled with, and what a node says of it. Stateless. */
 final class StoredData {
     private static final int SHOWN_CHARACTERS_MAX = 60;
     private static final int DATABASES = 16;
+    private static final int INODE_ELEMENTS = 4200;
     /** A keyspace that keeps siblings. */
     private static final String SIBLINGS = "cart:";
 
@@ -31,6 +34,11 @@ final class StoredData {
         }
         client.text("XGROUP", "CREATE", "large:stream", "group", "0");
         client.call("XREADGROUP", "GROUP", "group", "consumer", "COUNT", "3", "STREAMS", "large:stream", ">");
+        fillModuleTypes(client, "table");
+        // So many elements under a hash tag get an inode.
+        String[] push = new String[2 + INODE_ELEMENTS];
+        Arrays.setAll(push, i -> i == 0 ? "RPUSH" : i == 1 ? "{inode}first" : "e" + i % 10);
+        client.text(push);
         client.text("SELECT", "5");
         client.text("SET", "cleared", "before");
         client.text("SELECT", "0");
@@ -58,10 +66,35 @@ final class StoredData {
         client.text("SETRANGE", "large", "100000", "in the middle");
         client.text("SETBIT", "large", "87", "1");
         client.text("SETBIT", "bits", "70007", "1");
+        fillModuleTypes(client, "log");
+        client.text("RENAME", "{inode}first", "{inode}second");
+        client.text("RPUSH", "{inode}second", "last");
+        client.text("JSON.SET", "table:json:large", "$.items[7].n", "\"changed\"");
+        client.text("JSON.DEL", "table:json:large", "$.items[9]");
+        client.call("BF.ADD", "table:bloom", "later");
+        client.call("CF.DEL", "table:cuckoo", "one");
         // These have files of their own.
         client.text("FUNCTION", "LOAD",
                 "#!lua name=stored\nredis.register_function('answer', function() return 42 end)");
         client.text("ACL", "SETUSER", "reader", "on", ">password", "~table:*", "+@read");
+    }
+
+    /** JSON documents, of which the large one has an entry for each element, and a sketch of each kind. */
+    private static void fillModuleTypes(BlockingClient client, String prefix) throws IOException {
+        client.text("JSON.SET", prefix + ":json", "$", "{\"a\":[1,2.5,null,true],\"b\":{\"c\":\"\u00e9\"}}");
+        String items = IntStream.range(0, 60)
+                .mapToObj(i -> "{\"n\":" + i + ",\"text\":\"" + "x".repeat(30) + "\"}")
+                .collect(Collectors.joining(","));
+        String numbers = IntStream.range(0, 600).mapToObj(i -> "100" + i).collect(Collectors.joining(","));
+        client.text("JSON.SET", prefix + ":json:large", "$", "{\"items\":[" + items + "],\"n\":[" + numbers + "]}");
+        client.call("BF.MADD", prefix + ":bloom", "one", "two");
+        client.call("CF.INSERT", prefix + ":cuckoo", "ITEMS", "one", "two");
+        client.text("CMS.INITBYDIM", prefix + ":cms", "50", "3");
+        client.call("CMS.INCRBY", prefix + ":cms", "one", "1", "two", "2");
+        client.text("TOPK.RESERVE", prefix + ":topk", "2");
+        client.call("TOPK.INCRBY", prefix + ":topk", "one", "1", "two", "2");
+        client.text("TDIGEST.CREATE", prefix + ":tdigest");
+        client.text("TDIGEST.ADD", prefix + ":tdigest", "1", "2", "3", "4.5", "9");
     }
 
     private static void fill(BlockingClient client, String prefix, int from) throws IOException {
@@ -104,6 +137,12 @@ final class StoredData {
                     case "list" -> nested(client.call("LRANGE", key, "0", "-1"));
                     case "zset" -> nested(client.call("ZRANGE", key, "0", "-1", "WITHSCORES"));
                     case "stream" -> nested(client.call("XINFO", "STREAM", key, "FULL", "COUNT", "0"));
+                    case "ReJSON-RL" -> client.text("JSON.GET", key);
+                    case "MBbloom--" -> nested(client.call("BF.MEXISTS", key, "one", "two", "later", "never"));
+                    case "MBbloomCF" -> nested(client.call("CF.MEXISTS", key, "one", "two", "never"));
+                    case "CMSk-TYPE" -> nested(client.call("CMS.QUERY", key, "one", "two", "never"));
+                    case "TopK-TYPE" -> nested(client.call("TOPK.LIST", key, "WITHCOUNT"));
+                    case "TDIS-TYPE" -> nested(client.call("TDIGEST.BYRANK", key, "0", "2", "4"));
                     default -> throw new IllegalStateException("how is a " + type + " read?");
                 };
                 String siblings = key.startsWith(SIBLINGS)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringtail.protocol.client.BlockingClient;
+import io.ringtail.server.data.NodeCheck;
 import io.ringtail.server.local.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -96,6 +98,50 @@ class StoredDataTest {
             assertThat(StoredData.describe(first)).isEqualTo(expected);
         } finally {
             RingtailCluster.closeAll(nodes);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void checkFindsNothingWrong(Path stored) throws IOException {
+        unzip(stored.resolve("node.zip"), directory.resolve("node"));
+        unzip(stored.resolve("cluster.zip"), directory);
+        for (String node : List.of("node", "node-0", "node-2")) {
+            assertThat(NodeCheck.run(directory.resolve(node), new StringBuilder())).as(node).isEmpty();
+        }
+    }
+
+    @Test
+    void checkNamesEveryFileThatHasAFlippedBit() throws IOException {
+        unzip(STORED.resolve("8a937f3/cluster.zip"), directory);
+        Path node = directory.resolve("node-0");
+        Path segment = filesWithContent(node.resolve("log")).getFirst();
+        Files.copy(segment, Files.createDirectory(node.resolve("archive")).resolve(segment.getFileName()));
+        List<Path> files = filesWithContent(node);
+        assertThat(files.stream().map(file -> node.relativize(file).getName(0).toString()))
+                .contains("archive", "cluster-version", "functions", "hints", "log", "peers", "topology", "users");
+        for (Path file : files) {
+            byte[] content = Files.readAllBytes(file);
+            byte[] damaged = content.clone();
+            damaged[damaged.length / 2] ^= 1;
+            Files.write(file, damaged);
+            assertThat(NodeCheck.run(node, new StringBuilder())).anyMatch(line -> line.contains(file.toString()));
+            Files.write(file, content);
+        }
+        Files.writeString(node.resolve("bootstrap"), "no vote");
+        Files.writeString(node.resolve("notes.txt"), "of an operator");
+        StringBuilder out = new StringBuilder();
+        assertThat(NodeCheck.run(node, out)).singleElement().asString().contains("bootstrap");
+        assertThat(out).endsWith("no data of the node: notes.txt\n");
+    }
+
+    /** Leaves out the lock, the reserve, and segments that were made ahead of time. */
+    private static List<Path> filesWithContent(Path folder) throws IOException {
+        try (Stream<Path> found = Files.walk(folder)) {
+            return found.filter(file -> Files.isRegularFile(file) && file.toFile().length() > 64)
+                    .filter(file -> !file.getParent().endsWith("reserve"))
+                    .sorted()
+                    .toList();
         }
     }
 
