@@ -92,6 +92,7 @@ class StoreCheckTest {
 
     @Test
     void missingTableAndMissingLogAreBothNamed() throws IOException {
+        files.delete(STORE.resolve("spill/99"));
         Path table = first("tables");
         files.delete(table);
         for (Path segment : files.list(STORE.resolve("log"))) {

@@ -72,7 +72,8 @@ public final class Export {
             throw new IOException(file + " is not a regular file");
         }
         if (!Files.isWritable(directory)) {
-            throw new IOException("cannot write to the directory " + directory);
+            throw new IOException("cannot write to the directory " + directory + ": "
+                    + (Files.exists(directory) ? "permission denied" : "no such file or directory"));
         }
         Path temporary = Files.createTempFile(directory, "export-", ".tmp");
         temporary.toFile().deleteOnExit();

@@ -304,6 +304,7 @@ public final class Listener {
             // TLS may keep what was read until a record is whole, so it cannot share the loop's buffer.
             channel.config().setRecvByteBufAllocator(context.receiveBuffer);
         }
+        HalfClosure.allow(channel);
         SocketWire handler = new SocketWire(context, channel, authenticated, socketPath);
         channel.pipeline().addLast(handler);
         return handler.session();

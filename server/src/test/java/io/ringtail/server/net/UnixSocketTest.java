@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -183,6 +186,36 @@ class UnixSocketTest {
             } finally {
                 loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
             }
+        }
+    }
+
+    @Test
+    void withoutEpollTheEndOfTheInputLeavesTheConnectionOpen() throws Exception {
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, Sockets.NIO.ioHandlers());
+        ChannelInboundHandlerAdapter answerAtEnd = new ChannelInboundHandlerAdapter() {
+            @Override
+            public void handlerAdded(ChannelHandlerContext context) {
+                HalfClosure.allow(context.channel());
+            }
+
+            @Override
+            public void userEventTriggered(ChannelHandlerContext context, Object event) {
+                context.writeAndFlush(Unpooled.copiedBuffer("late", UTF_8)).addListener(ChannelFutureListener.CLOSE);
+            }
+        };
+        try {
+            new ServerBootstrap()
+                    .group(loop)
+                    .channel(Sockets.NIO.listeningOnPath())
+                    .childHandler(answerAtEnd)
+                    .bind(Sockets.NIO.addressOf(socket))
+                    .sync();
+            try (SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+                client.shutdownOutput();
+                assertThat(Channels.newInputStream(client)).hasContent("late");
+            }
+        } finally {
+            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
         }
     }
 
