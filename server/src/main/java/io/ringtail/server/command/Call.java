@@ -79,6 +79,11 @@ public final class Call {
         return this;
     }
 
+    /** Lets go of the request, which may be large. The thread may not run another command for a long time. */
+    public void end() {
+        request = new Request();
+    }
+
     /** Says in which job the next commands run. */
     public void job(@Nullable CurrentJob current) {
         job = current;

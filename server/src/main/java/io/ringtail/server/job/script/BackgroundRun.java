@@ -140,6 +140,7 @@ final class BackgroundRun implements ScriptThreads.Running {
         }
         reply.release();
         if (call != null) {
+            call.end();
             call.job(null);
             call.messages(new StagedMessages());
         }
