@@ -280,6 +280,11 @@ public abstract class OpenTree {
         overlay.commit().checkVersion(least, feature);
     }
 
+    /** Whether all nodes speak a version of the node protocol. */
+    protected final boolean hasReached(int version) {
+        return overlay.commit().hasReached(version);
+    }
+
     /** What fills this collection, which was opened to be replaced. */
     protected final TreeBuilder builder() {
         return new TreeBuilder(current.tree());

@@ -40,6 +40,11 @@ final class BackgroundCommit implements Commit {
     }
 
     @Override
+    public boolean hasReached(int version) {
+        return peers.versions().isKnownToHaveReached(version);
+    }
+
+    @Override
     public boolean allAgree(Key key) {
         return false;
     }

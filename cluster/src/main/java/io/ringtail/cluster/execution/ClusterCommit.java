@@ -131,6 +131,11 @@ final class ClusterCommit implements Commit {
     }
 
     @Override
+    public boolean hasReached(int version) {
+        return peers.versions().hasReached(version);
+    }
+
+    @Override
     public void checkVersion(int least, String feature) {
         owners.checkVersion(context.client(), least, feature);
     }

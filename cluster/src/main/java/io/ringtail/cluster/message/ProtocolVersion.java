@@ -12,7 +12,7 @@ public final class ProtocolVersion {
     public static final int OLDEST = 1;
 
     /** The newest that there is. */
-    public static final int LATEST = 12;
+    public static final int LATEST = 13;
 
     /**
      * From which on a record for several replicas of another data center is sent to one of them, which passes it on.
@@ -78,6 +78,9 @@ public final class ProtocolVersion {
 
     /** From which on there are JSON documents and sketches. */
     public static final int MODULE_TYPES = 12;
+
+    /** From which on a JSON array may be stored in runs, and a JSON string in pieces. */
+    public static final int JSON_RUNS = 13;
 
     /** From which on a member that is too slow to lead tells whether its disk has room. */
     public static final int SLOW_WITH_ROOM = 12;

@@ -20,6 +20,9 @@ public interface VersionGate {
     /** Whether the cluster has reached a version. For writes that can do without it. */
     boolean hasReached(int version);
 
+    /** The same without a look at the members, so it may be false a moment longer. Any thread may ask. */
+    boolean isKnownToHaveReached(int version);
+
     /** Moves the cluster on to a version if it can. Members that are down may then come back only with that version. */
     Verdict reach(int version);
 }

@@ -150,6 +150,11 @@ public final class DataLoop implements TransportListener, PeerRequests {
             }
 
             @Override
+            public boolean isKnownToHaveReached(int version) {
+                return spoken.reached() >= version;
+            }
+
+            @Override
             public Verdict reach(int version) {
                 return spoken.reach(node.ring().topology(), version);
             }

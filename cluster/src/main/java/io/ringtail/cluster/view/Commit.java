@@ -40,6 +40,11 @@ public interface Commit extends ChangeSink {
         return ProtocolVersion.NEWEST >= ProtocolVersion.ELEMENTS;
     }
 
+    /** Whether all nodes speak a version of the node protocol. For writes that can do without it. */
+    default boolean hasReached(int version) {
+        return ProtocolVersion.NEWEST >= version;
+    }
+
     /** Throws unless all nodes speak a version of the node protocol. The error names the feature that needs it. */
     default void checkVersion(int least, String feature) {
         if (ProtocolVersion.NEWEST < least) {

@@ -395,6 +395,11 @@ public final class QuorumWorld implements AutoCloseable {
             }
 
             @Override
+            public boolean isKnownToHaveReached(int version) {
+                return hasReached(version);
+            }
+
+            @Override
             public Verdict reach(int version) {
                 return hasReached(version) ? Verdict.REACHED : new Verdict.TooOld("not all can read that");
             }
