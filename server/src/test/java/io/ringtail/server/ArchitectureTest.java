@@ -43,6 +43,10 @@ class ArchitectureTest {
     private static final List<String> OF_FILTERS =
             Stream.concat(OF_MODULE_TYPES.stream(), Stream.of("server.command.filter")).toList();
 
+    private static final List<String> OF_JSON = Stream.concat(
+                    OF_MODULE_TYPES.stream(), Stream.of("cluster.message", "server.command.json.regex"))
+            .toList();
+
     /** The packages beneath {@code cluster.execution}. They know no client, leader or ring. */
     private static final List<String> ROOMS =
             List.of("cluster.scan", "cluster.view", "cluster.store", "cluster.collection");
@@ -199,6 +203,8 @@ class ArchitectureTest {
             Map.entry("server.command.filter", OF_TYPES),
             Map.entry("server.command.bloom", OF_FILTERS),
             Map.entry("server.command.cuckoo", OF_FILTERS),
+            Map.entry("server.command.json", OF_JSON),
+            Map.entry("server.command.json.regex", List.of()),
             Map.entry("server.command.list", OF_TYPES),
             Map.entry("server.command.sorted", OF_TYPES),
             Map.entry("server.command.stream", OF_TYPES),

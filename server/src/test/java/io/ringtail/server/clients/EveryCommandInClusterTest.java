@@ -198,6 +198,7 @@ class EveryCommandInClusterTest {
             JSON.DEBUG MEMORY {t}j
             JSON.NUMINCRBY {t}j [0] 1
             JSON.NUMMULTBY {t}j [0] 2
+            JSON.NUMPOWBY {t}j [0] 2
             JSON.TOGGLE {t}j [1]
             JSON.STRAPPEND {t}j $[0] '"x"'
             JSON.STRLEN {t}j $[0]

@@ -108,6 +108,25 @@ class JsonInClusterTest {
         assertThat(right.ask("JSON.GET cut:deleted")).isEqualTo("\"[3]\"");
     }
 
+    /** The array is written with a leader, so it has runs. */
+    @Test
+    void changesOfRunsWithoutALeaderReplaceTheArrayOnce() throws IOException {
+        String numbers = JsonTest.numbers(1000);
+        succeed(left, "JSON.SET runs $ {\"a\":[" + numbers + "," + numbers.substring(1) + ",\"b\":" + numbers + "}");
+        long withRuns = storedSize("a");
+        assertThat(withRuns).isLessThan(3L * numbers.length());
+        succeed(right, "RT.CONSISTENCY READ ALL WRITE ONE", "JSON.NUMINCRBY runs $.*[0][500] 1", "JSON.ARRPOP runs a 1");
+        assertThat(right.ask("JSON.GET runs a"))
+                .isEqualTo("\"[" + numbers.replace(",500,", ",501,") + numbers.substring(2) + '"');
+        succeed(left, "RT.CONSISTENCY READ ALL WRITE ALL");
+        assertThat(storedSize("a")).isGreaterThan(3 * withRuns);
+        assertThat(storedSize("b")).isLessThan(withRuns);
+    }
+
+    private long storedSize(String path) throws IOException {
+        return Long.parseLong(left.ask("JSON.DEBUG MEMORY runs " + path).substring(1));
+    }
+
     private void checkMerged() throws IOException {
         assertThat(left.ask("JSON.GET cut:doc").replace("\"r\",\"l\"", "\"l\",\"r\""))
                 .isEqualTo("\"{\"l\":1,\"r\":2,\"both\":[2],\"kept\":2,\"list\":[2,\"l\",\"r\"],"

@@ -171,6 +171,11 @@ final class JsonModel {
 
     private Value container(int depth) {
         Value value = new Value();
+        if (random.nextInt(30) == 0) {
+            value.elements = random.longs(random.nextInt(400), 0, 1L << 50).mapToObj(each -> scalar("" + each))
+                    .collect(Collectors.toCollection(ArrayList::new));
+            return value;
+        }
         int count = random.nextInt(depth == 1 && random.nextInt(8) == 0 ? 40 : 7);
         if (random.nextBoolean()) {
             value.elements = Stream.generate(() -> value(depth - 1))
@@ -229,7 +234,7 @@ final class JsonModel {
             case 3 ->
                 new Step(
                         "[" + number + "::2]",
-                        each -> IntStream.iterate(number, i -> i < 999, i -> i + 2)
+                        each -> IntStream.iterate(number, i -> i < each.children().size(), i -> i + 2)
                                 .boxed()
                                 .flatMap(i -> element(each, i))
                                 .toList());
@@ -338,6 +343,10 @@ final class JsonModel {
             return whole();
         }
         List<Match> removed = outermost();
+        if (removed.stream().filter(match -> match.depth() == 1).count() == root.children().size()) {
+            // That would delete the key.
+            return whole();
+        }
         for (Match match : removed) {
             Value parent = match.parent.value;
             (parent.members != null ? parent.members.values() : parent.elements).remove(match.value);

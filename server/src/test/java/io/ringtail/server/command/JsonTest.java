@@ -119,7 +119,7 @@ class JsonTest {
         }
     }
 
-    private static String numbers(int count) {
+    static String numbers(int count) {
         return IntStream.range(0, count).mapToObj(String::valueOf).collect(Collectors.joining(",", "[", "]"));
     }
 
@@ -147,13 +147,13 @@ class JsonTest {
 
     @Test
     void insertionsThatKeepHalvingOneGapStayInOrderAndShort() throws IOException {
-        client.ask("JSON.SET doc $ {\"a\":" + numbers(600) + "}");
-        List<String> expected = new ArrayList<>(
-                IntStream.range(0, 600).mapToObj(String::valueOf).toList());
+        // Elements of this size have an entry each, with a position.
+        List<String> expected = new ArrayList<>(Collections.nCopies(40, '"' + "x".repeat(100) + '"'));
+        client.ask("JSON.SET doc $ {\"a\":[" + String.join(",", expected) + "]}");
         List<List<String>> insertions = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
-            expected.add(300 + i / 2, "[" + i + "]");
-            insertions.add(List.of("JSON.ARRINSERT", "doc", "a", String.valueOf(300 + i / 2), "[" + i + "]"));
+            expected.add(20 + i / 2, "[" + i + "]");
+            insertions.add(List.of("JSON.ARRINSERT", "doc", "a", String.valueOf(20 + i / 2), "[" + i + "]"));
         }
         client.askAll(insertions);
         assertThat(client.ask("JSON.GET doc a")).isEqualTo("\"[" + String.join(",", expected) + "]\"");
@@ -174,6 +174,21 @@ class JsonTest {
     }
 
     @Test
+    void anArrayOfNumbersTakesLittleMoreThanItsTextAndIsChangedInPlace() throws IOException {
+        String text = numbers(100_000);
+        client.ask("JSON.SET doc $ " + text);
+        assertThat(client.ask("JSON.GET doc")).isEqualTo('"' + text + '"');
+        assertThat(Long.parseLong(client.ask("MEMORY USAGE doc").substring(1))).isLessThan(text.length() * 5L / 4);
+        for (String change : List.of("NUMINCRBY doc [500] 1", "ARRINSERT doc . 50000 7", "DEL doc [70000]", "ARRAPPEND doc . 1")) {
+            long before = node.store(0).statistics().logBytesWritten();
+            assertThat(client.ask("JSON." + change)).doesNotStartWith("-");
+            assertThat(node.store(0).statistics().logBytesWritten() - before).as(change).isBetween(1L, 3000L);
+        }
+        assertThat(client.ask("JSON.DEL doc $[1:99999]")).isEqualTo(":99998");
+        assertThat(client.ask("JSON.GET doc")).isEqualTo("\"[0,99999,1]\"");
+    }
+
+    @Test
     void removedContainersLeaveNoEntries() throws IOException {
         String large = "{\"a\":[" + numbers(700) + "," + numbers(700) + "]}";
         for (String removal : List.of(
@@ -184,7 +199,7 @@ class JsonTest {
                 "ARRTRIM doc x.a 9 9",
                 "SET doc $ 1",
                 "MERGE doc $ 1")) {
-            client.ask("JSON.SET doc $ {\"x\":" + large + "}");
+            client.ask("JSON.SET doc $ {\"y\":0,\"x\":" + large + "}");
             assertThat(client.ask("JSON." + removal)).doesNotStartWith("-");
             assertThat(client.ask("MEMORY USAGE doc")).as(removal).matches(":\\d{1,3}");
         }
@@ -209,7 +224,9 @@ class JsonTest {
         assertThat(client.ask("JSON.SET doc $ \"\u00ff\"")).isEqualTo("-ERR invalid JSON: the text is not UTF-8");
 
         client.ask("JSON.SET doc $ [\"" + "x".repeat(600_000) + "\"]");
-        assertThat(client.ask("JSON.GET doc $[?(@=~'.{1000}y')]")).startsWith("-ERR the path is too costly");
+        assertThat(client.ask("JSON.STRLEN doc $[?(@=~'^[a-z]{1000}')]")).isEqualTo("[:600000]");
+        assertThat(client.ask("JSON.SET doc $ 0." + "37".repeat(100_000))).isEqualTo("OK");
+        assertThat(client.ask("JSON.GET doc")).isEqualTo("\"0.37373737373737376\"");
 
         client.ask("JSON.SET doc $ " + numbers(1000));
         assertThat(client.ask("JSON.SET doc $[*] \"" + "x".repeat(10_000) + '"'))
@@ -237,6 +254,12 @@ class JsonTest {
             assertThat(client.ask(List.of("EVAL", script, "1", "doc"))).isEqualTo("\"[1,2]\"");
             assertThat(other.read()).endsWith("\"json.set\"]");
             assertThat(other.read()).endsWith("\"json.arrappend\"]");
+            client.ask("JSON.FORGET doc $[*]");
+            client.ask("JSON.SET doc $ 2 NX");
+            client.ask("JSON.NUMPOWBY doc $ 2");
+            for (String event : List.of("json.del", "json.set", "json.numpowby")) {
+                assertThat(other.read()).endsWith('"' + event + "\"]");
+            }
         }
         client.ask(List.of("CONFIG", "SET", "notify-keyspace-events", ""));
         client.ask("ACL SETUSER reader on nopass ~doc +@json -@write");

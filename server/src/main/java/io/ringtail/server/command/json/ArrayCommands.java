@@ -1,11 +1,13 @@
 package io.ringtail.server.command.json;
 
+import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.json.Change.Target;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
@@ -41,7 +43,7 @@ final class ArrayCommands {
                         "1.0.0",
                         "O(log N) for each match",
                         "Takes an element out of arrays.",
-                        "key [path [index]]");
+                        "key [FORMAT STRINGS|EXPAND1|EXPAND] [path [index]]");
         JsonType.addWrite(table, "json.arrtrim", 5, ArrayCommands::trim)
                 .docs(
                         "json",
@@ -95,27 +97,36 @@ final class ArrayCommands {
     }
 
     private static void pop(Call call) {
-        Query query = Query.changing(call).atMost(4);
-        Change change = new Change(query, 2);
-        long index = call.count() > 3 ? call.integer(3) : -1;
+        ReplyFormat format = ReplyFormat.at(call, 2, ReplyFormat.STRINGS);
+        int pathIndex = format == null ? 2 : 4;
+        Query query = Query.changing(call).atMost(pathIndex + 2);
+        Change change = new Change(query, pathIndex);
+        long index = call.count() > pathIndex + 1 ? call.integer(pathIndex + 1) : -1;
         List<byte @Nullable []> popped = change.apply(Target.ARRAY, "json.arrpop", (editor, array) -> {
             Document.Elements elements = query.document().elements(array);
             if (elements.count() == 0) {
                 return NOTHING;
             }
-            JsonValue element = elements.get(nearest(index, elements.count()));
-            byte[] text = query.document().text(element);
+            long at = nearest(index, elements.count());
+            byte[] text = query.document().text(elements.get(at));
             query.budget.hold(text.length);
-            editor.remove(element);
+            editor.removeElements(array, at, at + 1);
             return text;
         });
-        change.answer(Target.ARRAY, popped, (reply, text) -> {
+        BiConsumer<ReplyWriter, byte[]> answer = (reply, text) -> {
             if (text.length == 0) {
                 reply.nullBulk();
-            } else {
+            } else if (format == null) {
                 reply.bulk(text);
+            } else {
+                format.answer(query, JsonValue.detached(text), Indentation.NONE);
             }
-        });
+        };
+        if (format == null || format == ReplyFormat.STRINGS) {
+            change.answer(Target.ARRAY, popped, answer);
+        } else {
+            change.answerAll(popped, answer);
+        }
     }
 
     private static void trim(Call call) {

@@ -2,6 +2,7 @@ package io.ringtail.server.command.json;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,9 @@ final class Document {
 
     /** How many children a container has. */
     long count(JsonValue container) {
+        if (container.hasRuns()) {
+            return entries.runs(container.id()).count();
+        }
         if (container.isSpread()) {
             return entries.children(container.id()).count();
         }
@@ -62,6 +66,9 @@ final class Document {
     }
 
     Elements elements(JsonValue array) {
+        if (array.hasRuns()) {
+            return new RunElements(array);
+        }
         if (array.isSpread()) {
             return new SpreadElements(entries, entries.children(array.id()), array);
         }
@@ -82,6 +89,52 @@ final class Document {
         }
     }
 
+    /** Goes on from the element that was asked for last, so that a scan reads each leaf once. */
+    private final class RunElements implements Elements {
+        private final JsonValue array;
+        private final RunArray runs;
+        private @Nullable JsonValue current;
+        private long currentIndex;
+
+        RunElements(JsonValue array) {
+            this.array = array;
+            this.runs = entries.runs(array.id());
+        }
+
+        @Override
+        public long count() {
+            return runs.count();
+        }
+
+        @Override
+        public JsonValue get(long index) {
+            JsonValue element = current;
+            if (element == null || index < currentIndex || index >= element.part.endIndex()) {
+                boolean isInLeaf = element != null && index < currentIndex && index >= element.part.firstIndex();
+                Part leaf = element != null && isInLeaf ? element.part : runs.partAt(index, array.depth + 1);
+                budget.spendOnText(leaf.text.length);
+                element = JsonValue.firstOf(leaf, array);
+                currentIndex = leaf.firstIndex();
+            }
+            for (; currentIndex < index; currentIndex++) {
+                element = Objects.requireNonNull(element.nextPacked());
+            }
+            budget.spendOnText(element.size());
+            current = element;
+            return element;
+        }
+    }
+
+    /** Gives the first element of each leaf of an array with runs. */
+    private void forEachLeaf(JsonValue array, Consumer<JsonValue> action) {
+        RunArray runs = entries.runs(array.id());
+        for (long index = 0; index < runs.count(); ) {
+            Part leaf = runs.partAt(index, array.depth + 1);
+            action.accept(JsonValue.firstOf(leaf, array));
+            index = leaf.endIndex();
+        }
+    }
+
     private record PackedElements(List<JsonValue> all) implements Elements {
         @Override
         public long count() {
@@ -97,10 +150,11 @@ final class Document {
     /** Goes over the children of a container in their order. The action must not change the document. */
     void forEachChild(JsonValue container, Consumer<JsonValue> action) {
         if (!container.isSpread()) {
-            for (JsonValue child = container.firstPacked(); child != null; child = child.nextPacked()) {
-                budget.spendOnText(child.size());
-                action.accept(child);
-            }
+            forEachFrom(container.firstPacked(), action);
+            return;
+        }
+        if (container.hasRuns()) {
+            forEachLeaf(container, first -> forEachFrom(first, action));
             return;
         }
         JsonEntries.Span span = entries.children(container.id());
@@ -112,6 +166,13 @@ final class Document {
             action.accept(JsonValue.of(entries.at(rank, container.depth + 1), container));
         }
         budget.release(orderBytes);
+    }
+
+    private void forEachFrom(@Nullable JsonValue first, Consumer<JsonValue> action) {
+        for (JsonValue child = first; child != null; child = child.nextPacked()) {
+            budget.spendOnText(child.size());
+            action.accept(child);
+        }
     }
 
     byte[] text(JsonValue value) {
@@ -129,6 +190,18 @@ final class Document {
             value.addTo(out);
             return;
         }
+        if (value.hasRuns()) {
+            out.add('[');
+            forEachLeaf(value, first -> {
+                if (first.isWholePart()) {
+                    addText(first, out.separate());
+                } else {
+                    out.separate().add(first.part.text, 1, first.part.text.length - 1);
+                }
+            });
+            out.add(']');
+            return;
+        }
         boolean isObject = value.kind() == JsonKind.OBJECT;
         out.add(isObject ? '{' : '[');
         forEachChild(value, child -> {
@@ -144,7 +217,9 @@ final class Document {
     /** The bytes of the keys and texts that hold a value, before compression. */
     long storedSize(JsonValue value) {
         long[] size = {value.size()};
-        if (value.isSpread()) {
+        if (value.hasRuns()) {
+            forEachLeaf(value, first -> size[0] += first.part.key.length + (first.isWholePart() ? storedSize(first) : first.part.text.length));
+        } else if (value.isSpread()) {
             forEachChild(value, child -> size[0] += child.part.key.length + storedSize(child));
         }
         return size[0];

@@ -22,7 +22,7 @@ final class Editor {
      * moves or removes a value that is still to be changed.
      */
     private static final Comparator<JsonValue> INSIDE_OUT = Comparator.<JsonValue>comparingInt(each -> -each.part.depth)
-            .thenComparing(each -> each.part.key, Arrays::compare)
+            .thenComparing(each -> each.part.key, Arrays::compareUnsigned)
             .thenComparingInt(each -> -each.start);
 
     private static final byte[] NOTHING = {};
@@ -46,16 +46,46 @@ final class Editor {
             Arrays.sort(order, Comparator.comparing(matches::get, INSIDE_OUT));
         }
         List<R> results = new ArrayList<>(Collections.nCopies(order.length, null));
+        List<JsonValue> racingArrays = new ArrayList<>(0);
+        boolean mayRace = entries.mayRace();
         for (int done = 0; done < order.length; ) {
             // A path may have reached one entry in several ways, each with a copy of its own.
             Part part = matches.get(order[done]).part;
+            JsonValue runs = mayRace ? outermostWithRuns(matches.get(order[done])) : null;
+            long runChanges = entries.runChangeCount();
             do {
                 results.set(order[done], change.apply(matches.get(order[done]).in(part)));
             } while (++done < order.length && Arrays.equals(matches.get(order[done]).part.key, part.key));
             save(part);
+            if (runs != null && entries.runChangeCount() > runChanges) {
+                racingArrays.add(runs);
+            }
         }
+        racingArrays.forEach(this::replaceRuns);
         entries.saveCounter();
         return results;
+    }
+
+    /** The value itself or an array around it; null if none has runs. */
+    private static @Nullable JsonValue outermostWithRuns(JsonValue value) {
+        JsonValue outermost = null;
+        for (JsonValue each = value; each != null; each = each.parent) {
+            outermost = each.hasRuns() ? each : outermost;
+        }
+        return outermost;
+    }
+
+    /**
+     * Changes of runs do not merge. So a change that may race writes the array anew, with an entry for each element. The
+     * array may have been replaced or removed since it was read.
+     */
+    private void replaceRuns(JsonValue array) {
+        Part part = entries.readAgain(array.part);
+        JsonValue present = part == null ? null : JsonValue.of(part, array.parent);
+        if (present != null && present.hasRuns()) {
+            replace(present, document.text(present));
+            save(present.part);
+        }
     }
 
     void changeAll(List<JsonValue> matches, Consumer<JsonValue> change) {
@@ -95,22 +125,30 @@ final class Editor {
 
     /** Removes a member or an element. */
     void remove(JsonValue value) {
-        byte[] text = value.part.text;
         if (value.isWholePart()) {
             if (value.isSpread()) {
                 entries.drop(value.id());
             }
             entries.remove(value.part);
-        } else if (text[value.end] == ',') {
-            splice(value.part, value.nameStart, value.end + 1, NOTHING);
         } else {
-            splice(value.part, value.nameStart - (text[value.nameStart - 1] == ',' ? 1 : 0), value.end, NOTHING);
+            removePacked(value.part, value.nameStart, value.end);
         }
     }
 
-    /** Empties a container. A spread one keeps its id, so that what others add at the same time stays in it. */
+    /** Removes the children whose text is {@code [start, end)}, and a comma beside them. */
+    private void removePacked(Part part, int start, int end) {
+        if (part.text[end] == ',') {
+            splice(part, start, end + 1, NOTHING);
+        } else {
+            splice(part, start - (part.text[start - 1] == ',' ? 1 : 0), end, NOTHING);
+        }
+    }
+
+    /** Empties a container. One with an entry for each child keeps its id, so that what others add meanwhile stays. */
     void clear(JsonValue container) {
-        if (container.isSpread()) {
+        if (container.hasRuns()) {
+            replace(container, JsonText.EMPTY_ARRAY);
+        } else if (container.isSpread()) {
             entries.drop(container.id());
         } else {
             splice(container.part, container.start + 1, container.end - 1, NOTHING);
@@ -201,6 +239,8 @@ final class Editor {
         values.forEach(value -> admit(value, array.depth + 1));
         if (!array.isSpread()) {
             insertPacked(array, index, values);
+        } else if (array.hasRuns()) {
+            entries.spliceRuns(array.id(), index, index, values.stream().map(ParsedJson::value).toList());
         } else if (!entries.insert(entries.children(array.id()), index, values)) {
             // The array is written anew, which gives all its elements short positions.
             replace(array, document.text(array));
@@ -228,18 +268,25 @@ final class Editor {
         splice(array.part, at, at, added.finish());
     }
 
-    /** Keeps only the elements {@code [from, to)}, of which there is at least one. */
-    void keep(JsonValue array, long from, long to) {
-        if (array.isSpread()) {
-            JsonEntries.Span all = entries.children(array.id());
-            entries.drop(new JsonEntries.Span(all.id(), all.from() + to, all.to()));
-            // Nested containers may have lain before this one in the tree.
+    /** Removes the elements {@code [from, to)}. */
+    void removeElements(JsonValue array, long from, long to) {
+        if (from == to) {
+            return;
+        }
+        if (array.hasRuns()) {
+            entries.spliceRuns(array.id(), from, to, List.of());
+        } else if (array.isSpread()) {
             long first = entries.children(array.id()).from();
-            entries.drop(new JsonEntries.Span(all.id(), first, first + from));
+            entries.drop(new JsonEntries.Span(array.id(), first + from, first + to));
         } else {
             Document.Elements elements = document.elements(array);
-            byte[] kept = Arrays.copyOfRange(array.part.text, elements.get(from).start, elements.get(to - 1).end);
-            splice(array.part, array.start + 1, array.end - 1, kept);
+            removePacked(array.part, elements.get(from).start, elements.get(to - 1).end);
         }
+    }
+
+    /** Keeps only the elements {@code [from, to)}, of which there is at least one. */
+    void keep(JsonValue array, long from, long to) {
+        removeElements(array, to, document.count(array));
+        removeElements(array.in(array.part), 0, from);
     }
 }

@@ -2,17 +2,29 @@ package io.ringtail.server.command.json;
 
 import io.ringtail.server.command.CommandException;
 
-/** The argument of {@code JSON.SET … FPHA}: to which precision the fractions in arrays of numbers are rounded. */
+/** The argument of {@code JSON.SET … FPHA}: the precision to which arrays of floating-point numbers are rounded. */
 enum FloatPrecision {
     BF16,
     FP16,
     FP32,
     FP64;
 
-    /** @param number canonical, and not an integer */
-    byte[] round(byte[] number) {
+    /** Adds an array that has only numbers. One fraction among them makes them all floating-point numbers. */
+    void addRounded(JsonValue numbers, TextBuffer out) {
+        JsonValue fraction = numbers.firstPacked();
+        while (fraction != null && fraction.kind() == JsonKind.INTEGER) {
+            fraction = fraction.nextPacked();
+        }
+        out.add('[');
+        for (JsonValue each = numbers.firstPacked(); each != null; each = each.nextPacked()) {
+            out.separate().add(fraction == null ? each.text() : round(each.text()));
+        }
+        out.add(']');
+    }
+
+    private byte[] round(byte[] number) {
         if (this == FP64) {
-            return number;
+            return JsonNumbers.spell(Double.toString(JsonNumbers.real(number)));
         }
         float single = (float) JsonNumbers.real(number);
         float rounded = this == FP32 ? single : this == FP16 ? toHalf(single) : toBrainFloat(single);

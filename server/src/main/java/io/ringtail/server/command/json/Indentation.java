@@ -3,6 +3,8 @@ package io.ringtail.server.command.json;
 /** The options {@code INDENT}, {@code NEWLINE} and {@code SPACE} of {@code JSON.GET}. Nobody changes the arrays. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Indentation(byte[] indent, byte[] newline, byte[] space) {
+    static final Indentation NONE = new Indentation(new byte[0], new byte[0], new byte[0]);
+
     /** Lays out canonical text. Returns the text itself if all options are empty. */
     TextBuffer apply(TextBuffer canonical, Budget budget) {
         if (indent.length == 0 && newline.length == 0 && space.length == 0) {

@@ -6,7 +6,9 @@ import io.ringtail.engine.tree.MergeRule;
 import io.ringtail.engine.tree.Tree;
 import io.ringtail.server.collection.Positions;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,17 +20,22 @@ import org.jspecify.annotations.Nullable;
  *   1 (8)                               the root; see {@link RootEntry}
  *   id of an object (8) · quoted name   sequence (8) · a member
  *   id of an array (8) · position       an element
+ *   id of an array (8) · number (8)     a leaf or a node of a {@link RunArray}
+ *   id of a string (8) · offset (4)     a piece of it; see {@link LongStrings}
  * </pre>
  *
  * <p>A scalar, or a container of up to {@value #PACKED_SIZE_MAX} bytes, is <i>packed</i>: its entry holds its text. A
  * larger container is <i>spread</i>: its entry holds its id, and each child has an entry. So a change rewrites at most
  * that much beside the value, and a small document is one part. A change that may race with others spreads all
- * containers that it writes, because trees merge entry by entry.
+ * containers that it writes, because trees merge entry by entry. Any other change spreads an array of short elements
+ * into runs of them, and a long string into pieces. Only this class sees those pieces.
  *
  * <ol>
  *   <li>Exactly one entry refers to an id, and that entry never moves. So there are no cycles, also after a merge.
- *   <li>An object has an even id, and an array an odd one.
- *   <li>One counter, which only grows, makes the ids, the sequences and the positions at the ends of arrays.
+ *   <li>An object has an even id, and an array an odd one. A negative id is that of a string if it is even, and
+ *       else that of an array with runs.
+ *   <li>One counter, which only grows, makes the ids, the sequences, the numbers and the positions at the ends of
+ *       arrays.
  * </ol>
  *
  * <p>Made for one command; confined to its thread.
@@ -53,11 +60,15 @@ final class JsonEntries {
             summary[COUNTER] = Math.max(summary[COUNTER], other[COUNTER]);
         }
 
-        /** Frees the containers that have lost. */
+        /** Frees the containers that have lost, and mends the arrays with runs that several have changed. */
         @Override
         public void resolve(Tree tree, byte[] key, List<byte[]> values) {
-            JsonEntries entries = new JsonEntries(tree, () -> false, new Budget(0, () -> {}));
-            int start = textStart(EntryBytes.longAt(key, 0));
+            JsonEntries entries = new JsonEntries(tree, () -> false, () -> false, new Budget(0, () -> {}));
+            long id = EntryBytes.longAt(key, 0);
+            if (hasRuns(id) && EntryBytes.longAt(key, Long.BYTES) == RunIndex.TOP) {
+                entries.runs(id).recount();
+            }
+            int start = textStart(id);
             for (byte[] lost : values.subList(1, values.size())) {
                 if (lost[start] == REFERENCE) {
                     entries.drop(EntryBytes.longAt(lost, start + 1));
@@ -75,6 +86,7 @@ final class JsonEntries {
 
     private final Tree tree;
     private final BooleanSupplier packs;
+    private final BooleanSupplier knowsRuns;
     private final Budget budget;
     private final EntryBytes key = new EntryBytes();
 
@@ -83,16 +95,38 @@ final class JsonEntries {
 
     private boolean isChanged;
 
-    /** @param packs whether small containers are written packed */
-    JsonEntries(Tree tree, BooleanSupplier packs, Budget budget) {
+    private long runChangeCount;
+
+    /** The arrays with runs whose elements the budget has allowed for. */
+    private @Nullable Set<Long> countedArrays;
+
+    /**
+     * @param packs whether no other change can race with this one, so that values may share an entry
+     * @param knowsRuns whether all nodes can read arrays with runs, and strings in pieces
+     */
+    JsonEntries(Tree tree, BooleanSupplier packs, BooleanSupplier knowsRuns, Budget budget) {
         this.tree = tree;
         this.packs = packs;
+        this.knowsRuns = knowsRuns;
         this.budget = budget;
         budget.allowEntries(tree.count());
     }
 
     static boolean isObject(long id) {
         return (id & 1) == 0;
+    }
+
+    static boolean hasRuns(long id) {
+        return id < 0 && !isObject(id);
+    }
+
+    private static boolean isString(long id) {
+        return id < 0 && isObject(id);
+    }
+
+    /** Whether the current entry has a reference at an offset of its value. Does not read a large value. */
+    static boolean isAtReference(Tree tree, int start) {
+        return tree.valueSize() == start + REFERENCE_SIZE && tree.valueArray()[tree.valueOffset() + start] == REFERENCE;
     }
 
     private static int textStart(long id) {
@@ -109,13 +143,33 @@ final class JsonEntries {
     Part root() {
         byte[] content = RootEntry.read(tree, key);
         budget.spendOnText(content.length);
-        return new Part(RootEntry.KEY, 0, 0, content);
+        return withString(new Part(RootEntry.KEY, 0, 0, content));
     }
 
     @Nullable
     Part member(long id, byte[] name, int depth) {
         budget.spend(Budget.STEPS_OF_ENTRY);
         return tree.find(key.clear().addLong(id).add(name)) ? read(key.copy(), depth) : null;
+    }
+
+    /** The present state of the entry that a part is a copy of; null if it has been removed. */
+    @Nullable
+    Part readAgain(Part part) {
+        if (Arrays.equals(part.key, RootEntry.KEY)) {
+            return root();
+        }
+        return tree.find(key.clear().add(part.key)) ? read(part.key, part.depth) : null;
+    }
+
+    RunArray runs(long id) {
+        RunArray array = new RunArray(this, tree, id, budget);
+        if (countedArrays == null) {
+            countedArrays = new HashSet<>();
+        }
+        if (countedArrays.add(id)) {
+            budget.allowEntries(array.count());
+        }
+        return array;
     }
 
     Span children(long id) {
@@ -135,7 +189,16 @@ final class JsonEntries {
         byte[] value = tree.valueArray();
         int offset = tree.valueOffset();
         long sequence = start == 0 ? 0 : EntryBytes.longAt(value, offset);
-        return new Part(ofKey, sequence, depth, Arrays.copyOfRange(value, offset + start, offset + tree.valueSize()));
+        return withString(new Part(ofKey, sequence, depth, Arrays.copyOfRange(value, offset + start, offset + tree.valueSize())));
+    }
+
+    /** Gives a part that refers to a string in pieces the text of that string. */
+    Part withString(Part part) {
+        if (part.text[0] == REFERENCE && isString(EntryBytes.longAt(part.text, 1))) {
+            part.stringId = EntryBytes.longAt(part.text, 1);
+            part.text = LongStrings.read(tree, children(part.stringId), budget);
+        }
+        return part;
     }
 
     /** The entries of an object are sorted by name. Returns their indexes in the order in which they were added. */
@@ -161,8 +224,31 @@ final class JsonEntries {
         return isChanged;
     }
 
+    boolean mayRace() {
+        return !packs.getAsBoolean();
+    }
+
+    /** Grows with each change of an array with runs. */
+    long runChangeCount() {
+        return runChangeCount;
+    }
+
     void write(Part part) {
-        write(part.key, part.sequence, JsonValue.of(part, null));
+        dropString(part);
+        JsonValue value = JsonValue.of(part, null);
+        RunArray.Stretch stretch = part.stretch;
+        if (stretch == null) {
+            write(part.key, part.sequence, value);
+        } else {
+            spliceRuns(stretch.id(), stretch.from(), stretch.to(), part.isRun() ? value.packedChildren() : List.of(value));
+        }
+    }
+
+    /** See {@link RunArray#splice}. */
+    void spliceRuns(long id, long from, long to, List<JsonValue> values) {
+        runs(id).splice(from, to, values);
+        runChangeCount++;
+        isChanged = true;
     }
 
     void addMember(long id, byte[] name, JsonValue value) {
@@ -209,9 +295,7 @@ final class JsonEntries {
     private void write(byte[] toKey, long sequence, JsonValue value) {
         budget.spendFreely(2L * Budget.STEPS_OF_ENTRY);
         budget.spendOnText(value.size());
-        boolean spreads = !value.isSpread()
-                && (!packs.getAsBoolean() || value.size() > PACKED_SIZE_MAX)
-                && value.kind().isContainer();
+        boolean spreads = !value.isSpread() && (isTooLargeToPack(value) || (mayRace() && value.kind().isContainer()));
         EntryBytes stored = new EntryBytes(Long.BYTES + (spreads ? REFERENCE_SIZE : value.size()));
         if (isObject(EntryBytes.longAt(toKey, 0))) {
             stored.addLong(sequence);
@@ -229,9 +313,28 @@ final class JsonEntries {
         isChanged = true;
     }
 
-    private long spread(JsonValue container) {
-        long id = newId(container.kind());
-        for (JsonValue child = container.firstPacked(); child != null; child = child.nextPacked()) {
+    boolean isTooLargeToPack(JsonValue value) {
+        return value.size() > PACKED_SIZE_MAX && (value.kind().isContainer() || (LongStrings.suits(value) && mayCut()));
+    }
+
+    /** Whether arrays may be written in runs, and strings in pieces. */
+    private boolean mayCut() {
+        return !mayRace() && knowsRuns.getAsBoolean();
+    }
+
+    /** Writes the children of a packed container, or the pieces of a string. Returns the id to refer to them by. */
+    long spread(JsonValue value) {
+        long id = newId(value.kind());
+        long negativeId = id | Long.MIN_VALUE;
+        if (value.kind() == JsonKind.STRING) {
+            LongStrings.write(tree, negativeId, value);
+            return negativeId;
+        }
+        if (!isObject(id) && mayCut() && RunArray.suits(value)) {
+            new RunArray(this, tree, negativeId, budget).fill(value);
+            return negativeId;
+        }
+        for (JsonValue child = value.firstPacked(); child != null; child = child.nextPacked()) {
             if (isObject(id)) {
                 addMember(id, child.name(), child);
             } else {
@@ -248,7 +351,12 @@ final class JsonEntries {
     private long newId(JsonKind kind) {
         key.clear().addLong(tree.hlc()).addInt(tree.writer());
         long first = MemberKeys.hash(key.array(), 0, key.size()) >>> 3;
-        return (first + nextCount()) << 1 | (kind == JsonKind.OBJECT ? 0 : 1);
+        return (first + nextCount()) << 1 | (kind == JsonKind.ARRAY ? 1 : 0);
+    }
+
+    /** For a leaf or a node of an array with runs. Bits of the writer keep apart what two nodes number alike. */
+    long newNumber() {
+        return nextCount() << Character.SIZE | (char) tree.writer();
     }
 
     private long nextCount() {
@@ -268,7 +376,19 @@ final class JsonEntries {
     /** Removes an entry, but not the container that it may refer to. */
     void remove(Part part) {
         budget.spend(Budget.STEPS_OF_ENTRY);
-        isChanged |= tree.remove(key.clear().add(part.key));
+        dropString(part);
+        if (part.stretch == null) {
+            isChanged |= tree.remove(key.clear().add(part.key));
+        } else {
+            spliceRuns(part.stretch.id(), part.firstIndex(), part.endIndex(), List.of());
+        }
+    }
+
+    private void dropString(Part part) {
+        if (part.stringId != Part.NO_ID) {
+            drop(part.stringId);
+            part.stringId = Part.NO_ID;
+        }
     }
 
     /** Removes all that lies in a spread container. */
@@ -282,9 +402,7 @@ final class JsonEntries {
         int start = textStart(children.id);
         EntryBytes ids = new EntryBytes(0);
         for (long rank = children.from; rank < children.to; rank++) {
-            // The size is known without reading a large value.
-            if (tree.seek(rank).valueSize() == start + REFERENCE_SIZE
-                    && tree.valueArray()[tree.valueOffset() + start] == REFERENCE) {
+            if (isAtReference(tree.seek(rank), start)) {
                 ids.add(tree.valueArray(), tree.valueOffset() + start + 1, Long.BYTES);
             }
         }

@@ -14,19 +14,70 @@ final class JsonNumbers {
 
     private static final int PLAIN_ZEROS_MAX = 4;
     private static final int DIGITS_THAT_FIT = 18;
+    private static final int INTEGER_SIZE_MAX = 20;
+
+    /** No two decimals of so many significant digits are the same double. So each is the shortest spelling of its own. */
+    private static final int DISTINCT_DIGITS = 15;
+
     private static final BigInteger LEAST_INTEGER = BigInteger.valueOf(Long.MIN_VALUE);
 
     enum Operation {
         ADD,
-        MULTIPLY
+        MULTIPLY,
+        POWER;
+
+        private double apply(double left, double right) {
+            return switch (this) {
+                case ADD -> left + right;
+                case MULTIPLY -> left * right;
+                case POWER -> StrictMath.pow(left, right);
+            };
+        }
+
+        private long applyExactly(long left, long right) {
+            return switch (this) {
+                case ADD -> Math.addExact(left, right);
+                case MULTIPLY -> Math.multiplyExact(left, right);
+                // Beyond 64 only the powers of -1, 0 and 1 fit, and those depend only on whether the exponent is odd.
+                case POWER -> Math.powExact(left, (int) Math.min(right, Long.SIZE + (right & 1)));
+            };
+        }
     }
 
     private JsonNumbers() {}
 
-    /** @param number valid JSON */
-    static byte[] canonical(String number) {
+    /** Adds the number {@code source[start, end)}, which is valid JSON of any length. */
+    static void addCanonical(byte[] source, int start, int end, TextBuffer out) {
+        if (isShortAndCanonical(source, start, end)) {
+            out.add(source, start, end);
+        } else {
+            out.add(canonical(new String(source, start, end - start, US_ASCII)));
+        }
+    }
+
+    /** Most numbers are, and so need not be converted to a double and back. */
+    private static boolean isShortAndCanonical(byte[] source, int start, int end) {
+        int first = source[start] == '-' ? start + 1 : start;
+        int point = -1;
+        int significant = end;
+        for (int at = end - 1; at >= first; at--) {
+            if (source[at] > '9') {
+                return false;
+            }
+            point = source[at] == '.' ? at : point;
+            significant = source[at] > '0' ? at : significant;
+        }
+        if (point < 0) {
+            return end - first <= DIGITS_THAT_FIT && (first == start || significant < end);
+        }
+        return end - significant <= DISTINCT_DIGITS
+                && significant - point - 1 <= PLAIN_ZEROS_MAX
+                && (source[end - 1] != '0' || point == end - 2);
+    }
+
+    private static byte[] canonical(String number) {
         boolean isWhole = number.indexOf('.') < 0 && number.indexOf('e') < 0 && number.indexOf('E') < 0;
-        if (isWhole && !number.equals("-0") && (number.length() <= DIGITS_THAT_FIT || fits(new BigInteger(number)))) {
+        if (isWhole && !number.equals("-0") && number.length() <= INTEGER_SIZE_MAX && fits(new BigInteger(number))) {
             return JsonText.ascii(number);
         }
         double value = Double.parseDouble(number);
@@ -74,20 +125,16 @@ final class JsonNumbers {
                 : new BigDecimal(new String(left, US_ASCII)).compareTo(new BigDecimal(new String(right, US_ASCII)));
     }
 
-    /** The result is an integer if both numbers are signed integers. */
+    /** The result is an integer if both numbers are signed integers, unless it is a negative power. */
     static byte[] apply(Operation operation, byte[] left, byte[] right) {
-        boolean adds = operation == Operation.ADD;
-        if (isLong(left) && isLong(right)) {
+        if (isLong(left) && isLong(right) && (operation != Operation.POWER || integer(right) >= 0)) {
             try {
-                return JsonText.ascii(Long.toString(
-                        adds
-                                ? Math.addExact(integer(left), integer(right))
-                                : Math.multiplyExact(integer(left), integer(right))));
+                return JsonText.ascii(Long.toString(operation.applyExactly(integer(left), integer(right))));
             } catch (ArithmeticException e) {
                 throw new CommandException("ERR numeric overflow");
             }
         }
-        double result = adds ? real(left) + real(right) : real(left) * real(right);
+        double result = operation.apply(real(left), real(right));
         if (!Double.isFinite(result)) {
             throw new CommandException("ERR result is not a number");
         }

@@ -1,6 +1,7 @@
 package io.ringtail.server.command.json;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed path: segments that lead from a value to its matches (RFC 9535). Immutable.
@@ -31,7 +32,20 @@ record JsonPath(List<Segment> segments, boolean isLegacy) {
     record Wildcard() implements Selector {}
 
     /** The end is exclusive. Negative bounds count from the end, and a negative step goes backwards. */
-    record Slice(long start, long end, long step) implements Selector {}
+    record Slice(long start, long end, long step) implements Selector {
+        long startIn(long count) {
+            return bound(start, count);
+        }
+
+        long endIn(long count) {
+            return bound(end, count);
+        }
+
+        private long bound(long index, long count) {
+            long least = step < 0 ? -1 : 0;
+            return Math.clamp(index < 0 ? count + index : index, least, count + least);
+        }
+    }
 
     record Filter(Condition condition) implements Selector {}
 
@@ -47,6 +61,9 @@ record JsonPath(List<Segment> segments, boolean isLegacy) {
     record Exists(Operand operand) implements Condition {}
 
     record Comparison(Operand left, Operator operator, Operand right) implements Condition {}
+
+    /** The function {@code match} if the pattern has to match all of the string, and else {@code search}. */
+    record Search(Operand string, Operand pattern, boolean isWhole) implements Condition {}
 
     /** A symbol comes before those that it begins with. */
     enum Operator {
@@ -65,12 +82,26 @@ record JsonPath(List<Segment> segments, boolean isLegacy) {
         }
     }
 
+    /** Gives values to a condition. A path gives all its matches, and any other operand at most one value. */
     sealed interface Operand {}
 
     record Literal(ParsedJson json) implements Operand {}
 
     /** @param isRelative whether it begins with {@code @}, at the child that is tested, and not at the root */
-    record Subpath(List<Segment> segments, boolean isRelative) implements Operand {}
+    record Subpath(List<Segment> segments, boolean isRelative) implements Operand {
+        boolean isSingular() {
+            return segments.stream().allMatch(Segment::isSingular);
+        }
+    }
+
+    /** The function {@code length}: the characters of a string, or the children of a container. */
+    record Length(Operand value) implements Operand {}
+
+    /** The function {@code count}: how many matches a path has. */
+    record Count(Subpath path) implements Operand {}
+
+    /** The function {@code value}: the match of a path that has exactly one. */
+    record OnlyValue(Subpath path) implements Operand {}
 
     boolean isRoot() {
         return segments.isEmpty();
@@ -79,6 +110,20 @@ record JsonPath(List<Segment> segments, boolean isLegacy) {
     /** Whether it can match only one value. */
     boolean isSingular() {
         return segments.stream().allMatch(Segment::isSingular);
+    }
+
+    /** Its last selector if it can match only neighbouring elements of one array; else null. */
+    @Nullable
+    Slice range() {
+        Segment last = isRoot() ? null : segments.getLast();
+        return last != null
+                        && !last.descends
+                        && last.selectors.size() == 1
+                        && last.selectors.getFirst() instanceof Slice slice
+                        && slice.step == 1
+                        && parent().isSingular()
+                ? slice
+                : null;
     }
 
     /** The path without its last segment. */

@@ -21,12 +21,19 @@ final class JsonText {
     static final byte[] EMPTY_OBJECT = ascii("{}");
 
     private static final String ESCAPED = "\"\\\b\f\n\r\t";
-    private static final String ESCAPE_LETTERS = "\"\\bfnrt";
+
+    /** What follows the backslash for each character that has a short escape. */
+    static final String ESCAPE_LETTERS = "\"\\bfnrt";
 
     private JsonText() {}
 
     static byte[] ascii(String text) {
         return text.getBytes(US_ASCII);
+    }
+
+    /** Whether it is white space, which a client's text and paths may have between tokens. */
+    static boolean isBlank(int character) {
+        return character == ' ' || character == '\t' || character == '\n' || character == '\r';
     }
 
     /** The offset behind the value that begins at {@code start}. */
@@ -93,21 +100,22 @@ final class JsonText {
     /** Adds a string, given in UTF-8, in quotes. */
     static TextBuffer quote(byte[] string, TextBuffer out) {
         out.add('"');
-        int copied = 0;
-        for (int at = 0; at < string.length; at++) {
-            int character = string[at] & 0xFF;
-            if (character < ' ' || character == '"' || character == '\\') {
-                out.add(string, copied, at).add('\\');
-                int known = ESCAPED.indexOf(character);
-                if (known >= 0) {
-                    out.add(ESCAPE_LETTERS.charAt(known));
-                } else {
-                    out.add(ascii("u00" + HexFormat.of().toHexDigits(string[at])));
-                }
-                copied = at + 1;
-            }
+        for (byte each : string) {
+            addQuoted(each & 0xFF, out);
         }
-        return out.add(string, copied, string.length).add('"');
+        return out.add('"');
+    }
+
+    /** Adds one byte of a string, with an escape if it needs one. */
+    static void addQuoted(int character, TextBuffer out) {
+        int known = ESCAPED.indexOf(character);
+        if (known >= 0) {
+            out.add('\\').add(ESCAPE_LETTERS.charAt(known));
+        } else if (character < ' ') {
+            out.add('\\').add(ascii("u00" + HexFormat.of().toHexDigits((byte) character)));
+        } else {
+            out.add(character);
+        }
     }
 
     /** The UTF-8 of the quoted string {@code text[start, end)}. */

@@ -1,8 +1,9 @@
 package io.ringtail.server.command.json;
 
 import io.ringtail.engine.tree.EntryBytes;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Objects;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,12 @@ final class JsonValue {
         return new JsonValue(part, parent, 0, 0);
     }
 
+    /** The first element in a leaf of a {@link RunArray}. */
+    static JsonValue firstOf(Part leaf, JsonValue array) {
+        int start = leaf.isRun() ? 1 : 0;
+        return new JsonValue(leaf, array, start, start);
+    }
+
     /** A value that belongs to no document. */
     static JsonValue detached(byte[] text) {
         return of(new Part(NO_KEY, 0, 0, text), null);
@@ -62,6 +69,11 @@ final class JsonValue {
     /** Whether it is a container whose children have entries of their own. All other values are <i>packed</i>. */
     boolean isSpread() {
         return part.text[start] == JsonEntries.REFERENCE;
+    }
+
+    /** Whether it is a spread array whose elements are in a {@link RunArray}. */
+    boolean hasRuns() {
+        return isSpread() && JsonEntries.hasRuns(id());
     }
 
     /** Of a spread container. */
@@ -97,20 +109,37 @@ final class JsonValue {
         return JsonText.unquote(part.text, start, end);
     }
 
+    /** The code points of a string. */
+    int characterCount() {
+        int count = 0;
+        for (byte each : string()) {
+            count += (each & 0xC0) == 0x80 ? 0 : 1;
+        }
+        return count;
+    }
+
     /** The first child of a container; null if it is empty. */
     @Nullable
     JsonValue firstPacked() {
-        return size() == 2 ? null : childAt(start + 1);
+        return size() == 2 ? null : childAt(this, start + 1, part.text[start] == '{');
     }
 
-    /** The next child of the packed container that this value is a child of; null behind the last. */
+    /** The next child of the same container in the same part; null behind the last. */
     @Nullable
     JsonValue nextPacked() {
-        return part.text[end] == ',' ? Objects.requireNonNull(parent).childAt(end + 1) : null;
+        return !isWholePart() && part.text[end] == ',' ? childAt(parent, end + 1, nameStart != start) : null;
     }
 
-    private JsonValue childAt(int at) {
-        return new JsonValue(part, this, at, part.text[start] == '{' ? JsonText.stringEnd(part.text, at) + 1 : at);
+    List<JsonValue> packedChildren() {
+        List<JsonValue> children = new ArrayList<>();
+        for (JsonValue child = firstPacked(); child != null; child = child.nextPacked()) {
+            children.add(child);
+        }
+        return children;
+    }
+
+    private JsonValue childAt(@Nullable JsonValue container, int at, boolean hasName) {
+        return new JsonValue(part, container, at, hasName ? JsonText.stringEnd(part.text, at) + 1 : at);
     }
 
     /** Finds a member of an object by its quoted name. Makes no objects for the members before it. */

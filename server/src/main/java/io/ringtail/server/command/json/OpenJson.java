@@ -1,6 +1,7 @@
 package io.ringtail.server.command.json;
 
 import io.ringtail.cluster.collection.CollectionView;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.server.collection.ModuleTree;
@@ -21,7 +22,7 @@ public final class OpenJson extends ModuleTree {
 
     /** For the document that is open now. */
     JsonEntries entries(Budget budget) {
-        return new JsonEntries(tree, this::isChangedAlone, budget);
+        return new JsonEntries(tree, this::isChangedAlone, () -> hasReached(ProtocolVersion.JSON_RUNS), budget);
     }
 
     /** Has the next commit delete the key. */

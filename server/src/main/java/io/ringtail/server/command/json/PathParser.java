@@ -7,14 +7,18 @@ import io.ringtail.server.command.json.JsonPath.All;
 import io.ringtail.server.command.json.JsonPath.Any;
 import io.ringtail.server.command.json.JsonPath.Comparison;
 import io.ringtail.server.command.json.JsonPath.Condition;
+import io.ringtail.server.command.json.JsonPath.Count;
 import io.ringtail.server.command.json.JsonPath.Exists;
 import io.ringtail.server.command.json.JsonPath.Filter;
 import io.ringtail.server.command.json.JsonPath.Index;
+import io.ringtail.server.command.json.JsonPath.Length;
 import io.ringtail.server.command.json.JsonPath.Literal;
 import io.ringtail.server.command.json.JsonPath.Name;
 import io.ringtail.server.command.json.JsonPath.Not;
+import io.ringtail.server.command.json.JsonPath.OnlyValue;
 import io.ringtail.server.command.json.JsonPath.Operand;
 import io.ringtail.server.command.json.JsonPath.Operator;
+import io.ringtail.server.command.json.JsonPath.Search;
 import io.ringtail.server.command.json.JsonPath.Segment;
 import io.ringtail.server.command.json.JsonPath.Selector;
 import io.ringtail.server.command.json.JsonPath.Slice;
@@ -38,8 +42,12 @@ import org.jspecify.annotations.Nullable;
  *   any       = all · { "||" · all } …
  *   all       = condition · { "&amp;&amp;" · condition } …
  *   condition = "!" · condition  |  "(" · any · ")"  |  operand · [ operator · operand ]
+ *             | ( "match(" | "search(" ) · operand · "," · operand · ")"
  *   operand   = ( "@" | "$" ) · segment …  |  string  |  number  |  "true"  |  "false"  |  "null"
+ *             | ( "length(" | "count(" | "value(" ) · operand · ")"
  * </pre>
+ *
+ * <p>White space may stand before a segment, and between the tokens within brackets.
  */
 final class PathParser {
     static final int SIZE_MAX = 64 << 10;
@@ -49,6 +57,11 @@ final class PathParser {
 
     private static final int END = -1;
     private static final int INTEGER_DIGITS_MAX = 18;
+    private static final String ESCAPES = "\"\\/bfnrtu";
+
+    /** Behind {@code =~}, {@code \b} is a word boundary and not a backspace. */
+    private static final String ESCAPES_OF_PATTERN = "\"\\/fnrtu";
+
     private static final List<Selector> ALL_CHILDREN = List.of(new Wildcard());
 
     private final byte[] source;
@@ -77,7 +90,7 @@ final class PathParser {
 
     private JsonPath path() {
         // A legacy path may begin with a name such as $ref.
-        boolean isLegacy = peek(0) != '$' || (peek(1) != END && peek(1) != '.' && peek(1) != '[');
+        boolean isLegacy = peek(0) != '$' || (peek(1) != END && peek(1) != '.' && peek(1) != '[' && !JsonText.isBlank(peek(1)));
         List<Segment> segments = new ArrayList<>(4);
         if (!isLegacy) {
             at++;
@@ -92,12 +105,21 @@ final class PathParser {
     }
 
     private List<Segment> addSegments(List<Segment> segments) {
-        while (peek(0) == '.' || peek(0) == '[') {
+        while (skipToSegment()) {
             boolean descends = peek(0) == '.' && peek(1) == '.';
             at += descends ? 2 : peek(0) == '.' ? 1 : 0;
             segments.add(new Segment(take('[') ? inBrackets() : afterDot(), descends));
         }
         return segments;
+    }
+
+    /** Skips white space only if a segment follows it. */
+    private boolean skipToSegment() {
+        int start = at;
+        skipSpaces();
+        boolean isAtSegment = peek(0) == '.' || peek(0) == '[';
+        at = isAtSegment ? at : start;
+        return isAtSegment;
     }
 
     private List<Selector> afterDot() {
@@ -145,7 +167,7 @@ final class PathParser {
     private Selector selector() {
         skipSpaces();
         if (peek(0) == '"' || peek(0) == '\'') {
-            return new Name(string().text());
+            return new Name(string(ESCAPES).text());
         }
         if (take('*')) {
             return new Wildcard();
@@ -188,7 +210,7 @@ final class PathParser {
     }
 
     /** Reads a string in single or double quotes. An escape that JSON lacks, such as {@code \d}, stays as it is. */
-    private ParsedJson string() {
+    private ParsedJson string(String escapes) {
         int quote = source[at++];
         TextBuffer text = new TextBuffer(budget, 16).add('"');
         for (; peek(0) != quote; at++) {
@@ -197,12 +219,10 @@ final class PathParser {
                 throw expected("the end of the string");
             } else if (character == '\\' && peek(1) == '\'') {
                 text.add(source[++at]);
-            } else if (character == '\\' && "\"\\/bfnrtu".indexOf(peek(1)) >= 0) {
+            } else if (character == '\\' && escapes.indexOf(peek(1)) >= 0 && !isAhead("\\u{")) {
                 text.add('\\').add(source[++at]);
-            } else if (character == '\\' || character == '"') {
-                text.add('\\').add(character);
             } else {
-                text.add(character);
+                JsonText.addQuoted(character, text);
             }
         }
         at++;
@@ -221,13 +241,13 @@ final class PathParser {
 
     // ---- filters
 
-    private Condition nested(Supplier<Condition> inner) {
+    private <T> T nested(Supplier<T> inner) {
         if (++nesting > NESTING_MAX) {
             throw new CommandFailure("ERR the path nests more than " + NESTING_MAX + " filters and parentheses");
         }
-        Condition condition = inner.get();
+        T parsed = inner.get();
         nesting--;
-        return condition;
+        return parsed;
     }
 
     private Condition any() {
@@ -257,33 +277,69 @@ final class PathParser {
             require(")");
             return inner;
         }
-        Operand left = operand();
+        boolean isWhole = takeToken("match(");
+        if (isWhole || takeToken("search(")) {
+            Operand string = nested(this::valueArgument);
+            require(",");
+            return new Search(string, lastArgument(this::valueArgument), isWhole);
+        }
+        Operand left = operand(ESCAPES);
         for (Operator operator : Operator.values()) {
             if (takeToken(operator.symbol)) {
-                return new Comparison(left, operator, operand());
+                return new Comparison(left, operator, operand(operator == Operator.MATCHES ? ESCAPES_OF_PATTERN : ESCAPES));
             }
         }
-        if (left instanceof Literal) {
+        if (!(left instanceof Subpath)) {
             throw expected("a comparison");
         }
         return new Exists(left);
     }
 
-    private Operand operand() {
-        skipSpaces();
-        int first = peek(0);
-        if (take('@') || take('$')) {
-            return new Subpath(addSegments(new ArrayList<>()), first == '@');
+    private <T> T lastArgument(Supplier<T> argument) {
+        T parsed = nested(argument);
+        require(")");
+        return parsed;
+    }
+
+    private Operand valueArgument() {
+        Operand argument = operand(ESCAPES);
+        if (argument instanceof Subpath path && !path.isSingular()) {
+            throw expected("an argument of only names and indexes that ends");
         }
-        if (first == '"' || first == '\'') {
-            return new Literal(string());
+        return argument;
+    }
+
+    private Subpath subpath() {
+        boolean isRelative = takeToken("@");
+        if (!isRelative && !take('$')) {
+            throw expected("'@' or '$'");
+        }
+        return new Subpath(addSegments(new ArrayList<>()), isRelative);
+    }
+
+    private Operand operand(String escapes) {
+        if (takeToken("length(")) {
+            return new Length(lastArgument(this::valueArgument));
+        }
+        if (takeToken("count(")) {
+            return new Count(lastArgument(this::subpath));
+        }
+        if (takeToken("value(")) {
+            return new OnlyValue(lastArgument(this::subpath));
+        }
+        if (peek(0) == '@' || peek(0) == '$') {
+            return subpath();
+        }
+        if (peek(0) == '"' || peek(0) == '\'') {
+            return new Literal(string(escapes));
         }
         int start = at;
         while (Character.isLetterOrDigit(peek(0)) || "+-.".indexOf(peek(0)) >= 0) {
             at++;
         }
-        if (at == start) {
-            throw expected("'@', '$' or a value");
+        if (at == start || peek(0) == '(') {
+            at = start;
+            throw expected("'@', '$', a value, or a call of length, count or value");
         }
         return new Literal(json(Arrays.copyOfRange(source, start, at)));
     }
@@ -301,20 +357,25 @@ final class PathParser {
     }
 
     private void skipSpaces() {
-        while (peek(0) == ' ' || peek(0) == '\t' || peek(0) == '\n' || peek(0) == '\r') {
+        while (JsonText.isBlank(peek(0))) {
             at++;
         }
     }
 
-    private boolean takeToken(String token) {
-        skipSpaces();
+    private boolean isAhead(String token) {
         for (int i = 0; i < token.length(); i++) {
             if (peek(i) != token.charAt(i)) {
                 return false;
             }
         }
-        at += token.length();
         return true;
+    }
+
+    private boolean takeToken(String token) {
+        skipSpaces();
+        boolean isNext = isAhead(token);
+        at += isNext ? token.length() : 0;
+        return isNext;
     }
 
     private void require(String token) {

@@ -5,22 +5,29 @@ import io.ringtail.server.command.json.JsonPath.All;
 import io.ringtail.server.command.json.JsonPath.Any;
 import io.ringtail.server.command.json.JsonPath.Comparison;
 import io.ringtail.server.command.json.JsonPath.Condition;
+import io.ringtail.server.command.json.JsonPath.Count;
 import io.ringtail.server.command.json.JsonPath.Exists;
 import io.ringtail.server.command.json.JsonPath.Filter;
 import io.ringtail.server.command.json.JsonPath.Index;
+import io.ringtail.server.command.json.JsonPath.Length;
 import io.ringtail.server.command.json.JsonPath.Literal;
 import io.ringtail.server.command.json.JsonPath.Name;
 import io.ringtail.server.command.json.JsonPath.Not;
+import io.ringtail.server.command.json.JsonPath.OnlyValue;
 import io.ringtail.server.command.json.JsonPath.Operand;
 import io.ringtail.server.command.json.JsonPath.Operator;
+import io.ringtail.server.command.json.JsonPath.Search;
 import io.ringtail.server.command.json.JsonPath.Segment;
 import io.ringtail.server.command.json.JsonPath.Selector;
 import io.ringtail.server.command.json.JsonPath.Slice;
 import io.ringtail.server.command.json.JsonPath.Subpath;
 import io.ringtail.server.command.json.JsonPath.Wildcard;
+import io.ringtail.server.command.json.regex.Regex;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,23 +109,16 @@ final class PathWalk {
         }
     }
 
-    private static long fromStart(long index, long count) {
-        return index < 0 ? count + index : index;
-    }
-
     private static void selectIndex(Document.Elements elements, long index, Consumer<JsonValue> next) {
-        long at = fromStart(index, elements.count());
+        long at = index < 0 ? elements.count() + index : index;
         if (at >= 0 && at < elements.count()) {
             next.accept(elements.get(at));
         }
     }
 
     private static void selectSlice(Document.Elements elements, Slice slice, Consumer<JsonValue> next) {
-        long count = elements.count();
-        long least = slice.step() < 0 ? -1 : 0;
-        long start = Math.clamp(fromStart(slice.start(), count), least, count + least);
-        long end = Math.clamp(fromStart(slice.end(), count), least, count + least);
-        for (long at = start; Long.signum(slice.step()) * (end - at) > 0; at += slice.step()) {
+        long end = slice.endIn(elements.count());
+        for (long at = slice.startIn(elements.count()); Long.signum(slice.step()) * (end - at) > 0; at += slice.step()) {
             next.accept(elements.get(at));
         }
     }
@@ -132,23 +132,59 @@ final class PathWalk {
             case All all -> all.conditions().stream().allMatch(each -> holds(each, child));
             case Not not -> !holds(not.condition(), child);
             case Exists exists -> find(exists.operand(), child).count > 0;
-            case Comparison comparison ->
-                compares(
-                        find(comparison.left(), child).single(),
-                        comparison.operator(),
-                        find(comparison.right(), child).single());
+            case Comparison comparison -> compares(comparison.left(), comparison.operator(), comparison.right(), child);
+            case Search search -> {
+                Regex.Use use = search.isWhole() ? Regex.Use.MATCH : Regex.Use.SEARCH;
+                yield anyPair(search.string(), search.pattern(), child, (left, right) -> matches(left, right, use));
+            }
         };
     }
 
-    /** The matches of an operand. */
+    /** One pair of values is enough. As in RFC 9535, two operands without values are equal. */
+    private boolean compares(Operand left, Operator operator, Operand right, JsonValue child) {
+        if (operator == Operator.NOT_EQUAL) {
+            return !compares(left, Operator.EQUAL, right, child);
+        }
+        Found found = find(left, child, one -> anyValue(right, child, other -> compares(one, operator, other)));
+        if (found.count > 0) {
+            return found.hasPassed;
+        }
+        return (operator == Operator.EQUAL || operator == Operator.AT_MOST || operator == Operator.AT_LEAST)
+                && find(right, child).count == 0;
+    }
+
+    private boolean compares(JsonValue left, Operator operator, JsonValue right) {
+        return switch (operator) {
+            case EQUAL -> isEqual(left, right);
+            case NOT_EQUAL -> !isEqual(left, right);
+            case LESS -> isLess(left, right);
+            case GREATER -> isLess(right, left);
+            case AT_MOST -> isLess(left, right) || isEqual(left, right);
+            case AT_LEAST -> isLess(right, left) || isEqual(left, right);
+            case MATCHES -> matches(left, right, Regex.Use.OPERATOR);
+        };
+    }
+
+    private boolean matches(JsonValue string, JsonValue pattern, Regex.Use use) {
+        return areStrings(string, pattern) && regexes().matches(pattern.string(), use, string.string());
+    }
+
+    /** The values of an operand, and whether one of them has passed a test. */
     private static final class Found implements Consumer<JsonValue> {
+        private final Predicate<JsonValue> test;
         private @Nullable JsonValue last;
         private long count;
+        private boolean hasPassed;
+
+        Found(Predicate<JsonValue> test) {
+            this.test = test;
+        }
 
         @Override
         public void accept(JsonValue value) {
             last = value;
             count++;
+            hasPassed = hasPassed || test.test(value);
         }
 
         /** Null unless there is exactly one. */
@@ -158,28 +194,44 @@ final class PathWalk {
         }
     }
 
+    private boolean anyPair(Operand left, Operand right, JsonValue child, BiPredicate<JsonValue, JsonValue> test) {
+        return anyValue(left, child, one -> anyValue(right, child, other -> test.test(one, other)));
+    }
+
+    private boolean anyValue(Operand operand, JsonValue child, Predicate<JsonValue> test) {
+        return find(operand, child, test).hasPassed;
+    }
+
     private Found find(Operand operand, JsonValue child) {
-        Found found = new Found();
+        return find(operand, child, _ -> true);
+    }
+
+    private Found find(Operand operand, JsonValue child, Predicate<JsonValue> test) {
+        Found found = new Found(test);
         switch (operand) {
             case Literal literal -> found.accept(literal.json().value());
             case Subpath path -> walk(path.isRelative() ? child : root, path.segments(), 0, found);
+            case Count count -> found.accept(integer(find(count.path(), child).count));
+            case OnlyValue only -> {
+                if (find(only.path(), child).single() instanceof JsonValue value) {
+                    found.accept(value);
+                }
+            }
+            case Length length -> {
+                JsonValue value = find(length.value(), child).single();
+                if (value != null && value.kind().isContainer()) {
+                    found.accept(integer(document.count(value)));
+                } else if (value != null && value.kind() == JsonKind.STRING) {
+                    budget.spendOnText(value.size());
+                    found.accept(integer(value.characterCount()));
+                }
+            }
         }
         return found;
     }
 
-    private boolean compares(@Nullable JsonValue left, Operator operator, @Nullable JsonValue right) {
-        if (left == null || right == null) {
-            return operator == Operator.NOT_EQUAL;
-        }
-        return switch (operator) {
-            case EQUAL -> isEqual(left, right);
-            case NOT_EQUAL -> !isEqual(left, right);
-            case LESS -> isLess(left, right);
-            case GREATER -> isLess(right, left);
-            case AT_MOST -> isLess(left, right) || isEqual(left, right);
-            case AT_LEAST -> isLess(right, left) || isEqual(left, right);
-            case MATCHES -> areStrings(left, right) && regexes().finds(right.string(), left.string());
-        };
+    private static JsonValue integer(long value) {
+        return JsonValue.detached(JsonText.ascii(Long.toString(value)));
     }
 
     private boolean isEqual(JsonValue left, JsonValue right) {

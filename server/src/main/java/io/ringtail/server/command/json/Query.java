@@ -32,6 +32,7 @@ final class Query {
     private record Opened(int keyIndex, JsonEntries entries, Document document) {}
 
     private @Nullable Opened opened;
+    private long replyBytes;
 
     private Query(Call call, OpenTree.Purpose purpose, Runnable takeLong) {
         this.call = call;
@@ -67,10 +68,10 @@ final class Query {
     }
 
     ParsedJson value(int index) {
-        return value(index, FloatPrecision.FP64);
+        return value(index, null);
     }
 
-    ParsedJson value(int index, FloatPrecision precision) {
+    ParsedJson value(int index, @Nullable FloatPrecision precision) {
         Request request = call.request();
         return JsonParser.parse(request.array(), request.offset(index), request.size(index), precision, budget);
     }
@@ -165,6 +166,13 @@ final class Query {
     }
 
     // ---- replies
+
+    /** Counts a piece of a reply of many values. Paths may select the same values again and again. */
+    void countReply(int bytes) {
+        replyBytes += bytes;
+        budget.checkText(replyBytes);
+        call.checkReplySize(bytes);
+    }
 
     /** Answers an array with an element for each match, which is a null if the match is of another kind. */
     void answerEach(JsonPath path, JsonKind kind, Consumer<JsonValue> answer) {

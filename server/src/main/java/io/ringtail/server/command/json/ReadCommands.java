@@ -29,7 +29,7 @@ final class ReadCommands {
                         "1.0.0",
                         "O(N), N bytes answered",
                         "Answers the values at paths as JSON text.",
-                        "key [INDENT indent] [NEWLINE newline] [SPACE space] [path [path ...]]");
+                        "key [INDENT indent] [NEWLINE newline] [SPACE space] [FORMAT STRING|EXPAND1|EXPAND] [path [path ...]]");
         JsonType.addRead(table, "json.mget", -3, ReadCommands::mget)
                 .flags(CommandFlag.EXCLUSIVE)
                 .keys(1, -2, 1)
@@ -69,6 +69,7 @@ final class ReadCommands {
         byte[] indent = NOTHING;
         byte[] newline = NOTHING;
         byte[] space = NOTHING;
+        ReplyFormat format = ReplyFormat.STRING;
         List<PathArgument> paths = new ArrayList<>(1);
         for (int i = 2; i < call.count(); i++) {
             if (call.is(i, "INDENT")) {
@@ -77,6 +78,9 @@ final class ReadCommands {
                 newline = option(call, ++i);
             } else if (call.is(i, "SPACE")) {
                 space = option(call, ++i);
+            } else if (ReplyFormat.at(call, i, ReplyFormat.STRING) instanceof ReplyFormat chosen) {
+                format = chosen;
+                i++;
             } else if (!call.is(i, "NOESCAPE")) {
                 paths.add(new PathArgument(query, i));
             }
@@ -85,14 +89,28 @@ final class ReadCommands {
             call.reply().nullBulk();
             return;
         }
+        if (paths.isEmpty()) {
+            paths.add(new PathArgument(query, call.count()));
+        }
+        Indentation indentation = new Indentation(indent, newline, space);
+        if (format != ReplyFormat.STRING) {
+            answerExpanded(query, paths, format, indentation);
+            return;
+        }
         TextBuffer text = new TextBuffer(query.budget, FIRST_CAPACITY);
         if (paths.size() > 1) {
             addByPath(query, paths, text);
         } else {
-            PathArgument only = paths.isEmpty() ? new PathArgument(query, call.count()) : paths.getFirst();
-            addMatches(query, only, only.path.isLegacy(), text);
+            addMatches(query, paths.getFirst(), paths.getFirst().path.isLegacy(), text);
         }
-        answer(call, new Indentation(indent, newline, space).apply(text, query.budget));
+        answer(call, indentation.apply(text, query.budget));
+    }
+
+    /** Answers an array of matches for each path, also for a legacy path. */
+    private static void answerExpanded(
+            Query query, List<PathArgument> paths, ReplyFormat format, Indentation indentation) {
+        query.call.reply().arrayHeader(paths.size());
+        paths.forEach(each -> query.answerEach(each.path, match -> format.answer(query, match, indentation)));
     }
 
     private record PathArgument(JsonPath path, int index) {

@@ -20,6 +20,8 @@ final class ScalarCommands {
                 .docs("json", "1.0.0", "O(log N) for each match", "Adds to numbers.", "key path value");
         JsonType.addWrite(table, "json.nummultby", 4, call -> calculate(call, Operation.MULTIPLY, "json.nummultby"))
                 .docs("json", "1.0.0", "O(log N) for each match", "Multiplies numbers.", "key path value");
+        JsonType.addWrite(table, "json.numpowby", 4, call -> calculate(call, Operation.POWER, "json.numpowby"))
+                .docs("json", "1.0.0", "O(log N) for each match", "Raises numbers to a power.", "key path value");
         JsonType.addWrite(table, "json.toggle", -2, ScalarCommands::toggle)
                 .docs("json", "2.0.0", "O(log N) for each match", "Negates booleans.", "key [path]");
         JsonType.addWrite(table, "json.strappend", -3, ScalarCommands::strappend)

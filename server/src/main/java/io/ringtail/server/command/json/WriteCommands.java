@@ -73,7 +73,7 @@ final class WriteCommands {
 
     private static void set(Call call) {
         When when = When.ALWAYS;
-        FloatPrecision precision = FloatPrecision.FP64;
+        FloatPrecision precision = null;
         for (int i = 4; i < call.count(); i++) {
             if (when == When.ALWAYS && (call.is(i, "NX") || call.is(i, "XX"))) {
                 when = call.is(i, "NX") ? When.ABSENT : When.PRESENT;
@@ -171,11 +171,46 @@ final class WriteCommands {
             query.deleteKey();
             commitAndCount(query, 1, "json.del");
         } else {
-            List<JsonValue> removed = outermost(query.matches(path), query.budget);
+            JsonPath.Slice range = path.range();
+            commitAndCount(query, range == null ? removeMatches(query, path) : removeRange(query, path.parent(), range), "json.del");
+        }
+    }
+
+    private static long removeMatches(Query query, JsonPath path) {
+        List<JsonValue> removed = outermost(query.matches(path), query.budget);
+        if (emptiesRoot(query.document(), removed)) {
+            query.deleteKey();
+        } else {
             Editor editor = query.editor();
             editor.changeAll(removed, editor::remove);
-            commitAndCount(query, removed.size(), "json.del");
         }
+        return removed.size();
+    }
+
+    /** Holds no matches in memory, so the range may have any length. */
+    private static long removeRange(Query query, JsonPath arrayPath, JsonPath.Slice range) {
+        JsonValue match = query.first(arrayPath);
+        if (match == null || match.kind() != JsonKind.ARRAY) {
+            return 0;
+        }
+        long count = query.document().count(match);
+        long from = range.startIn(count);
+        long to = Math.max(from, range.endIn(count));
+        if (arrayPath.isRoot() && count > 0 && to - from == count) {
+            query.deleteKey();
+        } else {
+            Editor editor = query.editor();
+            editor.changeAll(List.of(match), array -> editor.removeElements(array, from, to));
+        }
+        return to - from;
+    }
+
+    /** @param removed without repetitions, and without values that lie within others */
+    private static boolean emptiesRoot(Document document, List<JsonValue> removed) {
+        JsonValue parent = removed.isEmpty() ? null : removed.getFirst().parent;
+        return parent != null
+                && removed.stream().allMatch(value -> value.depth == 1)
+                && removed.size() == document.count(parent);
     }
 
     private static void clear(Call call) {
@@ -198,7 +233,7 @@ final class WriteCommands {
         commitAndCount(query, cleared.size(), "json.clear");
     }
 
-    private static void commitAndCount(Query query, int count, String event) {
+    private static void commitAndCount(Query query, long count, String event) {
         if (count > 0) {
             query.commit(event);
         }

@@ -2,14 +2,20 @@ package io.ringtail.server.command.json;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTester;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -27,7 +33,8 @@ class JsonFuzzTest {
     private static final List<String> PATHS = List.of(
             "$..a[0,-1,1:3:1,::-1]['b',\"c\"].*",
             "a[2].b",
-            "$..[?(@.b=~'(?i)x{1,2}[a-z]' || !(@ >= -1.5e3 && @.a != null) || @[?(@==$.v[0])] || @==$..c)]");
+            "$..[?(@.b=~'(?i)x{1,2}[a-z]' || !(@ >= -1.5e3 && @.a != null) || @[?(@==$.v[0])] || @==$..c)]",
+            "$ .a [?length(@.b) > count(@..*) || match(value(@.*), '(?i)[^\\\\d&&[a-x]]\\\\pL{1,}') || !search(@, $.a)]");
 
     private static final String PIECES = "{}[]\"'\\,:.*$@?()!=<>&|~-+0199eEu\0 \u00c3\u00ff";
     private static final int INPUTS = Integer.getInteger("ringtail.json.inputs", 5000);
@@ -86,6 +93,35 @@ class JsonFuzzTest {
                     new Indentation(space, space, space).apply(text, budget()).finish();
             assertThat(JsonParser.parse(indented, budget()).text()).isEqualTo(parsed.text());
         });
+    }
+
+    @Test
+    void textIsRefusedIfAndOnlyIfGsonRefusesIt() {
+        var elements = new GsonBuilder().create().getAdapter(JsonElement.class);
+        for (int i = 0; i < INPUTS; i++) {
+            byte[] input = mutated(DOCUMENT);
+            Throwable ours = catchThrowable(() -> JsonParser.parse(input, budget()));
+            Throwable theirs = catchThrowable(() -> {
+                JsonReader reader = new JsonReader(new InputStreamReader(new ByteArrayInputStream(input), UTF_8.newDecoder()));
+                reader.setStrictness(Strictness.STRICT);
+                elements.read(reader);
+                assertThat(reader.peek()).isEqualTo(JsonToken.END_DOCUMENT);
+            });
+            if (ours == null || !ours.getMessage().matches(".*(out of range|surrogate).*")) {
+                assertThat(ours == null).as("seed %d: %s", seed, new String(input, ISO_8859_1)).isEqualTo(theirs == null);
+            }
+        }
+    }
+
+    @Test
+    void aNumberIsCopiedOnlyIfThatIsItsSpelling() {
+        for (int i = 0; i < INPUTS; i++) {
+            String digits = random.ints(1 + random.nextInt(19), -5, 10).mapToObj(each -> "" + Math.max(0, each)).collect(joining());
+            String number = (i % 2 == 0 ? "-" : "") + (i % 3 == 0 ? 0 : random.nextLong(1L << random.nextInt(60))) + "." + digits;
+            assertThat(JsonParser.parse(JsonText.ascii(number), budget()).text())
+                    .as(number)
+                    .isEqualTo(JsonNumbers.spell(Double.toString(Double.parseDouble(number))));
+        }
     }
 
     @Test
