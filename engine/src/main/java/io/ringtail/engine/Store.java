@@ -125,6 +125,7 @@ public final class Store implements Closeable {
     private final StoreWriters writers;
     private final Notes notes;
     private final Spills spills;
+    private final StoppedClocks stoppedClocks = new StoppedClocks();
     private final Residents residents;
     private final Writability writability;
     private final long recoveryNanos;
@@ -703,6 +704,10 @@ public final class Store implements Closeable {
         return spills;
     }
 
+    public StoppedClocks stoppedClocks() {
+        return stoppedClocks;
+    }
+
     public Notes notes() {
         return notes;
     }
@@ -987,7 +992,9 @@ public final class Store implements Closeable {
     Horizon horizon(View of, @Nullable MemtableHandle flushed) {
         // The rule first: whoever makes it stricter does so before there can be anything that the older one overlooks.
         TombstoneRule rule = tombstoneRule;
-        return of.horizon(flushed, options.sources().wallMillis().getAsLong(), rule);
+        long nowMillis = stoppedClocks.earliestMillis(options.sources().wallMillis().getAsLong());
+        // A command with an earlier clock has committed by now, but perhaps to a memtable that the view lacks.
+        return of.horizon(flushed, of.active == view.active ? nowMillis : 0, rule);
     }
 
     StoreListener listener() {

@@ -124,6 +124,7 @@ public final class StoreBackups {
      */
     public @Nullable List<Item> logFrom(long position) throws IOException {
         // Outside of the monitor, which a flush needs. The backup gets no spill, so the log has to have its records.
+        // A spill that is committed during this wait is later than the backup's moment, and a restore leaves it out.
         store.spills().awaitMerged();
         return listLogFrom(position);
     }

@@ -169,8 +169,31 @@ final class SpillsTest {
             settle(store);
             end = store.append();
         }
+        assertThat(replayedTimes(end, 1)).hasSize(1 + ELEMENTS.size()).containsOnly(1L);
+    }
+
+    /** A long command has versions from its start on, so its frame may seem to be from before the moment. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
+    void aLogThatEndsDuringAMergeYieldsThatCommandWholeOrNotAtAll(int steps) throws IOException {
+        try (Store store = open(8 << 20)) {
+            commit(store, spill(store));
+            assertThat(store.runMaintenance()).isTrue();
+            commit(store, spill(store));
+            // The first spill needs four more steps: three chunks and its end.
+            for (int i = 0; i < 4 + steps; i++) {
+                boolean ignored = store.runMaintenance();
+            }
+            long end = store.append();
+            boolean isSecondMerged = !store.spills().isMerging(COLLECTION.token());
+            settle(store);
+            assertThat(replayedTimes(end, 1)).hasSize((isSecondMerged ? 2 : 1) * (1 + ELEMENTS.size()));
+        }
+    }
+
+    private List<Long> replayedTimes(long end, long throughHlc) throws IOException {
         List<Long> times = new ArrayList<>();
-        ArchivedLog.replay(disk, ArchivedLog.segments(disk, STORE.resolve("log")), 0, end, 1, new CommitLogReplay() {
+        ArchivedLog.replay(disk, ArchivedLog.segments(disk, STORE.resolve("log")), 0, end, throughHlc, new CommitLogReplay() {
             @Override
             public void record(Key key, Record record) {
                 times.add(record.maxHlc());
@@ -179,6 +202,6 @@ final class SpillsTest {
             @Override
             public void clear(int database, long hlc) {}
         });
-        assertThat(times).hasSize(1 + ELEMENTS.size()).containsOnly(1L);
+        return times;
     }
 }

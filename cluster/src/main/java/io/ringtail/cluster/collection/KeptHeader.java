@@ -36,6 +36,7 @@ final class KeptHeader {
                 && overlay.versions() == null
                 && !overlay.changes().touch(of);
         if (showsStore && keptAt != NOT_KEPT && of.isSame(key) && !changes.isChangedSince(keptAt, of.slot())) {
+            overlay.section().checkExpiry(of, record);
             return true;
         }
         long before = changes.countAt(of.slot());

@@ -78,7 +78,7 @@ public final class Execution implements AutoCloseable {
     private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock) {
         this.node = node;
         this.peers = peers;
-        section = new CriticalSection(node.lock(), node.wallClock(), mayBlock);
+        section = new CriticalSection(node.lock(), node.wallClock(), node.store().stoppedClocks(), mayBlock);
         store = node.store().session();
         StoreReader reader = new StoreReader(store, node.store().residents(), node.store().spills(), section);
         storeSource = new StoreSource(node.store(), reader, section, node.knownMembers(), node.census());
@@ -302,6 +302,7 @@ public final class Execution implements AutoCloseable {
             overlay.bulk.commitAlone();
             overlay.commitChanges();
         }
+        overlay.resumeClock();
     }
 
     /** Whether anything was committed since {@link #enter} or {@link #next}. */
@@ -357,7 +358,7 @@ public final class Execution implements AutoCloseable {
     /** Follows such a command, however it has ended. */
     public void endUnlockedRead() {
         overlay.endRead();
-        section.reads(Stripes.ALL);
+        section.endReads();
     }
 
     /** Lets go of what is fetched and locked for a client that is gone. */
@@ -400,7 +401,7 @@ public final class Execution implements AutoCloseable {
     public void guardKeys() {
         overlay.guard(isDistributed ? borrowedLocks() : node.claims());
         if (client().findings().isLong()) {
-            attach(client().suspend(node.claims(), section.nowMillis(), isDistributed));
+            attach(client().suspend(node.claims(), () -> node.stopClock(client().findings()), isDistributed));
         }
     }
 
@@ -494,6 +495,7 @@ public final class Execution implements AutoCloseable {
 
     @Override
     public void close() {
+        section.close();
         store.close();
         node.closed(view);
     }

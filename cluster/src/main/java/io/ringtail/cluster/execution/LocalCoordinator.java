@@ -2,6 +2,7 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.collection.NodeCollections;
+import io.ringtail.cluster.fetch.JobFindings;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.scan.KeyspaceCensus;
@@ -11,6 +12,8 @@ import io.ringtail.cluster.view.Claims;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.SectionLock;
 import io.ringtail.cluster.view.SiblingWriter;
+import io.ringtail.engine.StoppedClocks;
+import io.ringtail.engine.StoppedClocks.StoppedClock;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
@@ -26,6 +29,9 @@ import java.util.function.Predicate;
  * <p>Made over an open store, which stays its opener's to close. Safe for concurrent use.
  */
 public final class LocalCoordinator {
+    /** After so many new starts of a long job, no key expires under it. So keys that keep expiring cannot starve it. */
+    private static final int STARTS_UNTIL_ALL_KEPT = 2;
+
     private final Store store;
     private final WallClock wallClock;
     private final SectionLock lock;
@@ -110,6 +116,12 @@ public final class LocalCoordinator {
 
     SectionLock lock() {
         return lock;
+    }
+
+    /** For a job that is being suspended. */
+    StoppedClock stopClock(JobFindings job) {
+        StoppedClocks clocks = flaws.contains(Flaw.STOPPED_CLOCK_UNKNOWN) ? new StoppedClocks() : store.stoppedClocks();
+        return clocks.stop(wallClock::millis, job.retryCount() >= STARTS_UNTIL_ALL_KEPT);
     }
 
     Claims claims() {

@@ -9,6 +9,7 @@ import io.ringtail.cluster.ring.TokenRanges;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.view.Claims;
 import io.ringtail.cluster.view.Suspension;
+import io.ringtail.engine.StoppedClocks.StoppedClock;
 import io.ringtail.engine.record.WriteKind;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -205,9 +206,9 @@ public final class ClientState {
     }
 
     /** The suspension of a long job; a new one unless the job has one. */
-    public Suspension suspend(Claims claims, long nowMillis, boolean isDistributed) {
+    public Suspension suspend(Claims claims, Supplier<StoppedClock> stopping, boolean isDistributed) {
         if (suspension == null) {
-            suspension = new Suspension(findings.claimant(claims), nowMillis, isDistributed);
+            suspension = new Suspension(findings.claimant(claims), stopping, isDistributed);
         }
         return suspension;
     }

@@ -12,6 +12,7 @@ import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Finds the owners of slots for one event loop. Confined to the loop. */
 public final class SlotOwners {
@@ -46,13 +47,22 @@ public final class SlotOwners {
                 : places.primary(key, client.findings().has(Need.REPLICA));
     }
 
+    public boolean isLed(Key key) {
+        return peers.isLed(key, null);
+    }
+
     /**
-     * Calls back when the commands that have the lock of a key now have ended, or when that cannot be found out. The
-     * call may come at once.
+     * Calls back when the commands that have the lock of a key alone have ended. The call may come at once.
+     *
+     * @param then is told false if that could not be found out, or has taken too long
      */
-    public void afterLockHolders(Key key, Runnable then) {
+    public void afterLockHolders(Key key, Consumer<Boolean> then) {
         Leadership leadership = peers.leaders().node;
-        boolean isLed = peers.isLed(key, null);
+        boolean isLed = isLed(key);
+        if (isLed && leadership.shards().of(key).term() != 0 && !leadership.locks.isHeldAlone(key.slot())) {
+            then.accept(true);
+            return;
+        }
         long lender;
         try {
             lender = place(new ClientState(), key, isLed);
@@ -60,17 +70,17 @@ public final class SlotOwners {
             lender = Places.NOBODY;
         }
         if (lender == Places.NOBODY) {
-            then.run();
+            then.accept(false);
             return;
         }
         LockGrant.Request request =
                 new LockGrant.Request(key.slot(), isLed ? leadership.shards().of(key) : null);
         List<LockGrant> grants = new ArrayList<>(1);
-        grants.add(peers.requests().borrow(lender == 0 ? peers.selfId() : lender, List.of(request), true, _ -> {
+        grants.add(peers.requests().borrow(lender == 0 ? peers.selfId() : lender, List.of(request), true, isGranted -> {
             // A grant whose answer could not be read is told twice.
             if (!grants.isEmpty()) {
                 grants.removeLast().end(true);
-                then.run();
+                then.accept(isGranted);
             }
         }));
     }

@@ -126,6 +126,9 @@ public enum Flaw {
     /** An inode is freed because one replica takes it for an orphan, without a look at its key under the lock. */
     ORPHAN_UNCHECKED,
 
+    /** Nothing knows that the clock of a suspended command stands still: its keys expire meanwhile. */
+    STOPPED_CLOCK_UNKNOWN,
+
     /** The jobs of a group are answered as soon as they have run, whatever becomes of their entry. */
     REPLY_BEFORE_ENTRY,
     /** A job that cannot end in its group leaves its changes there. */

@@ -40,6 +40,11 @@ public final class ChunkUpload {
                         cause.isOutcomeUnknown() ? new Failure.Refused("too few replicas have answered") : cause));
     }
 
+    /** The least version of the changes. */
+    public long oldestHlc() {
+        return chunks.oldestHlc();
+    }
+
     public Chunks chunks() {
         return chunks;
     }

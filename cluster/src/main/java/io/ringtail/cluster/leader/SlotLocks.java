@@ -85,6 +85,11 @@ public final class SlotLocks {
         return take(slot, false, 0);
     }
 
+    /** Whether a command has the lock that shares it with no other. */
+    public boolean isHeldAlone(int slot) {
+        return (states.get(slot) & ALONE) != 0;
+    }
+
     /** Brings a lock closer to the processor, if the caller keeps the result: the compiler drops an unused read. */
     int prefetch(int slot) {
         return states.getPlain(slot);

@@ -3,6 +3,7 @@ package io.ringtail.cluster.node;
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.CatchUp;
 import io.ringtail.cluster.clock.AgreedClock;
+import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
@@ -50,6 +51,7 @@ import io.ringtail.cluster.watch.KeySizes;
 import io.ringtail.cluster.watch.KeyWatch;
 import io.ringtail.cluster.watch.OrphanSearch;
 import io.ringtail.engine.Acceptance;
+import io.ringtail.engine.StoppedClocks;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreSession;
@@ -258,7 +260,8 @@ public final class ClusterNode implements RingView {
 
         @Override
         public boolean isOpenThrough(long hlc) {
-            return leadership.heldThrough(hlc) > 0;
+            return leadership.heldThrough(hlc) > 0
+                    || place.store().stoppedClocks().earliestMillis(StoppedClocks.RUNNING) <= HybridLogicalClock.millis(hlc);
         }
 
         @Override

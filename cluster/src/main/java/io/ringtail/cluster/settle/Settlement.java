@@ -49,7 +49,7 @@ public final class Settlement implements Books {
         /** Has later versions be greater than a hybrid time. */
         void observe(long hlc);
 
-        /** Whether this node holds an entry of up to that time, which may still reach the stores. */
+        /** Whether this node holds an entry of up to that time, or runs a command, which may still reach the stores. */
         default boolean isOpenThrough(long hlc) {
             return false;
         }

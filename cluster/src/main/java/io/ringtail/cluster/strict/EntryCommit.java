@@ -1,5 +1,6 @@
 package io.ringtail.cluster.strict;
 
+import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetched;
 import io.ringtail.cluster.fetch.HeldLocks;
@@ -28,6 +29,7 @@ import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.Spill;
+import io.ringtail.engine.StoppedClocks.StoppedClock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -181,6 +183,8 @@ public final class EntryCommit implements ChangeSink {
             ChunkUpload upload = new ChunkUpload(
                     leaders, all, Objects.requireNonNullElse(chunksKey, new Key().set(0, NO_NAME)), client.writeKind());
             ending.upload = upload;
+            // No replica knows of these versions before the proposal, so the books have to stay open for them.
+            ending.clock = context.store.stoppedClocks().stop(() -> HybridLogicalClock.millis(upload.oldestHlc()), false);
             upload.begin(
                     () -> ending.propose(
                             upload.nameIn(ending.fence(leaders.proposer.lastingDraft(leadership.shards(), level)))),
@@ -275,6 +279,9 @@ public final class EntryCommit implements ChangeSink {
 
         @Nullable
         ChunkUpload upload;
+
+        @Nullable
+        StoppedClock clock;
 
         private boolean hasWritten;
         private boolean goesToNextLeader;
@@ -373,6 +380,9 @@ public final class EntryCommit implements ChangeSink {
         private void endUpload(boolean isVoid) {
             if (upload != null) {
                 upload.end(isVoid);
+            }
+            if (clock != null) {
+                clock.close();
             }
         }
 

@@ -2,14 +2,18 @@ package io.ringtail.cluster.view;
 
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.engine.StoppedClocks;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.resident.Patience;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,22 +34,35 @@ public final class CriticalSection implements Patience {
     private final boolean mayBlock;
     private final SectionLock lock;
     private final WallClock clock;
+    private final StoppedClocks clocks;
     private final Set<ByteBuffer> keysWorkedFor = new HashSet<>();
+
+    /** The time of the command that is under way, for compaction: a command may take long without a suspension. */
+    private final AtomicLong commandMillis = new AtomicLong(StoppedClocks.RUNNING);
+
+    private final LongSupplier followed = commandMillis::get;
 
     /** Those that are held, or that a read without the lock has waited for. Otherwise all. */
     private long stripes = Stripes.ALL;
 
     private boolean isHeld;
+    private boolean isReadingOnWorker;
     private boolean isPinned;
     private long nowMillis;
     private long frozenMillis;
     private int timesRepeated;
     private @Nullable Runnable work;
 
-    public CriticalSection(SectionLock lock, WallClock clock, boolean mayBlock) {
+    public CriticalSection(SectionLock lock, WallClock clock, StoppedClocks clocks, boolean mayBlock) {
         this.lock = lock;
         this.clock = clock;
+        this.clocks = clocks;
         this.mayBlock = mayBlock;
+        clocks.follow(followed);
+    }
+
+    public void close() {
+        clocks.unfollow(followed);
     }
 
     /** Whether the thread is a worker. */
@@ -56,8 +73,24 @@ public final class CriticalSection implements Patience {
     public long nowMillis() {
         if (nowMillis == 0) {
             nowMillis = clock.millis();
+            showClock();
         }
         return nowMillis;
+    }
+
+    private void showClock() {
+        commandMillis.setRelease((isHeld || isReadingOnWorker) && nowMillis != 0 ? nowMillis : StoppedClocks.RUNNING);
+    }
+
+    /** Has the command wait if it is about to see an expiry that a suspended command may still put off. */
+    public void checkExpiry(Key key, Record read) {
+        if (clocks.isAnyStopped() && read.hasEnds()) {
+            long now = nowMillis();
+            long token = key.token();
+            if (!clocks.letExpire(token, earlier -> ExpirySince.isIn(read, earlier, now)) && !isPinned) {
+                throw Restart.at(new Obstacle.Work(listener -> clocks.whenResumed(token, now, listener)));
+            }
+        }
     }
 
     /** Stops the clock at a time; 0 lets it go. */
@@ -81,12 +114,14 @@ public final class CriticalSection implements Patience {
             // What was read ahead may have taken long.
             nowMillis = frozenMillis;
         }
+        showClock();
     }
 
     /** Returns whether the command has ended, and has not just let go for long work. */
     public boolean exit() {
         isHeld = false;
         isPinned = false;
+        showClock();
         lock.exit(stripes);
         stripes = Stripes.ALL;
         if (work == null && !keysWorkedFor.isEmpty()) {
@@ -110,10 +145,24 @@ public final class CriticalSection implements Patience {
         return (wanted & ~stripes) == 0 && lock.suffices();
     }
 
-    /** Says which stripes a command reads without the lock: all, when none does. */
+    /** Says which stripes a command reads without the lock, until {@link #endReads}. */
     public void reads(long read) {
         if (!isHeld) {
             stripes = read;
+        }
+        if (mayBlock) {
+            isReadingOnWorker = true;
+            showClock();
+        }
+    }
+
+    public void endReads() {
+        if (!isHeld) {
+            stripes = Stripes.ALL;
+        }
+        if (mayBlock) {
+            isReadingOnWorker = false;
+            showClock();
         }
     }
 

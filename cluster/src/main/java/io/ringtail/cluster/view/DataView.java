@@ -1,5 +1,6 @@
 package io.ringtail.cluster.view;
 
+import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.scan.KeyFilter;
@@ -286,8 +287,18 @@ public final class DataView {
             readState(key);
             elements.expire(key, siblings.state(), () -> writeState(key, siblings.expire(nowMillis(), expireAtMillis)));
         } else {
-            overlay.write(key, outgoing.setExpiry(version(key), actor, expireAtMillis), false);
+            overlay.write(key, outgoing.setExpiry(versionOfExpiry(key, probe), actor, expireAtMillis), false);
         }
+    }
+
+    /**
+     * Compaction counts on an expiry being dated before the one that it replaces. Other writers advance the node's
+     * clock while a command is suspended, so such a command takes the time of its own clock.
+     */
+    private long versionOfExpiry(Key key, Record read) {
+        long version = version(key);
+        long least = Math.max(read.maxHlc(), HybridLogicalClock.lastOf(nowMillis() - 1)) + 1;
+        return overlay.isSuspended() && read.isLive(nowMillis()) ? Math.min(version, least) : version;
     }
 
     /** Deletes everything in a database, at a cost that does not depend on how much that is. */

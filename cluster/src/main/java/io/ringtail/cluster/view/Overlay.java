@@ -155,7 +155,7 @@ public final class Overlay implements RecordSink {
         suspension = of;
         bulk.attach(of);
         changes = of.changes;
-        section.freeze(of.nowMillis);
+        section.freeze(of.clock.millis());
     }
 
     /** Leaves a suspension with the changes of the commands that have ended well. */
@@ -177,6 +177,9 @@ public final class Overlay implements RecordSink {
         section.cover(key);
         if (guard != null) {
             guard.reads(key);
+        }
+        if (suspension != null) {
+            suspension.keepAlive(key);
         }
     }
 
@@ -219,6 +222,9 @@ public final class Overlay implements RecordSink {
             source.read(key, into, part);
         } else {
             changes.read(key, into, part, source);
+        }
+        if (isAlone) {
+            section.checkExpiry(key, into);
         }
         if (versions != null) {
             versions.note(key, into);
@@ -463,6 +469,13 @@ public final class Overlay implements RecordSink {
             } else {
                 changes.commit(commit);
             }
+        }
+    }
+
+    /** Follows the commit of a suspended command: its keys may expire again. */
+    public void resumeClock() {
+        if (suspension != null) {
+            suspension.clock.close();
         }
     }
 

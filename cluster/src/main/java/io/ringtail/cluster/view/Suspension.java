@@ -1,6 +1,8 @@
 package io.ringtail.cluster.view;
 
 import io.ringtail.engine.Spill;
+import io.ringtail.engine.StoppedClocks;
+import io.ringtail.engine.StoppedClocks.StoppedClock;
 import io.ringtail.engine.record.Key;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command that keeps its staged changes while it lets go of the exclusive section: a long script, a command in the
- * background, or a transaction with one. Its clock stands still. On a node alone it has {@link Claims} on its keys, in
+ * background, or a transaction with one. Its {@linkplain StoppedClocks clock stands still}.
+ * On a node alone it has {@link Claims} on its keys, in
  * a cluster their slots' locks.
  *
  * <p>It belongs to one thread at a time: the client's, or, from {@link #leave} to {@link #comeBack}, that of its
@@ -20,11 +23,16 @@ public final class Suspension implements KeyGuard {
     private static final long TOKENS_MAX = Runtime.getRuntime().maxMemory() / 4096;
 
     final Changes changes = new Changes();
-    final long nowMillis;
+    final StoppedClock clock;
 
     private final Claimant claimant;
     private final Map<Class<?>, Object> parts = new HashMap<>();
     private final boolean isDistributed;
+
+    /** The key that was kept alive last. Its elements follow by the thousand, and need not take the clocks' monitor. */
+    private long keptToken;
+
+    private boolean hasKept;
     private @Nullable Runnable errand;
     private Runnable wake = () -> {};
     private Runnable whenEnded = () -> {};
@@ -33,13 +41,13 @@ public final class Suspension implements KeyGuard {
     private volatile boolean isInterrupted;
 
     /** In the exclusive section. */
-    public Suspension(Claimant claimant, long nowMillis, boolean isDistributed) {
+    public Suspension(Claimant claimant, Supplier<StoppedClock> stopping, boolean isDistributed) {
         this.claimant = claimant;
-        this.nowMillis = nowMillis;
         this.isDistributed = isDistributed;
         if (!isDistributed) {
             claimant.claims.begin(claimant.ticket);
         }
+        clock = stopping.get();
     }
 
     public boolean isDistributed() {
@@ -109,6 +117,7 @@ public final class Suspension implements KeyGuard {
     /** The claims stay with the job's {@link Claimant}. */
     public void end() {
         interrupt();
+        clock.close();
         whenEnded.run();
         closeSpill();
     }
@@ -138,6 +147,15 @@ public final class Suspension implements KeyGuard {
         if (taken != null) {
             taken.close();
         }
+    }
+
+    /** Keeps a key from expiring. If it has been seen expired already, the command starts again at a later time. */
+    public void keepAlive(Key key) {
+        if (!(hasKept && key.token() == keptToken) && !clock.keep(key.token())) {
+            throw Restart.Reason.LATER.restart();
+        }
+        hasKept = true;
+        keptToken = key.token();
     }
 
     @Override

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * {@link KeyWatch}.
  *
  * <p>Invariant: no deadline before the {@linkplain #horizon horizon} has been dropped.
+ *
+ * <p>A deadline that is <i>parked</i> is never the {@linkplain #first first}, but a write of its key still finds it.
  */
 final class Deadlines {
     private static final int ENTRY_BYTES = 260;
@@ -93,7 +95,7 @@ final class Deadlines {
         byKey.put(deadline.key, deadline);
         byTime.add(deadline);
         bytes += deadline.heapBytes();
-        while (bytes > bytesMax) {
+        while (bytes > bytesMax && !byTime.isEmpty()) {
             horizon = byTime.last();
             remove(horizon);
         }
@@ -111,6 +113,18 @@ final class Deadlines {
             bytes -= deadline.heapBytes();
         }
         return wasThere;
+    }
+
+    /** Returns whether it was there. */
+    boolean park(Deadline deadline) {
+        return deadline.equals(byKey.get(deadline.key)) && byTime.remove(deadline);
+    }
+
+    /** Does nothing if a write has replaced it meanwhile. */
+    void unpark(Deadline deadline) {
+        if (deadline.equals(byKey.get(deadline.key))) {
+            byTime.add(deadline);
+        }
     }
 
     Deadline first() {
@@ -132,7 +146,7 @@ final class Deadlines {
     }
 
     void clear(int database) {
-        byTime.stream()
+        byKey.values().stream()
                 .filter(each -> (each.key.get(Key.DATABASE_OFFSET) & 0xFF) == database)
                 .toList()
                 .forEach(this::remove);

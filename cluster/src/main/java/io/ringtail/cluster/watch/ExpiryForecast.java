@@ -2,6 +2,7 @@ package io.ringtail.cluster.watch;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.watch.Deadlines.Deadline;
 import io.ringtail.cluster.watch.Expiry.Kind;
 import io.ringtail.engine.record.CollectionType;
@@ -35,6 +36,17 @@ final class ExpiryForecast {
         // The writer goes on with the record, which shows what it holds at the moment asked for last.
         boolean ignored = record.isLive(afterMillis);
         return new Deadline(firstMillis, Deadlines.copyOf(key), record.maxHlc(), record.maxActor(), expected);
+    }
+
+    /**
+     * Whether a record goes on with a value or a collection that was to expire as a whole at a deadline. Its writer has
+     * then seen the key alive. A writer that finds the key expired begins it anew.
+     */
+    static boolean outlives(Record written, Deadline deadline) {
+        return deadline.expectedKind() == Kind.KEY
+                && written.isCausal()
+                && written.isLive(deadline.millis() - 1)
+                && HybridLogicalClock.millis(written.hlc()) < deadline.millis();
     }
 
     /** The same deadline with the names of the fields that it expects to expire. */

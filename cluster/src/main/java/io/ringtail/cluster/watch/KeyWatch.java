@@ -5,6 +5,7 @@ import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.watch.Deadlines.Deadline;
 import io.ringtail.engine.KeyListener;
+import io.ringtail.engine.StoppedClocks;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.HashSlot;
@@ -16,7 +17,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +31,19 @@ import org.jspecify.annotations.Nullable;
  * them from writes, and from a walk over the store at its start. It walks again when it gets near deadlines that it had
  * no room for. At a deadline an {@link ExpiryCheck} reads the key, because a merge may have kept another expiry than
  * the one written.
+ *
+ * <p>A command that is under way may have seen the key alive, and may still prolong it. So a deadline waits for this
+ * node's {@link StoppedClocks}, and for what the listener knows of other nodes.
  */
 public final class KeyWatch {
     private static final int TICK_MILLIS = 10;
     private static final int WALK_AHEAD_MILLIS = 60_000;
 
-    /** How long a write may have been under way for its expiry to count, if that is past already. */
-    private static final int LATE_MILLIS = 1000;
+    /** How long a write may have been under way, as in a long script, for an expiry to count that is past already. */
+    private static final int LATE_MILLIS = 60_000;
+
+    /** By how much the time that a writer has gone by may lie before its version, or before this node's clock. */
+    private static final int SKEW_MILLIS = 1000;
 
     /** Of one task, so that other work gets the thread in between. */
     private static final int SLOTS_PER_TASK = 256;
@@ -57,6 +66,16 @@ public final class KeyWatch {
         /** Whether expiries are to name their fields. */
         default boolean wantsFields() {
             return false;
+        }
+
+        /** Whether a key that is due has to wait for {@link #afterWriters}. */
+        default boolean awaitsWriters(Key key) {
+            return false;
+        }
+
+        /** Calls back, on any thread, when the commands have ended that may be changing a key now. It keeps the key. */
+        default void afterWriters(Key key, Runnable then) {
+            then.run();
         }
 
         /** The store could not be read, so expiries may have been missed. */
@@ -83,6 +102,17 @@ public final class KeyWatch {
 
     /** Fields that were written again between their deadline and the sweep. */
     private final ArrayDeque<Deadline> overwritten = new ArrayDeque<>();
+
+    /** Parked until a stopped clock is closed. */
+    private final Set<Deadline> awaitingClocks = new HashSet<>();
+
+    /** Parked, and their writers have ended. */
+    private final ArrayDeque<Deadline> released = new ArrayDeque<>();
+
+    private long resumedCount;
+
+    /** Until this time the node may have missed writes, so that another node has reported their expiries. */
+    private long absentMillis;
 
     /** @param bytesMax of the deadlines that are kept in memory */
     public KeyWatch(Store store, WallClock clock, Loop loop, long bytesMax, Listener listener) {
@@ -118,6 +148,7 @@ public final class KeyWatch {
     }
 
     public void start() {
+        noteAbsence();
         store.addKeyListener(ofStore);
         beginWalk(Deadline.before(clock.millis()));
         tick();
@@ -126,6 +157,11 @@ public final class KeyWatch {
     public void stop() {
         isStopped = true;
         store.removeKeyListener(ofStore);
+    }
+
+    /** Says that hints and repair may bring keys whose expiry until now was not this node's to report. */
+    public synchronized void noteAbsence() {
+        absentMillis = clock.millis();
     }
 
     /** While it is paused, deadlines are looked at only by {@link #sweepSoon}. */
@@ -153,8 +189,11 @@ public final class KeyWatch {
             return List.of();
         }
         long nowMillis = clock.millis();
-        // What repair brings may have expired long ago.
-        Deadline next = forecast(key, written, nowMillis - LATE_MILLIS);
+        long writtenMillis = writersTime(key, written, known, nowMillis);
+        // What repair brings may have expired long ago. A causal record also repeats what had expired before its write.
+        long newsMillis = Math.max(nowMillis - LATE_MILLIS, Math.min(absentMillis, nowMillis - SKEW_MILLIS));
+        Deadline next = forecast(
+                key, written, written.isCausal() ? Math.max(newsMillis, writtenMillis - SKEW_MILLIS) : newsMillis);
         if (key.hasSubkey() && next != Deadline.NEVER) {
             witnesses.put(Deadlines.copyOf(ExpiryCheck.owner(key)), next.key(), key.size());
         }
@@ -167,7 +206,6 @@ public final class KeyWatch {
             deadlines.add(next.inDoubt());
             return List.of();
         }
-        long writtenMillis = Math.min(nowMillis, HybridLogicalClock.millis(written.maxHlc()));
         // A writer that keeps the deadline, or sets an expiry alone, has seen the key alive.
         boolean wasDue = known.millis() <= writtenMillis
                 && known.millis() != next.millis()
@@ -184,6 +222,15 @@ public final class KeyWatch {
         return wasDue && !key.hasSubkey()
                 ? known.expected().stream().filter(each -> each.millis() <= writtenMillis).toList()
                 : List.of();
+    }
+
+    /** The time by which a write has judged expiry, or a later one. A suspended command's versions may be much later. */
+    private long writersTime(Key key, Record written, @Nullable Deadline known, long nowMillis) {
+        long millis = Math.min(nowMillis, HybridLogicalClock.millis(written.maxHlc()));
+        if (known != null && known.millis() <= millis && ExpiryForecast.outlives(written, known)) {
+            millis = known.millis() - 1;
+        }
+        return Math.min(millis, store.stoppedClocks().millisOf(key.token()));
     }
 
     /** A write that comes before the sweep removes the expired fields of a small hash, so their names are kept here. */
@@ -271,6 +318,12 @@ public final class KeyWatch {
             deadlines.liftHorizon();
             beginWalk(horizon);
         }
+        long count = store.stoppedClocks().resumedCount();
+        if (count != resumedCount) {
+            resumedCount = count;
+            awaitingClocks.forEach(deadlines::unpark);
+            awaitingClocks.clear();
+        }
         if (!isPaused) {
             sweepSoon();
         }
@@ -284,7 +337,7 @@ public final class KeyWatch {
     }
 
     private synchronized boolean hasWork() {
-        return !overwritten.isEmpty() || due(clock.millis()) != null;
+        return !overwritten.isEmpty() || !released.isEmpty() || due(clock.millis()) != null;
     }
 
     private synchronized @Nullable Deadline due(long nowMillis) {
@@ -293,6 +346,36 @@ public final class KeyWatch {
 
     private synchronized @Nullable Deadline takeOverwritten() {
         return overwritten.poll();
+    }
+
+    private synchronized @Nullable Deadline takeReleased() {
+        return released.poll();
+    }
+
+    /** Returns false if the deadline waits for a command, and is parked. */
+    private boolean admit(Deadline due) {
+        Key owner = ExpiryCheck.owner(Deadlines.decode(due.key()));
+        boolean awaitsWriters = listener.awaitsWriters(owner);
+        synchronized (this) {
+            if (!store.stoppedClocks().letExpire(owner.token(), earlier -> earlier < due.millis())) {
+                if (deadlines.park(due)) {
+                    awaitingClocks.add(due);
+                }
+                return false;
+            }
+            if (!awaitsWriters || !deadlines.park(due)) {
+                return !awaitsWriters;
+            }
+        }
+        listener.afterWriters(owner, () -> release(due));
+        return false;
+    }
+
+    private void release(Deadline due) {
+        synchronized (this) {
+            released.add(due);
+        }
+        sweepSoon();
     }
 
     private void sweep() {
@@ -308,6 +391,11 @@ public final class KeyWatch {
                 lookAtOverwritten(check, due);
             }
             for (int i = 0; i < DEADLINES_PER_TASK && (due = due(nowMillis)) != null; i++) {
+                if (admit(due)) {
+                    lookAt(check, due, record);
+                }
+            }
+            for (int i = 0; i < DEADLINES_PER_TASK && (due = takeReleased()) != null; i++) {
                 lookAt(check, due, record);
             }
         } finally {

@@ -3,6 +3,7 @@ package io.ringtail.cluster.view;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.engine.StoppedClocks;
 import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class ClaimsTest {
             try {
                 starts += done == 0 ? 1 : 0;
                 if (isLong && suspension == null) {
-                    suspension = new Suspension(claimant, 1, false);
+                    suspension = new Suspension(claimant, () -> new StoppedClocks().stop(() -> 1, false), false);
                 }
                 apply(steps.get(done), suspension == null ? claims : suspension);
                 done++;

@@ -170,6 +170,23 @@ class ExpiryKindsTest implements KeyWatch.Listener {
     }
 
     @Test
+    void aWriteThatWasSecondsUnderWayHasItsExpiryReported() {
+        watch(1 << 20);
+        loop.pass(5000);
+        merge(1, 100);
+        assertHeard("KEY 100");
+    }
+
+    @Test
+    void whatHasExpiredBeforeTheWatchBeganIsNotReportedWhenRepairBringsIt() {
+        loop.pass(200);
+        watch(1 << 20);
+        loop.pass(5000);
+        merge(1, 100);
+        assertHeard();
+    }
+
+    @Test
     void anOlderWriteThatComesLateDoesNotPutOffTheReport() {
         watch(1 << 20);
         merge(2, 100);

@@ -9,13 +9,13 @@ import io.ringtail.engine.tree.TreeDelta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Segments outside of a running log: in its archive, and in backups. Stateless. */
@@ -69,7 +69,8 @@ public final class ArchivedLog {
     /**
      * Replays the frames at positions {@code [from, to)}, all of which have to be there.
      *
-     * @param throughHlc the replay ends before the first frame with a later entry
+     * @param throughHlc the replay ends before the first frame with a later entry, and before a long command that the
+     *     frames do not have whole. With -1 it takes all frames
      */
     public static void replay(
             FileSystem files, SortedMap<Long, Path> segments, long from, long to, long throughHlc, CommitLogReplay into)
@@ -78,6 +79,7 @@ public final class ArchivedLog {
         Record record = new Record();
         Latest latest = new Latest();
         Cut cut = new Cut(into);
+        long unmerged = throughHlc == -1 ? to : UnmergedSpills.firstCommit(files, segments, from, to);
         long end = from;
         // Only a log that was repaired lacks bases, and its server has left those differences out too.
         try (Differences looking = new Differences(latest, _ -> {});
@@ -91,7 +93,9 @@ public final class ArchivedLog {
                         long position = LogPosition.toLong(segment.getKey(), reader.frameOffset());
                         if (position == end || reader.link() == end) {
                             int ignored = throughHlc == -1 ? 0 : reader.replay(looking, key, record);
-                            if (Long.compareUnsigned(latest.hlc, throughHlc) > 0 && !cut.isPassedForSpills()) {
+                            boolean isBehindCut =
+                                    position >= unmerged || Long.compareUnsigned(latest.hlc, throughHlc) > 0;
+                            if (isBehindCut && !cut.isPassedForSpills()) {
                                 return;
                             }
                             ignored = reader.replay(taking, key, record);
@@ -113,8 +117,8 @@ public final class ArchivedLog {
         private final CommitLogReplay into;
         private List<SpillNote.Item> merging = List.of();
 
-        /** Null before the cut. */
-        private @Nullable Set<Long> awaitedTokens;
+        /** What is left of those that were being merged at the cut; null before it. */
+        private @Nullable Set<SpillNote.Item> awaited;
 
         Cut(CommitLogReplay into) {
             this.into = into;
@@ -122,37 +126,36 @@ public final class ArchivedLog {
 
         /** The next frame lies behind the cut. Returns whether it has to be replayed all the same. */
         boolean isPassedForSpills() {
-            if (awaitedTokens == null) {
-                awaitedTokens = merging.stream().map(SpillNote.Item::token).collect(Collectors.toSet());
+            if (awaited == null) {
+                awaited = new HashSet<>(merging);
             }
-            Set<Long> awaited = awaitedTokens;
-            return merging.stream().anyMatch(item -> awaited.contains(item.token()));
+            return !awaited.isEmpty();
         }
 
         @Override
         public void record(Key key, Record record) throws IOException {
-            if (awaitedTokens == null || (key.hasSubkey() && awaitedTokens.contains(key.token()))) {
+            if (awaited == null || (key.hasSubkey() && awaited.stream().anyMatch(item -> item.token() == key.token()))) {
                 into.record(key, record);
             }
         }
 
         @Override
         public void patch(Key key, ValuePatch patch) throws IOException {
-            if (awaitedTokens == null) {
+            if (awaited == null) {
                 into.patch(key, patch);
             }
         }
 
         @Override
         public void delta(Key key, ByteBuffer delta) throws IOException {
-            if (awaitedTokens == null) {
+            if (awaited == null) {
                 into.delta(key, delta);
             }
         }
 
         @Override
         public void clear(int database, long hlc) throws IOException {
-            if (awaitedTokens == null) {
+            if (awaited == null) {
                 into.clear(database, hlc);
             }
         }
@@ -160,6 +163,9 @@ public final class ArchivedLog {
         @Override
         public void note(long id, byte[] note) throws IOException {
             merging = id == SpillNote.ID ? SpillNote.decode(note) : merging;
+            if (awaited != null) {
+                awaited.retainAll(merging);
+            }
             into.note(id, note);
         }
     }

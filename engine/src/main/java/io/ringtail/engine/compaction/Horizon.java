@@ -8,7 +8,7 @@ import java.util.function.Predicate;
  * what other replicas may bring. Taken together with the list of live tables, before a task is picked; it stays right
  * while the task runs, because what is written later is later. Immutable.
  *
- * @param nowMillis since 1970
+ * @param nowMillis since 1970; the earliest time that a command under way goes by
  * @param memtableMinHlc the smallest hybrid logical time in any memtable not yet flushed to a live table, unsigned; -1
  * when
  *     they are empty

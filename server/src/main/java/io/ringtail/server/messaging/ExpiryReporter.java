@@ -67,6 +67,11 @@ final class ExpiryReporter {
         links.loop().schedule(this::tick, TICK_MILLIS);
     }
 
+    /** Whether this node would publish an expiry of the key now. */
+    boolean reports(Key key) {
+        return messaging.audiences.hearsExpiries() && messaging.expiries().reporter(key, returning) == node.selfId();
+    }
+
     void expired(Key key, Expiry expiry) {
         if (!messaging.audiences.hearsExpiries()) {
             return;
@@ -91,7 +96,7 @@ final class ExpiryReporter {
         }
         staged.addOfFields(KeyEvent.HEXPIRED, key.database(), key.userKey(), expiry.fields());
         if (staged.count() > 0) {
-            messaging.expiries().add(key, staged.take());
+            messaging.expiries().send(staged.take());
         }
     }
 

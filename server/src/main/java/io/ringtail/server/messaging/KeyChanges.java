@@ -45,6 +45,7 @@ final class KeyChanges implements KeyWatch.Listener {
     private final Messaging messaging;
     private final DataLoop links;
     private final ClusterNode node;
+    private final LockWaits lockWaits;
     private final Queue<Message> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicLong unsentBytes = new AtomicLong();
     private final AtomicBoolean hasDropped = new AtomicBoolean();
@@ -60,6 +61,13 @@ final class KeyChanges implements KeyWatch.Listener {
         this.links = links;
         this.node = links.node();
         this.reporter = new ExpiryReporter(messaging, links);
+        this.lockWaits = new LockWaits(messaging, links);
+        links.whenLinkChanges(_ -> {
+            KeyWatch running = watch;
+            if (running != null) {
+                running.noteAbsence();
+            }
+        });
     }
 
     /** Starts or stops watching, as the audiences are now. */
@@ -102,7 +110,6 @@ final class KeyChanges implements KeyWatch.Listener {
 
     @Override
     public void changed(Key key, long hlc, long actor) {
-        messaging.expiries().changed(key);
         if (messaging.isTracked()) {
             Topic topic = Topic.of(Topic.Kind.KEY_PREFIX, key.userKey());
             invalidate(topic, hlc, actor);
@@ -128,6 +135,16 @@ final class KeyChanges implements KeyWatch.Listener {
             send(new Message(topic, ByteBuffer.allocate(8).putLong(expiry.millis()).array()));
         }
         reporter.expired(key, expiry);
+    }
+
+    @Override
+    public boolean awaitsWriters(Key key) {
+        return !node.isAlone() && reporter.reports(key);
+    }
+
+    @Override
+    public void afterWriters(Key key, Runnable then) {
+        links.loop().execute(() -> lockWaits.add(key, then));
     }
 
     @Override

@@ -27,6 +27,10 @@ public final class Preparation {
     /** @param queued the transaction that the command runs; null when it runs none */
     public static void prepare(Call call, Command command, @Nullable QueuedTransaction queued) {
         call.execution().ahead().finish();
+        if (call.execution().client().suspension() != null) {
+            // It was prepared at its start. By this thread's clock its own keys may have expired since.
+            return;
+        }
         try {
             if (queued == null) {
                 prepare(call, command, call.request(), call.database());

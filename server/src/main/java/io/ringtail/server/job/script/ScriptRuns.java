@@ -4,14 +4,18 @@ import io.ringtail.cluster.fetch.ScriptFindings;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Suspension;
+import io.ringtail.engine.record.Key;
 import io.ringtail.lua.ScriptException;
+import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.Message;
 import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.ScriptAbort;
 import io.ringtail.server.script.QuickBudget;
@@ -56,11 +60,29 @@ public final class ScriptRuns {
         quickBudget.begin(beganNanos);
         Suspension suspension = job.client().suspension();
         if (suspension != null) {
+            if (!suspension.has(StagedMessages.class)) {
+                keepNamedKeysAlive(job, suspension);
+            }
             call.messages(suspension.part(StagedMessages.class, () -> {
                 StagedMessages kept = new StagedMessages();
                 kept.begin(context.services().messaging().eventFlags());
                 return kept;
             }));
+        }
+    }
+
+    /** So a reader that sees one of them expire cannot make the job start again. */
+    private void keepNamedKeysAlive(Job job, Suspension suspension) {
+        QueuedTransaction queued = job.queued();
+        for (int i = 0; i < (queued == null ? 1 : queued.count()); i++) {
+            Request request = queued == null ? job.request() : queued.request(i);
+            KeyPositions.forEach(queued == null ? job.command() : queued.command(i), request, index -> {
+                if (request.size(index) <= Key.MAX_USER_KEY_SIZE) {
+                    // A token does not depend on the database.
+                    suspension.keepAlive(
+                            call.otherKey().set(0, request.array(), request.offset(index), request.size(index)));
+                }
+            });
         }
     }
 
