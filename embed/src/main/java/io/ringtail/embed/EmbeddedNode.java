@@ -193,7 +193,7 @@ final class EmbeddedNode implements HostProcess {
      * @throws IOException naming what is missing, when that takes too long or the node is stopped meanwhile
      */
     void awaitReady(Running running, int members) throws IOException, InterruptedException {
-        Readiness readiness = new Readiness(running.cluster(), configuration);
+        Readiness readiness = new Readiness(running.cluster());
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS_MAX);
         while (true) {
             int known = running.cluster().node().ring().topology().members().size();

@@ -8,9 +8,10 @@ import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.TopologyCodec;
 import io.ringtail.cluster.transport.Calls;
+import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
+import java.util.List;
 import java.util.Locale;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,8 @@ final class Admission {
     private final PendingJoins joins;
     private final MembershipListener listener;
     private final SpokenVersions versions;
-    private final LongPredicate isDown;
+    private final Loop loop;
+    private final WaitingNodes waiting = new WaitingNodes();
     private final Runnable joinAdded;
     private final MessageWriter writer = new MessageWriter();
 
@@ -30,7 +32,7 @@ final class Admission {
         this.joins = joins;
         this.listener = listener;
         this.versions = surroundings.versions();
-        this.isDown = surroundings.isDown();
+        this.loop = surroundings.loop();
         this.joinAdded = joinAdded;
     }
 
@@ -53,9 +55,12 @@ final class Admission {
             return;
         }
         int known = topology.indexOf(message.member().id());
+        if (known < 0) {
+            waiting.asked(message.member(), loop.nanoTime());
+        }
         if (known >= 0 && topology.members().get(known).equals(message.member())) {
             answer(from, id, new JoinMessage.Answer.Welcome(topology));
-        } else if (known < 0 && hasLivingNamesake(message.member(), topology)) {
+        } else if (known < 0 && joins.hasLivingNamesake(message.member(), topology)) {
             // The member may just have died, so the node asks again.
             listener.refusedAnother(from.memberId(), "a member that is up announces the same address and node port");
             answer(from, id, new JoinMessage.Answer.Later());
@@ -67,9 +72,9 @@ final class Admission {
         }
     }
 
-    private boolean hasLivingNamesake(Member newcomer, Topology topology) {
-        return topology.members().stream()
-                .anyMatch(member -> member.isNamesakeOf(newcomer) && !isDown.test(member.id()));
+    /** The nodes that have lately asked to be let in, and are not in that topology. For any thread. */
+    List<Member> waiting(Topology topology) {
+        return waiting.all(loop.nanoTime()).stream().filter(node -> topology.indexOf(node.id()) < 0).toList();
     }
 
     private @Nullable String objection(ReplyPath from, JoinMessage message, Topology topology) {

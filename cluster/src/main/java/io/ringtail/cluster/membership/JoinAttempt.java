@@ -5,6 +5,7 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.transport.Calls;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +65,11 @@ final class JoinAttempt {
     /** Whether a node has been asked last, or is the next to be. */
     boolean asks(long memberId) {
         return memberId == lastAsked || (lastAsked == 0 && reachable.contains(memberId));
+    }
+
+    /** Where it asks. Safe for concurrent use. */
+    List<Seed> addresses() {
+        return seeds.others();
     }
 
     /** Ends it without an answer. */

@@ -73,7 +73,7 @@ public final class Membership {
     private final MessageWriter writer = new MessageWriter();
     private final Proposals proposals;
     private final EpochExchange exchange;
-    private final PendingJoins joins = new PendingJoins();
+    private final PendingJoins joins;
     private final Seeds seeds;
     private final Admission admission;
     private final ShareWish shareWish;
@@ -89,7 +89,7 @@ public final class Membership {
     /**
      * Under way, by those of {@link #joinedBy}: at the start, or, when there is an acceptor, out of a cluster of one.
      */
-    private @Nullable JoinAttempt joining;
+    private volatile @Nullable JoinAttempt joining;
     private MembershipSettings joinedBy;
     private volatile @Nullable Bootstrap bootstrap;
     private @Nullable Meeting meeting;
@@ -109,6 +109,8 @@ public final class Membership {
         this.listener = listener;
         this.self = settings.self().id();
         this.joinedBy = settings;
+        this.joins = new PendingJoins(
+                surroundings.isDown(), next -> MarkedChange.canMark(next, surroundings.versions()));
         this.admission = new Admission(joins, listener, surroundings, this::joinAdded);
         this.seeds = new Seeds(settings.seeds(), surroundings.links());
         this.shareWish = new ShareWish(self, surroundings);
@@ -235,6 +237,18 @@ public final class Membership {
     public Bootstrap.@Nullable Progress bootstrapProgress() {
         Bootstrap under = bootstrap;
         return under == null ? null : under.progress();
+    }
+
+    /** Where this node asks to be let in; empty when it does not ask. Safe for concurrent use. */
+    public List<Seed> askedAddresses() {
+        JoinAttempt attempt = joining;
+        return attempt == null ? List.of() : attempt.addresses();
+    }
+
+    /** The empty nodes that wait for this member to let them in. Safe for concurrent use. */
+    public List<Member> waitingNodes() {
+        Ring now = ring;
+        return now == null ? List.of() : admission.waiting(now.topology());
     }
 
     private void voteOnBootstrap(ReplyPath from, MessageReader body) {
@@ -691,6 +705,24 @@ public final class Membership {
     /** Removes a member that owns nothing; one that is none is removed already. */
     public void forget(long memberId, Consumer<ChangeOutcome> answer) {
         propose(now -> AskedChange.without(now, memberId), false, answer);
+    }
+
+    /** Makes this member a cluster of its own, with its data and keyspaces: see {@link Secession}. */
+    public ChangeOutcome secede() {
+        TopologyAcceptor current = acceptor;
+        if (current == null || isStopped || joining != null || current.decided().indexOf(self) < 0) {
+            return new ChangeOutcome.Refused("this node is not a member of a cluster");
+        }
+        Topology own = Secession.of(current.decided(), settings.self(), surroundings.random());
+        try {
+            current.secede(own);
+        } catch (IOException e) {
+            listener.topologyFileFailed(e);
+            return new ChangeOutcome.Refused("this node cannot write its topology file: " + e.getMessage());
+        }
+        listener.seceded(own);
+        publish(own);
+        return new ChangeOutcome.Decided(own);
     }
 
     private void joinAdded() {

@@ -26,6 +26,9 @@ public interface MembershipListener {
     /** The newest topology is without this node. */
     default void forgotten(Topology topology) {}
 
+    /** This node leaves its cluster without a decision. Told before the first epoch of its own cluster begins. */
+    default void seceded(Topology own) {}
+
     /** Another node was not let in. */
     default void refusedAnother(long memberId, String reason) {}
 

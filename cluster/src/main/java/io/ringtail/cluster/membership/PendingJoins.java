@@ -5,7 +5,6 @@ import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.PartitionAssignment;
 import io.ringtail.cluster.topology.Placement;
 import io.ringtail.cluster.topology.Topology;
-import io.ringtail.cluster.topology.Transition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -13,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,14 @@ final class PendingJoins implements TopologyProposer.Change {
     }
 
     private final Map<Long, Applicant> applicants = new LinkedHashMap<>();
+    private final LongPredicate isDown;
+    private final Predicate<Topology> canMark;
+
+    /** @param canMark whether all members could read a topology in which only owners vote */
+    PendingJoins(LongPredicate isDown, Predicate<Topology> canMark) {
+        this.isDown = isDown;
+        this.canMark = canMark;
+    }
 
     boolean isEmpty() {
         return applicants.isEmpty();
@@ -51,7 +60,7 @@ final class PendingJoins implements TopologyProposer.Change {
     }
 
     /**
-     * Takes one in; one with the same id is replaced, and not answered.
+     * Takes one in; one with the same id or address is replaced, and not answered.
      *
      * @param answer called once with the topology it is in, or with null when it has to ask again
      * @return false when too many wait
@@ -60,62 +69,81 @@ final class PendingJoins implements TopologyProposer.Change {
         if (applicants.size() >= MAX_PENDING && !applicants.containsKey(member.id())) {
             return false;
         }
+        applicants.values().removeIf(earlier -> earlier.member.isNamesakeOf(member));
         applicants.put(member.id(), new Applicant(member, answer));
         return true;
     }
 
     @Override
     public @Nullable Topology next(Topology now, boolean mayMove) {
-        TreeMap<Long, Member> members = new TreeMap<>();
-        now.members().forEach(member -> members.put(member.id(), member));
+        applicants.values().forEach(applicant -> applicant.isProposed = false);
+        List<Applicant> taken = new ArrayList<>();
+        List<Applicant> newcomers = new ArrayList<>();
         for (Applicant applicant : applicants.values()) {
-            Member known = members.get(applicant.member.id());
-            if (known != null || members.size() < Topology.MAX_MEMBERS) {
-                members.put(applicant.member.id(), mayMove ? weighedAs(applicant.member, known) : inItsPlace(applicant.member, known, now));
-                applicant.isProposed = true;
+            if (now.indexOf(applicant.member.id()) >= 0) {
+                taken.add(applicant);
+            } else if (now.members().size() + newcomers.size() < Topology.MAX_MEMBERS
+                    && !hasLivingNamesake(applicant.member, now)) {
+                newcomers.add(applicant);
             }
         }
-        List<Member> sorted = new ArrayList<>(members.values());
-        Topology next = now.next(sorted, PartitionAssignment.carryOver(now, sorted), now.keyspaces());
-        next = next.with(succession(now, next));
-        if (mayMove && !now.transition().isMoving()) {
-            // What is being handed over is others' to end: here nobody looks whether it has been.
-            next = next.placed();
+        Topology next = with(now, taken, newcomers, mayMove);
+        if (!newcomers.isEmpty() && !keepsQuorum(next)) {
+            // Beside older members every newcomer votes, so they come one at a time.
+            newcomers = newcomers.stream()
+                    .filter(each -> keepsQuorum(with(now, taken, List.of(each), false)))
+                    .limit(1)
+                    .toList();
+            next = with(now, taken, newcomers, mayMove);
+            if (newcomers.isEmpty() && isNamesakeReceiving(now)) {
+                // Then the namesake is superfluous, and the newcomer gets in when it asks again.
+                return next.with(next.transition().withMoves(List.of()));
+            }
         }
+        taken.addAll(newcomers);
+        taken.forEach(applicant -> applicant.isProposed = true);
         return next.members().equals(now.members()) && !Placement.differs(now, next) ? null : next;
     }
 
-    /** A newcomer succeeds its namesakes. A member that returns under another name was not lost, and stays. */
-    private static Transition succession(Topology now, Topology next) {
-        Transition transition = next.transition();
-        for (Member newcomer : next.members().stream().filter(member -> now.indexOf(member.id()) < 0).toList()) {
-            for (Member member : next.members()) {
-                if (member.isNamesakeOf(newcomer) && now.indexOf(member.id()) >= 0) {
-                    transition = transition.withDeparture(member.id(), newcomer.id());
-                }
-            }
+    /** Such a member may just have died, or have been let in by another member since the newcomer has asked. */
+    boolean hasLivingNamesake(Member newcomer, Topology topology) {
+        return topology.members().stream()
+                .anyMatch(member -> member.isNamesakeOf(newcomer) && !isDown.test(member.id()));
+    }
+
+    /** Whether most owners can still decide if all other members die. */
+    private boolean keepsQuorum(Topology next) {
+        return !next.electorate().needsMark() || canMark.test(next);
+    }
+
+    private boolean isNamesakeReceiving(Topology now) {
+        return now.members().stream()
+                .filter(member -> isDown.test(member.id()) && now.transition().isReceiving(member.id()))
+                .anyMatch(member -> applicants.values().stream().anyMatch(each -> each.member.isNamesakeOf(member)));
+    }
+
+    private static Topology with(Topology now, List<Applicant> known, List<Applicant> newcomers, boolean mayMove) {
+        TreeMap<Long, Member> members = new TreeMap<>();
+        now.members().forEach(member -> members.put(member.id(), member));
+        for (Applicant applicant : known) {
+            Member before = now.members().get(now.indexOf(applicant.member.id()));
+            members.put(
+                    before.id(),
+                    mayMove ? weighedAs(applicant.member, before) : inItsPlace(applicant.member, before, now));
         }
-        for (Transition.Departure departure : now.transition().departures()) {
-            if (isToNamesake(departure, now) && !isToNamesake(departure, next)
-                    && member(now, departure.successor()).equals(member(next, departure.successor()))) {
-                transition = transition.withoutDeparture(departure.memberId());
-            }
-        }
-        return transition;
+        List<Member> coming = newcomers.stream().map(applicant -> applicant.member).toList();
+        members.values().removeIf(member -> Succession.isSuperfluous(member, coming, now));
+        coming.forEach(member -> members.put(member.id(), member));
+        List<Member> sorted = new ArrayList<>(members.values());
+        Topology next = now.next(sorted, PartitionAssignment.carryOver(now, sorted), now.keyspaces());
+        next = next.with(Succession.of(now, next));
+        // What is being handed over is others' to end: here nobody looks whether it has been.
+        return mayMove && !now.transition().isMoving() ? next.placed() : next;
     }
 
-    private static boolean isToNamesake(Transition.Departure departure, Topology topology) {
-        return departure.successor() != 0
-                && member(topology, departure.memberId()).isNamesakeOf(member(topology, departure.successor()));
-    }
-
-    private static Member member(Topology topology, long id) {
-        return topology.members().get(topology.indexOf(id));
-    }
-
-    private static Member inItsPlace(Member member, @Nullable Member known, Topology now) {
+    private static Member inItsPlace(Member member, Member known, Topology now) {
         Member next = weighedAs(member, known);
-        if (known == null || !Placement.ownsAny(now, member.id())) {
+        if (!Placement.ownsAny(now, member.id())) {
             return next;
         }
         // As long as no ring of a data center says where the data are, it may still be named.
@@ -123,8 +151,8 @@ final class PendingJoins implements TopologyProposer.Change {
     }
 
     /** The weight a node comes with is for its coming; from then on it is the operator's to change. */
-    private static Member weighedAs(Member member, @Nullable Member known) {
-        return known == null ? member : member.withWeight(known.weight());
+    private static Member weighedAs(Member member, Member known) {
+        return member.withWeight(known.weight());
     }
 
     /** Answers those that were part of a proposal, now that it is in force. */
@@ -137,7 +165,7 @@ final class PendingJoins implements TopologyProposer.Change {
         answer(applicant -> true, null);
     }
 
-    private void answer(java.util.function.Predicate<Applicant> which, @Nullable Topology with) {
+    private void answer(Predicate<Applicant> which, @Nullable Topology with) {
         List<Applicant> answered = applicants.values().stream().filter(which).toList();
         answered.stream()
                 .sorted(Comparator.comparingLong(applicant -> applicant.member.id()))

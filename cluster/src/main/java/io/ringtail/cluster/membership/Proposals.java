@@ -71,7 +71,8 @@ final class Proposals {
             throw new IllegalStateException("a proposal is running");
         }
         isRunning = true;
-        surroundings.loop().execute(() -> new Run(acceptor, change, ended, 1).start());
+        TopologyProposer.Change marked = new MarkedChange(change, surroundings.versions());
+        surroundings.loop().execute(() -> new Run(acceptor, marked, ended, 1).start());
     }
 
     private final class Run implements TopologyProposer.Outbox {

@@ -1,22 +1,22 @@
 package io.ringtail.cluster.membership;
 
 import io.ringtail.cluster.transport.Links;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
  * Contacts the seeds of a node at all their addresses. Each attempt looks the names up again, because the nodes behind
- * a name come and go. Confined to the control loop.
+ * a name come and go. Confined to the control loop, except for {@link #others}.
  */
 final class Seeds {
     private final List<Seed> seeds;
     private final Links links;
-    private final Map<Seed, List<Seed>> addresses = new HashMap<>();
+    private final Map<Seed, List<Seed>> addresses = new ConcurrentHashMap<>();
     private final Set<Seed> underWay = new HashSet<>();
 
     Seeds(List<Seed> seeds, Links links) {
@@ -51,10 +51,14 @@ final class Seeds {
 
     /** How many nodes the seeds name, this one included. A name without a known address stands for one. */
     int nodeCount() {
-        return 1
-                + (int) seeds.stream()
-                        .flatMap(seed -> addresses.getOrDefault(seed, List.of(seed)).stream())
-                        .distinct()
-                        .count();
+        return 1 + others().size();
+    }
+
+    /** The addresses of the seeds as they were last looked up, without this node's own. */
+    List<Seed> others() {
+        return seeds.stream()
+                .flatMap(seed -> addresses.getOrDefault(seed, List.of(seed)).stream())
+                .distinct()
+                .toList();
     }
 }

@@ -79,7 +79,9 @@ public final class SpokenVersions {
             return verdict;
         }
         long speaking = topology.members().stream().filter(member -> versionOf(member) >= version).count();
-        if (2 * speaking < topology.members().size()) {
+        boolean isQuorum = topology.electorate()
+                .isQuorum(id -> versionOf(topology.members().get(topology.indexOf(id))) >= version);
+        if (2 * speaking < topology.members().size() && !isQuorum) {
             // The first nodes of an upgrade must not lock out all others when they are cut off for a moment.
             return new Verdict.Unknown(needs(version) + "most members are down and are not known to speak it");
         }

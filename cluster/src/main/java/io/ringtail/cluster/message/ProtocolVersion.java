@@ -88,6 +88,9 @@ public final class ProtocolVersion {
     /** From which on a large collection may be in an inode. */
     public static final int INODES = 12;
 
+    /** From which on a topology may say that only owners vote, and may move all partitions of a member at once. */
+    public static final int OWNERS_VOTE = 13;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

@@ -187,6 +187,11 @@ public final class TopologyAcceptor {
         return true;
     }
 
+    /** Leaves the cluster without a decision, for one that has another id. The votes in the old cluster are void. */
+    public void secede(Topology first) throws IOException {
+        save(RegisterState.after(first));
+    }
+
     /** Whether a restart would find {@link #decided}. */
     public boolean isKept() {
         return isKept;

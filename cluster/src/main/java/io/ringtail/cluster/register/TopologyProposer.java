@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * proposer sends a value, a majority promises to accept nothing in an earlier ballot. If any of them has already
  * accepted a value, the proposer has to propose that of the latest ballot instead of its own. Any two majorities share
  * a member, which remembers its promise on disk. The proposer itself is the first to promise and to accept, on disk, so
- * that it cannot use one ballot for two values after a restart.
+ * that it cannot use one ballot for two values after a restart. A <i>majority</i> is any quorum of the
+ * {@link io.ringtail.cluster.topology.Electorate} of epoch e, which says why any two of them share a member.
  *
  * <p><b>A change of placement</b> gives partitions other owners, owners other racks, or keys another number of
  * replicas. It would hide the data of epoch e from quorums of epoch e+1. So it is proposed only when no member of e
@@ -128,7 +129,7 @@ public final class TopologyProposer {
     private final RandomGenerator random;
     private final Topology base;
     private final List<Long> others;
-    private final int majority;
+    private final boolean needsQuorum;
 
     private Phase phase = Phase.PAUSE;
     private Ballot ballot = Ballot.NONE;
@@ -149,7 +150,7 @@ public final class TopologyProposer {
         this.random = random;
         this.base = acceptor.decided();
         this.others = base.members().stream().map(member -> member.id()).filter(id -> id != self).toList();
-        this.majority = flaws.contains(Flaw.EPOCH_WITHOUT_MAJORITY) ? 1 : base.members().size() / 2 + 1;
+        this.needsQuorum = !flaws.contains(Flaw.EPOCH_WITHOUT_MAJORITY);
     }
 
     public void start() {
@@ -257,11 +258,15 @@ public final class TopologyProposer {
         return true;
     }
 
+    private boolean hasQuorum() {
+        return needsQuorum ? base.electorate().isQuorum(granted::containsKey) : !granted.isEmpty();
+    }
+
     private void advance() {
         boolean allAnswered = answered == others.size() + 1;
         switch (phase) {
             case PREPARE -> {
-                if (granted.size() >= majority) {
+                if (hasQuorum()) {
                     choose(allAnswered);
                 } else if (allAnswered) {
                     pauseOrGiveUp();
@@ -276,7 +281,7 @@ public final class TopologyProposer {
                 }
             }
             case ACCEPT -> {
-                if (granted.size() >= majority) {
+                if (hasQuorum()) {
                     decide();
                 } else if (allAnswered) {
                     pauseOrGiveUp();
@@ -327,7 +332,7 @@ public final class TopologyProposer {
     }
 
     private Topology sameAgain() {
-        return base.next(base.members(), base.owners(), base.keyspaces());
+        return base.next(base.members(), base.owners(), base.keyspaces()).withOnlyOwnersVoting(base.onlyOwnersVote());
     }
 
     private void askToFreeze() {

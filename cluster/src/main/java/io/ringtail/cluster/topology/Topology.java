@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * What all nodes agree on: the members, the owner of each partition and what of that is changing, at one epoch.
  * Immutable.
  *
- * <p>It goes from one epoch to the next by a compare-and-set that a majority of its members accept, and is spread by
- * gossip.
+ * <p>It goes from one epoch to the next by a compare-and-set that a quorum of its {@link Electorate} accepts, and is
+ * spread by gossip.
  *
  * <p>Invariants: members are sorted by id, each there once; there are 1 to {@value #MAX_MEMBERS}; the number of
  * partitions is a power of two of at most {@value #MAX_PARTITIONS}; every owner is a member; the first keyspace has the
@@ -34,8 +34,11 @@ public final class Topology {
     private final List<Keyspace> keyspaces;
     private final List<DatacenterRing> datacenterRings;
     private final Transition transition;
+    private final boolean onlyOwnersVote;
     /** Computed on first use; every thread computes the same. */
     private volatile @Nullable TransitionGoal goal;
+
+    private volatile @Nullable Electorate electorate;
 
     /** One in which nothing is under way. */
     public Topology(
@@ -76,8 +79,21 @@ public final class Topology {
         this.keyspaces = List.copyOf(keyspaces);
         this.datacenterRings = List.copyOf(datacenterRings);
         this.transition = transition;
+        this.onlyOwnersVote = false;
         check();
         transition.check(this);
+    }
+
+    private Topology(Topology other, boolean onlyOwnersVote) {
+        this.clusterId = other.clusterId;
+        this.clusterName = other.clusterName;
+        this.epoch = other.epoch;
+        this.members = other.members;
+        this.owners = other.owners;
+        this.keyspaces = other.keyspaces;
+        this.datacenterRings = other.datacenterRings;
+        this.transition = other.transition;
+        this.onlyOwnersVote = onlyOwnersVote;
     }
 
     private void check() {
@@ -158,6 +174,26 @@ public final class Topology {
                 keyspaces,
                 datacenterRingsAfter(),
                 transition.withMoves(List.of()));
+    }
+
+    /** This epoch, with the mark or without. No other method passes the mark on: each epoch is marked by itself. */
+    public Topology withOnlyOwnersVoting(boolean isMarked) {
+        return isMarked == onlyOwnersVote ? this : new Topology(this, isMarked);
+    }
+
+    /** The mark that takes the vote on the next epoch from members that own nothing. */
+    public boolean onlyOwnersVote() {
+        return onlyOwnersVote;
+    }
+
+    /** Who decides the next epoch. */
+    public Electorate electorate() {
+        Electorate known = electorate;
+        if (known == null) {
+            known = new Electorate(this);
+            electorate = known;
+        }
+        return known;
     }
 
     public long clusterId() {
@@ -304,6 +340,7 @@ public final class Topology {
         return other instanceof Topology that
                 && clusterId == that.clusterId
                 && epoch == that.epoch
+                && onlyOwnersVote == that.onlyOwnersVote
                 && clusterName.equals(that.clusterName)
                 && members.equals(that.members)
                 && Arrays.equals(owners, that.owners)

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   behind a replication factor: changes (1) · [ replication factor · ends the keyspace (1) ]
  *   keyspace  = … · maxmemory (8) · policy (1)
  *   at the end: recounts (1)
+ *   in version 13, which is written while only owners vote or more than 256 partitions move, all of the above, and:
+ *   at the end: only owners vote (1)
  * </pre>
  *
  * Versions are those of the protocol between nodes. A text is a varint of its size and its
@@ -43,7 +45,11 @@ public final class TopologyCodec {
     static final int VERSION_WITHOUT_DATACENTERS = 2;
     static final int VERSION_WITHOUT_SIBLINGS = 3;
     static final int VERSION_WITHOUT_RECOUNTS = 5;
-    static final int VERSION = 11;
+    static final int VERSION_WITHOUT_MARK = 11;
+    static final int VERSION = ProtocolVersion.OWNERS_VOTE;
+    private static final List<Integer> VERSIONS = List.of(
+            VERSION_SETTLED, VERSION_WITHOUT_DATACENTERS, VERSION_WITHOUT_SIBLINGS, VERSION_WITHOUT_RECOUNTS,
+            VERSION_WITHOUT_MARK, VERSION);
     /** UTF-8 of a character of Java's has at most three bytes. */
     private static final int MAX_TEXT_SIZE = 3 * Member.MAX_NAME_SIZE;
 
@@ -61,9 +67,12 @@ public final class TopologyCodec {
      * of the protocol, or a newer one, can read it.
      */
     public static int versionOf(Topology topology) {
+        if (topology.onlyOwnersVote() || topology.transition().moves().size() > Transition.MAX_MOVES) {
+            return VERSION;
+        }
         if (Recount.isPlanned(topology)
                 || topology.keyspaces().stream().anyMatch(keyspace -> !keyspace.eviction().equals(Eviction.NONE))) {
-            return VERSION;
+            return VERSION_WITHOUT_MARK;
         }
         if (topology.keyspaces().stream().anyMatch(Keyspace::keepsSiblings)) {
             return VERSION_WITHOUT_RECOUNTS;
@@ -95,7 +104,7 @@ public final class TopologyCodec {
         for (Keyspace keyspace : topology.keyspaces()) {
             out.writeText(keyspace.prefix());
             writeReplication(out, keyspace.replication());
-            if (version == VERSION) {
+            if (version >= VERSION_WITHOUT_MARK) {
                 writeChange(out, keyspace.replication().change());
             }
             out.writeText(keyspace.readLevel().name())
@@ -104,7 +113,7 @@ public final class TopologyCodec {
             if (version >= VERSION_WITHOUT_RECOUNTS) {
                 out.writeByte(keyspace.conflict().ordinal());
             }
-            if (version == VERSION) {
+            if (version >= VERSION_WITHOUT_MARK) {
                 out.writeLong(keyspace.eviction().bytesMax()).writeVarint(keyspace.eviction().policy().ordinal());
             }
         }
@@ -116,8 +125,11 @@ public final class TopologyCodec {
         if (version != VERSION_SETTLED) {
             writeTransition(out, topology, withDatacenters);
         }
-        if (version == VERSION) {
+        if (version >= VERSION_WITHOUT_MARK) {
             out.writeBoolean(topology.transition().recounts());
+        }
+        if (version == VERSION) {
+            out.writeBoolean(topology.onlyOwnersVote());
         }
     }
 
@@ -221,9 +233,10 @@ public final class TopologyCodec {
     }
 
     /** @param rings names of those that moves may be on; null in versions without */
-    private static Transition readTransition(MessageReader in, List<Member> members, @Nullable List<String> rings) {
+    private static Transition readTransition(
+            MessageReader in, int version, List<Member> members, @Nullable List<String> rings) {
         boolean paused = in.readBoolean();
-        int moveCount = in.readVarint(Transition.MAX_MOVES);
+        int moveCount = in.readVarint(version == VERSION ? Transition.MAX_MOVES_OF_REPLACEMENT : Transition.MAX_MOVES);
         List<Transition.Move> moves = new ArrayList<>();
         for (int i = 0; i < moveCount; i++) {
             moves.add(rings != null
@@ -254,8 +267,7 @@ public final class TopologyCodec {
      */
     public static Topology read(MessageReader in) {
         int version = in.readByte();
-        if (version < VERSION_SETTLED || version > Math.min(VERSION, ProtocolVersion.NEWEST)
-                || version == ProtocolVersion.RELAYS || (version > VERSION_WITHOUT_RECOUNTS && version < VERSION)) {
+        if (!VERSIONS.contains(version) || version > ProtocolVersion.NEWEST) {
             throw new MalformedMessageException(
                     "topology of version " + version + ", this node reads up to " + Math.min(VERSION, ProtocolVersion.NEWEST));
         }
@@ -293,18 +305,20 @@ public final class TopologyCodec {
         for (int i = 0; i < keyspaceCount; i++) {
             keyspaces.add(new Keyspace(
                     in.readText(MAX_TEXT_SIZE),
-                    readReplication(in, withDatacenters).withChange(version == VERSION ? readChange(in) : null),
+                    readReplication(in, withDatacenters).withChange(version >= VERSION_WITHOUT_MARK ? readChange(in) : null),
                     ConsistencyLevel.of(in.readText(MAX_LEVEL_SIZE)),
                     ConsistencyLevel.of(in.readText(MAX_LEVEL_SIZE)),
                     in.readBoolean(),
                     version >= VERSION_WITHOUT_RECOUNTS ? readConflict(in) : ConflictPolicy.LWW,
-                    version == VERSION ? readEviction(in) : Eviction.NONE));
+                    version >= VERSION_WITHOUT_MARK ? readEviction(in) : Eviction.NONE));
         }
         List<DatacenterRing> rings = withDatacenters ? readRings(in, keyspaces, members, partitions) : List.of();
         List<String> ringNames = withDatacenters ? rings.stream().map(DatacenterRing::datacenter).toList() : null;
-        Transition transition = version == VERSION_SETTLED ? Transition.NONE : readTransition(in, members, ringNames);
+        Transition transition =
+                version == VERSION_SETTLED ? Transition.NONE : readTransition(in, version, members, ringNames);
         return new Topology(clusterId, clusterName, epoch, members, owners, keyspaces, rings,
-                transition.withRecounts(version == VERSION && in.readBoolean()));
+                transition.withRecounts(version >= VERSION_WITHOUT_MARK && in.readBoolean()))
+                .withOnlyOwnersVoting(version == VERSION && in.readBoolean());
     }
 
     public static void writeMember(MessageWriter out, Member member) {

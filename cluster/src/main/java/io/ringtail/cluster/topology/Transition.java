@@ -27,6 +27,9 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
     /** Partitions that are handed over at a time. */
     public static final int MAX_MOVES = 256;
 
+    /** The same when a member is replaced in one step, which needs version 13 of the topology. */
+    public static final int MAX_MOVES_OF_REPLACEMENT = Topology.MAX_PARTITIONS;
+
     public static final Transition NONE = new Transition(List.of(), List.of(), false);
 
     /**
@@ -61,8 +64,9 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
         List<Departure> sortedDepartures = new ArrayList<>(departures);
         sortedDepartures.sort(Comparator.comparingLong(Departure::memberId));
         departures = List.copyOf(sortedDepartures);
-        if (moves.size() > MAX_MOVES) {
-            throw new IllegalArgumentException(moves.size() + " partitions handed over at a time, at most " + MAX_MOVES);
+        if (moves.size() > MAX_MOVES_OF_REPLACEMENT) {
+            throw new IllegalArgumentException(
+                    moves.size() + " partitions handed over at a time, at most " + MAX_MOVES_OF_REPLACEMENT);
         }
     }
 

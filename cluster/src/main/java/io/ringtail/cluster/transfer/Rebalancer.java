@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   settled, but some partitions are not where {@link TransitionGoal} has them ──→ epoch+1: these are under way, up to {@value Transition#MAX_MOVES}
  *   under way ──→ every old replica sends what it holds to the new ones ({@link Transfers})
  *             ──→ enough have finished: epoch+1, the partitions belong to their new owners; and so on
- *             ──→ a new owner is to leave itself: epoch+1, nothing is under way any more
+ *             ──→ a new owner is to leave itself, or its death has cost a quorum: epoch+1, nothing is under way any more
  *   settled, all where it should be, a member that is to leave owns nothing ──→ epoch+1 without it
  *   settled, all where it should be, a {@link Recount} is planned ──→ epoch+1: all partitions are under way
  * </pre>
@@ -254,7 +254,7 @@ public final class Rebalancer {
     private void act(Ring ring, Topology topology, long now) {
         Transition transition = topology.transition();
         if (transition.isMoving()) {
-            if (aReceiverIsLeaving(ring)) {
+            if (aReceiverIsLeaving(ring) || Steps.aDeadOwnerCostsAQuorum(ring, cluster.liveness()::isDown)) {
                 propose(topology, topology.next(transition.withMoves(List.of())));
             } else if (haveEnoughHandedOver(ring) && cluster.hasLedHandover()) {
                 propose(topology, topology.nextHandedOver());
@@ -272,8 +272,7 @@ public final class Rebalancer {
         if (now - epochBeganNanos < TimeUnit.MILLISECONDS.toNanos(SETTLE_MILLIS)) {
             return;
         }
-        // A member that is down receives nothing, and everybody would wait for it.
-        List<Transition.Move> moves = to.moves(memberId -> !cluster.liveness().isDown(memberId));
+        List<Transition.Move> moves = Steps.next(to, cluster.liveness()::isDown, cluster::isUnderstood);
         if (!moves.isEmpty()) {
             if (areAllClean(topology)) {
                 propose(topology, topology.next(transition.withMoves(moves)));
@@ -315,7 +314,7 @@ public final class Rebalancer {
     }
 
     /** Whether somebody who is to be sent records is about to go, by whichever partition and keyspace. */
-    private static boolean aReceiverIsLeaving(Ring ring) {
+    private boolean aReceiverIsLeaving(Ring ring) {
         Topology topology = ring.topology();
         if (topology.transition().departures().isEmpty()) {
             return false;
@@ -324,7 +323,10 @@ public final class Rebalancer {
             for (int partition = 0; partition < topology.partitions(); partition++) {
                 ReplicaSet replicas = ring.replicasOf(keyspace, partition);
                 for (int receiver : replicas.receivers()) {
-                    if (!replicas.isBefore(receiver) && topology.transition().isLeaving(topology.members().get(receiver).id())) {
+                    long id = topology.members().get(receiver).id();
+                    // Where replicas become fewer the old ones receive too, and a dead one would be awaited for ever.
+                    boolean isInVain = !replicas.isBefore(receiver) || cluster.liveness().isDown(id);
+                    if (isInVain && topology.transition().isLeaving(id)) {
                         return true;
                     }
                 }

@@ -352,6 +352,30 @@ class MembershipSimulationTest {
     }
 
     @Test
+    void twoOfThreeMoveToNewAddressesAfterTheThirdHasLostItsDiskAgainAndAgain() {
+        SimulatedNodes world = new SimulatedNodes(8);
+        world.node(1).start();
+        world.node(2).joining(1).start();
+        world.node(3).joining(1).start();
+        world.runMillis(10_000);
+        world.node(1).write();
+        for (int i = 0; i < 4; i++) {
+            world.node(3).emptied().start();
+            world.runMillis(10_000);
+            assertAllAgree(world, 8, 4);
+        }
+        world.nodes.values().forEach(Node::crash);
+        for (int number : new int[] {1, 2}) {
+            world.node(number).host = "new";
+            world.node(number).seeds = List.of(new Seed("new", 3 - number));
+            world.node(number).start();
+        }
+        world.runMillis(20_000);
+        assertThat(topology(world.node(2)).members()).filteredOn(member -> member.host().equals("new")).hasSize(2);
+        assertThat(world.violations).isEmpty();
+    }
+
+    @Test
     void strangersAreRefusedForGood() {
         SimulatedNodes world = five(5);
         Node other = world.node(6).joining(1);

@@ -16,7 +16,7 @@ class PendingJoinsTest {
     }
 
     private static PendingJoins joining(long id) {
-        PendingJoins joins = new PendingJoins();
+        PendingJoins joins = new PendingJoins(_ -> true, _ -> true);
         assertThat(joins.add(member(id), decided -> {})).isTrue();
         return joins;
     }
@@ -30,6 +30,48 @@ class PendingJoinsTest {
         Topology next = joining(3).next(two(), true);
         assertThat(next).isNotNull();
         assertThat(next.owners()).contains(0, 1, 2);
+    }
+
+    private static Member atAddressOf(long id, long other) {
+        return new Member(id, "h" + other, 1, 1, 1, "");
+    }
+
+    @Test
+    void ofTwoNewcomersAtOneAddressOnlyTheLaterOneGetsIn() {
+        PendingJoins joins = new PendingJoins(_ -> true, _ -> true);
+        joins.add(atAddressOf(9, 2), _ -> {});
+        joins.add(atAddressOf(8, 2), _ -> {});
+        assertThat(joins.next(two().placed(), false).members()).extracting(Member::id).containsExactly(1L, 2L, 8L);
+    }
+
+    @Test
+    void aLateRequestOfADeadNodeDoesNotUnseatItsLivingNamesake() {
+        PendingJoins joins = new PendingJoins(_ -> false, _ -> true);
+        joins.add(atAddressOf(9, 2), _ -> {});
+        assertThat(joins.next(two(), false)).isNull();
+    }
+
+    @Test
+    void aNewcomerInheritsWhatItsNamesakeWasToInherit() {
+        Topology now = two().next(Transition.NONE.withDeparture(1, 2));
+        PendingJoins joins = new PendingJoins(_ -> true, _ -> true);
+        joins.add(atAddressOf(9, 2), _ -> {});
+        Topology next = joins.next(now, false);
+        assertThat(next.members()).extracting(Member::id).containsExactly(1L, 9L);
+        assertThat(next.transition().departures()).containsExactly(new Transition.Departure(1, 9));
+    }
+
+    @Test
+    void besideOlderMembersNewcomersComeOneAtATime() {
+        Topology now = two().placed();
+        PendingJoins joins = new PendingJoins(_ -> false, _ -> false);
+        joins.add(member(3), _ -> {});
+        joins.add(member(4), _ -> {});
+        Topology next = joins.next(now, false);
+        assertThat(next.members()).extracting(Member::id).containsExactly(1L, 2L, 3L);
+        joins.answerProposed(next);
+        assertThat(joins.next(next, false)).isNull();
+        assertThat(joins.next(next.placed(), false).members()).hasSize(4);
     }
 
     @Test

@@ -358,6 +358,17 @@ class RebalancerTest {
     }
 
     @Test
+    void aSuccessorGetsAllPartitionsInOneStep() {
+        Topology alone = Topology.alone(1, "c", new Member(1, "h", 1, 1, 1, ""), 1024, List.of(QUORUM));
+        Topology with = and(and(alone, 2, 3).placed(), 4);
+        down.add(3L);
+        begins(with.next(with.transition().withDeparture(3, 4)));
+        loop.pass(3_000);
+        Topology after = proposed.nextHandedOver();
+        assertThat(after.owners()).doesNotContain(after.indexOf(3));
+    }
+
+    @Test
     void aNewOwnerThatIsRemovedWhileItIsSentAPartitionGivesItBackFirst() {
         Topology moving = moving(and(members(3), 4), 0, 4);
         begins(moving);

@@ -51,6 +51,7 @@ final class PicocliCommands {
         line.addSubcommand("status", new StatusTool());
         line.addSubcommand("health", new HealthTool());
         line.addSubcommand("shrink", new ShrinkTool());
+        line.addSubcommand("recover", new RecoverTool());
         line.addSubcommand("recycle", new RecycleTool());
         line.addSubcommand("log", new StorageCommands.Log());
         line.addSubcommand("sstable", new StorageCommands.Tables());

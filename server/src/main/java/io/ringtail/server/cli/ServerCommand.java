@@ -197,7 +197,7 @@ final class ServerCommand {
 
     /** Says when the server can serve every command, and returns when it is to stop. */
     private void awaitReadyAndStop(Server server, @Nullable ClusterView cluster, Configuration configuration) throws InterruptedException {
-        Readiness readiness = cluster == null ? null : new Readiness(cluster, configuration);
+        Readiness readiness = cluster == null ? null : new Readiness(cluster);
         ReadyWatch watch = new ReadyWatch(() -> readiness == null ? null : readiness.awaited(), System::nanoTime, this::say);
         if (watch.await(server::awaitStop)) {
             server.services().ready().set(true);

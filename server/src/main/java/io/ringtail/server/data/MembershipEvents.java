@@ -89,6 +89,13 @@ final class MembershipEvents implements MembershipListener {
     }
 
     @Override
+    public void seceded(Topology own) {
+        network.clusterId(own.clusterId());
+        network.closeIncoming();
+        LOG.warn("recovered: this node is a new cluster of its own, and refuses the members of the old one");
+    }
+
+    @Override
     public void refusedAnother(long memberId, String reason) {
         troubles.warn(String.format(Locale.ROOT, "node %012x was not let in", memberId), reason);
     }

@@ -5,13 +5,9 @@ import io.ringtail.cluster.membership.Seed;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.server.command.service.ClusterView;
-import io.ringtail.server.config.Configuration;
-import io.ringtail.server.config.Settings;
-import io.ringtail.server.peer.NameLookUp;
 import io.ringtail.server.peer.Troubles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,22 +33,15 @@ public final class Readiness {
     private final ClusterView cluster;
     private final ClusterNode node;
     private final Troubles troubles;
-    private final List<Seed> seeds;
     /** When enough members were first seen to be reached; 0 before. */
     private long reachedNanos;
     /** Whether clients of Redis are served at a seed, asked once for each trouble with it. */
     private final Map<List<Object>, Boolean> servesClients = new HashMap<>();
 
-    /** @param configuration that the node was started with */
-    public Readiness(ClusterView cluster, Configuration configuration) {
+    public Readiness(ClusterView cluster) {
         this.cluster = cluster;
         this.node = cluster.node();
         this.troubles = cluster.traffic().troubles;
-        try {
-            this.seeds = ClusterSettings.seeds(configuration.text(Settings.JOIN));
-        } catch (IOException e) {
-            throw new IllegalArgumentException(e);
-        }
     }
 
     /** What is missing, in words that follow "waiting for"; null when nothing is. */
@@ -63,7 +51,7 @@ public final class Readiness {
             return "another configuration, as the cluster does not let this node in: " + refusedFor;
         }
         if (!node.isMember()) {
-            String asked = list(seeds.stream().flatMap(Readiness::addresses).map(this::describe).toList());
+            String asked = list(node.membership().askedAddresses().stream().map(this::describe).toList());
             Bootstrap.Progress progress = node.membership().bootstrapProgress();
             return progress == null
                     ? "a member of the cluster to let this node in: " + asked
@@ -107,13 +95,6 @@ public final class Readiness {
         StringJoiner list = new StringJoiner(", ");
         all.stream().limit(NAMED_MAX).forEach(list::add);
         return all.size() > NAMED_MAX ? list + " and " + (all.size() - NAMED_MAX) + " more" : list.toString();
-    }
-
-    private static Stream<Seed> addresses(Seed seed) {
-        List<InetAddress> all = NameLookUp.addresses(seed.host());
-        return all.size() <= 1
-                ? Stream.of(seed)
-                : all.stream().map(each -> new Seed(each.getHostAddress(), seed.port()));
     }
 
     private String describe(Seed seed) {

@@ -186,9 +186,7 @@ public final class Health {
     }
 
     private static boolean reachesMost(ClusterNode node) {
-        List<Member> members = node.ring().topology().members();
-        long reached = members.stream().filter(each -> reaches(node, each.id())).count();
-        return 2 * reached > members.size();
+        return node.ring().topology().electorate().isQuorum(id -> reaches(node, id));
     }
 
     private static boolean reachesAllThatAreUp(ClusterNode node) {

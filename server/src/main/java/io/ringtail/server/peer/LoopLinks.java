@@ -331,10 +331,15 @@ public final class LoopLinks implements Transport {
         for (OutgoingLink link : List.copyOf(outgoing.values())) {
             link.remove();
         }
+        closeIncoming();
+        // What was closed says so in tasks that are queued by now.
+        loop.execute(receiveBuffer::free);
+    }
+
+    /** Closes the connections that other nodes have made; on the loop. */
+    void closeIncoming() {
         for (IncomingLink link : List.copyOf(incoming)) {
             link.socket().close();
         }
-        // What was closed says so in tasks that are queued by now.
-        loop.execute(receiveBuffer::free);
     }
 }

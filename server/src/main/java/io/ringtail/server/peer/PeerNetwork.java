@@ -142,6 +142,13 @@ public final class PeerNetwork implements Links {
         clusterId = id;
     }
 
+    /** Has all nodes that are connected to this one pass a new handshake, which compares the clusters' ids. */
+    public void closeIncoming() {
+        for (LoopLinks links : all()) {
+            links.loop().execute(links::closeIncoming);
+        }
+    }
+
     @Override
     public void members(List<Member> others) {
         List<Member> copy = List.copyOf(others);

@@ -183,12 +183,7 @@ final class Watch {
                 .<LongPredicate>map(own -> own::reaches)
                 .findFirst()
                 .orElse(id -> Health.reaches(node, id));
-        List<Member> members = node.ring().topology().members();
-        return 2
-                        * members.stream()
-                                .filter(each -> each.id() == node.selfId() || reaches.test(each.id()))
-                                .count()
-                > members.size();
+        return node.ring().topology().electorate().isQuorum(id -> id == node.selfId() || reaches.test(id));
     }
 
     /** A client with a read level of its own may want to use a node that is cut off. */

@@ -52,6 +52,7 @@ public final class ClusterStatus {
     private final Map<String, NodeReport> reports;
     private final boolean hasMajority;
     private final Findings findings;
+    private final DeadNodes deadNodes;
 
     private ClusterStatus(ClusterNode node, Map<String, NodeReport> reports) {
         Ring ring = node.ring();
@@ -59,17 +60,17 @@ public final class ClusterStatus {
         this.topology = ring.topology();
         this.reports = reports;
         // A node that is cut off suspects the others, and no second node agrees that they are down.
-        long up = topology.members().stream()
-                .filter(member -> !liveness.isDown(member.id()) && !liveness.isSuspected(member.id()))
-                .count();
-        hasMajority = 2 * up > topology.members().size();
-        findings = new Findings(!hasMajority ? Findings.Changes.NONE
-                : Rebalancer.canDoWithout(ring, liveness::isDown) ? Findings.Changes.ALL : Findings.Changes.NO_REMOVAL);
+        hasMajority = topology.electorate().isQuorum(id -> !liveness.isDown(id) && !liveness.isSuspected(id));
+        Findings.Changes changes = !hasMajority ? Findings.Changes.NONE
+                : Rebalancer.canDoWithout(ring, liveness::isDown) ? Findings.Changes.ALL : Findings.Changes.NO_REMOVAL;
+        findings = new Findings(changes);
+        deadNodes = new DeadNodes(topology, liveness::isDown, changes, node.membership().waitingNodes());
     }
 
     /** @param reporter asked only on a member of a cluster */
     public static void register(CommandTable table, Services services, Supplier<Reporter> reporter) {
         table.add("rt.status", 1, call -> {
+                    Newcomer.throwIfWaiting(NodeIds.cluster(services));
                     ClusterNode node = NodeIds.member(services);
                     long askedUnixMillis = System.currentTimeMillis();
                     Map<String, NodeReport> reports = reporter.get().gather();
@@ -110,6 +111,7 @@ public final class ClusterStatus {
                 topology.members().stream().collect(Collectors.toMap(Member::name, Member::datacenter)), reports);
         Map<String, List<Availability.Gap>> gaps = byAddress(NodeReport::gaps);
         Outages.of(topology, gaps).forEach(findings::add);
+        deadNodes.findings().forEach(findings::add);
         List<Status.Node> nodes = figures.stream().map(each -> node(each, times, movement)).toList();
         List<String> ids = nodes.stream().map(node -> node.text("id")).toList();
         int[] indexes = topology.members().stream().mapToInt(member -> ids.indexOf(member.name())).toArray();

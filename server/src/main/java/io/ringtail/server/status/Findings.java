@@ -71,11 +71,7 @@ final class Findings {
     void ofNode(Status.Node node, @Nullable NodeReport report, long usualMicros) {
         String name = "Node " + node.text("address");
         if (node.text("state").equals("down")) {
-            add(true, name + " is down", switch (changes) {
-                case ALL -> "Start it, or if it is lost for good: RT.REMOVE " + node.text("id");
-                case NO_REMOVAL -> "Start it, or restore it from a backup. The others lack data to take its place.";
-                case NONE -> "Start it, or restore it from a backup. Without a majority no node can be removed.";
-            });
+            // DeadNodes tells of it.
             return;
         }
         double version = node.number("protocol-version");

@@ -94,9 +94,9 @@ function showNodes({nodes, owners, change}) {
   const figure = (name, format) => ({marks, figures}) =>
     marks.includes('down') || figures['disk-total-bytes'] <= 0 ? '–' : format(Number(figures[name]));
   put('#nodes', table(nodes, '', {
-    'Node': ({figures}, index) => {
+    'Node': ({figures, marks}, index) => {
       const dot = html('span', {class: 'dot'});
-      dot.style.background = color(index);
+      dot.style.background = marks.includes('down') ? 'var(--critical)' : color(index);
       return [dot, figures.address, html('small', {}, `${figures.id} ${figures.datacenter} ${figures.rack}`)];
     },
     'State': node => node.marks.map(mark => html('span', {class: `mark ${mark}`}, mark)),

@@ -517,6 +517,7 @@ class EveryCommandInClusterTest {
             RT.LEAVE CANCEL
             RT.REMOVE {id} CANCEL
             RT.REPLACE {id} {id}
+            RT.RECOVER WRONG
             RT.WEIGHT {id} 0
             RT.TRANSFERS
             """;

@@ -136,6 +136,7 @@ class OutageFiguresTest {
                 .contains(cluster.id(0), cluster.id(1), cluster.id(2)));
         cluster.stop(2);
         await(() -> assertThat(StatusScreen.of(status(client)))
+                .contains("Start it, with an empty data directory")
                 .contains("RT.REMOVE " + cluster.id(2), "\nService available: all keys", Release.VERSION)
                 .containsPattern("EVENT\n *\\d+ (s|min) ")
                 .doesNotContain("CRITICAL  The service is down"));
@@ -145,6 +146,8 @@ class OutageFiguresTest {
                 .flatExtracting(Status.Event::seenBy)
                 .contains("127.0.0.1:" + cluster.port(0), "127.0.0.1:" + cluster.port(1)));
         await(() -> assertThat(client.ask("INFO")).contains("\nready:1\r"));
+
+        assertThat(client.ask("RT.RECOVER")).contains("ERR a majority of the nodes is up");
 
         await(() -> assertThat(client.ask("RT.KEYSPACE SET all: write-consistency ALL"))
                 .contains("OK"));
@@ -174,7 +177,9 @@ class OutageFiguresTest {
             assertThat(status.findings().getFirst().text())
                     .isEqualTo(
                             "The service is down: no key can be read or written through 127.0.0.1:" + cluster.port(0));
-            assertThat(StatusScreen.of(status)).contains("Without a majority").doesNotContain("RT.REMOVE");
+            assertThat(StatusScreen.of(status))
+                    .contains("The majority is lost", "ringtail recover")
+                    .doesNotContain("RT.REMOVE");
         });
         await(() -> {
             client.ask("SET k v");
@@ -190,5 +195,11 @@ class OutageFiguresTest {
                     .singleElement()
                     .matches(node -> node.minutes().getLast().unservedPercent() == 100);
         });
+
+        assertThat(client.ask("RT.RECOVER DRYRUN")).contains("Lost: writes", cluster.id(1), cluster.id(2));
+        assertThat(client.ask("GET k")).startsWith("-");
+        assertThat(client.ask("RT.RECOVER")).contains("Shut out");
+        await(() -> assertThat(client.ask("SET k recovered")).contains("OK"));
+        assertThat(client.ask("RT.RECOVER")).contains("ERR this node is a cluster of its own");
     }
 }

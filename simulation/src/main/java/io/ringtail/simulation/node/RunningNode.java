@@ -198,7 +198,7 @@ final class RunningNode implements SimulatedNode {
         }
     }
 
-    private ClusterNode node() {
+    ClusterNode node() {
         return node;
     }
 

@@ -33,11 +33,19 @@ final class FormedCluster implements AutoCloseable {
     final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<NodeFactory.Setup> setups = new ArrayList<>();
     private final int keys;
+    private final Program program;
     private final Mending mending;
     private final Set<Flaw> flaws;
     private final List<Keyspace> keyspaces;
 
     FormedCluster(long seed, int count, int keys, Mending mending, Set<Flaw> flaws, List<Keyspace> keyspaces) {
+        this(seed, count, keys, mending, flaws, keyspaces, Program.DURABLE);
+    }
+
+    FormedCluster(
+            long seed, int count, int keys, Mending mending, Set<Flaw> flaws, List<Keyspace> keyspaces,
+            Program program) {
+        this.program = program;
         this.world = new SimulatedWorld(seed);
         this.keys = keys;
         this.mending = mending;
@@ -54,7 +62,7 @@ final class FormedCluster implements AutoCloseable {
         List<String> contacts = nodes.isEmpty() ? List.of() : List.of(world.machines().getFirst().host());
         setups.add(new NodeFactory.Setup(
                 world.addMachine(clockAheadMillis, 0), contacts, of, 1, keyspaces, (epoch, fingerprint) -> {},
-                mending, flaws, Program.DURABLE));
+                mending, flaws, program));
         nodes.add(new RunningNodeFactory().create(setups.getLast()));
         return nodes.getLast();
     }
@@ -151,6 +159,10 @@ final class FormedCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.forEach(SimulatedNode::close);
+        for (int i = 0; i < nodes.size(); i++) {
+            if (world.machines().get(i).isOn()) {
+                nodes.get(i).close();
+            }
+        }
     }
 }
