@@ -37,14 +37,13 @@
     <caffeine.version>3.3.1</caffeine.version>
     <chronicle-bytes.version>2026.4</chronicle-bytes.version>
     <zero-allocation-hashing.version>2026.0</zero-allocation-hashing.version>
-    <lz4.version>1.13.0</lz4.version>
+    <lz4.version>1.14.1</lz4.version>
     <zstd.version>1.5.7-28</zstd.version>
     <!-- The last version that compiles Lua 5.1; version 3 compiles Lua 5.2. -->
     <luaj.version>2.0.3</luaj.version>
     <jctools.version>4.0.7</jctools.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <gson.version>2.14.0</gson.version>
-    <re2j.version>1.8</re2j.version>
     <picocli.version>4.7.7</picocli.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -128,7 +127,6 @@
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
-      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <!-- With the JDK's HTTP client in place of the larger ones that the SDK brings. -->
       <dependency>
