@@ -107,6 +107,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has not compared its replicas for an hour"
           description: "Start all nodes, and look at repair-rate and repair-interval."
+      - alert: RingtailBackupOverdue
+        expr: min by (job) (ringtail_last_backup_age_seconds) and min by (job) (ringtail_last_backup_overdue) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old"
+          description: "Look at the output of ringtail backup. If backups are meant to be rarer, raise backup-age-max."
       - alert: RingtailTransferStuck
         expr: max by (job) (ringtail_partitions_moving) > 0 and sum by (job) (rate(ringtail_transfer_sent_bytes_total[5m])) == 0
         for: 1h

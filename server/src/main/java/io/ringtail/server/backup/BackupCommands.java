@@ -55,6 +55,7 @@ public final class BackupCommands {
         all.add("log", 4, all::log, "Syncs the log and lists its segments.", "position moment");
         all.add("path", 4, BackupCommands::path, "Tells where a file is.", "TABLE|LOG id");
         all.add("read", 6, BackupCommands::read, "Reads a part of a file.", "TABLE|LOG id offset size");
+        all.add("saved", 3, all::saved, "Notes the last moment of a complete backup.", "moment");
         HelpText.addTo(container);
     }
 
@@ -118,6 +119,14 @@ public final class BackupCommands {
         MessageWriter out = new MessageWriter().beginBare();
         NodeCopy.writeItems(out, segments);
         call.reply().bulk(out.toByteArray());
+    }
+
+    private void saved(Call call, Store store) throws IOException {
+        var _ = NodeIds.member(services);
+        if (!services.data().lastBackup().note(natural(call, 2))) {
+            throw new CommandException("ERR the moment lies in the future of this node's clock");
+        }
+        call.reply().ok();
     }
 
     private static boolean isTable(Call call) {

@@ -396,6 +396,11 @@ public final class Settings {
             SettingType.bytes(0, 1L << 50),
             Long.toString(GIB),
             "bytes of old commit log that a node keeps for the next backup, once it has had one");
+    public static final Setting BACKUP_AGE_MAX = changeable(
+            "backup-age-max",
+            SettingType.number(0, 366 * 86_400, "SECONDS"),
+            "93600",
+            "after which the last backup is overdue, for ringtail status and the alert; 0 is never");
     public static final Setting HINT_BYTES_MAX = fixedAtStart(
             "hint-bytes-max",
             SettingType.bytes(0, 1L << 50),

@@ -31,6 +31,7 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.command.service.DataStatistics;
+import io.ringtail.server.command.service.LastBackup;
 import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.FileFailure;
@@ -110,6 +111,7 @@ public final class ClusterDataSource implements DataSource {
     private final NodeFile functions;
     private final NodeFile users;
     private final NodeFile peers;
+    private final LastBackup lastBackup;
 
     private ClusterDataSource(
             Configuration configuration,
@@ -135,6 +137,10 @@ public final class ClusterDataSource implements DataSource {
         functions = NodeFile.functions(options.fileSystem(), options.directory(), store.nodeId());
         users = NodeFile.users(options.fileSystem(), options.directory(), store.nodeId());
         peers = NodeFile.peers(options.fileSystem(), options.directory(), store.nodeId());
+        lastBackup = new LastBackup(
+                NodeFile.lastBackup(options.fileSystem(), options.directory(), store.nodeId()),
+                () -> view.node().ring().topology().clusterId(),
+                System::currentTimeMillis);
         memory = MemoryBudget.of(
                 Runtime.getRuntime().maxMemory(),
                 PlatformDependent.maxDirectMemory(),
@@ -256,6 +262,11 @@ public final class ClusterDataSource implements DataSource {
     @Override
     public void start(int clientPort) throws IOException {
         versionFile.load();
+        try {
+            lastBackup.load();
+        } catch (IOException e) {
+            LOG.warn("the time of the last backup is unknown until a member or a backup tells it: {}", e.getMessage());
+        }
         int nodePort = network.open();
         MembershipSettings settings =
                 ClusterSettings.of(configuration, store.nodeId(), clientPort, nodePort, store.isEmpty());
@@ -463,6 +474,11 @@ public final class ClusterDataSource implements DataSource {
     @Override
     public SmallFile functions() {
         return functions;
+    }
+
+    @Override
+    public LastBackup lastBackup() {
+        return lastBackup;
     }
 
     @Override

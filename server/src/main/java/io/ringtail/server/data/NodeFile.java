@@ -34,6 +34,10 @@ public record NodeFile(FileSystem files, Path directory, long nodeId, String nam
         return new NodeFile(files, directory, nodeId, "cluster-version", "RVER", false);
     }
 
+    static NodeFile lastBackup(FileSystem files, Path directory, long nodeId) {
+        return new NodeFile(files, directory, nodeId, "last-backup", "RLBK", false);
+    }
+
     public static NodeFile users(FileSystem files, Path directory, long nodeId) {
         return new NodeFile(files, directory, nodeId, "users", "RUSR", true);
     }

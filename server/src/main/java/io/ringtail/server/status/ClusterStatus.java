@@ -22,6 +22,7 @@ import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.service.LastBackup;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.wiring.OwnCommands;
@@ -74,7 +75,8 @@ public final class ClusterStatus {
                     ClusterNode node = NodeIds.member(services);
                     long askedUnixMillis = System.currentTimeMillis();
                     Map<String, NodeReport> reports = reporter.get().gather();
-                    Status status = new ClusterStatus(node, reports).of(figures(table, call), askedUnixMillis);
+                    Status status = new ClusterStatus(node, reports)
+                            .of(figures(table, call), lastBackup(services), askedUnixMillis);
                     call.reply().verbatim("txt", Printable.json(Status.JSON.toJson(status)));
                 })
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, STALE, WORKER, SKIP_SLOWLOG, ALLOW_BUSY)
@@ -105,7 +107,12 @@ public final class ClusterStatus {
         return nodes;
     }
 
-    private Status of(List<Map<String, String>> figures, long askedUnixMillis) {
+    private static Status.Backup lastBackup(Services services) {
+        LastBackup last = services.data().lastBackup();
+        return new Status.Backup(last.millis(), last.ageSeconds(), last.isOverdue(services.configuration()));
+    }
+
+    private Status of(List<Map<String, String>> figures, Status.Backup lastBackup, long askedUnixMillis) {
         Movement movement = new Movement(topology);
         AnswerTimes times = new AnswerTimes(
                 topology.members().stream().collect(Collectors.toMap(Member::name, Member::datacenter)), reports);
@@ -119,10 +126,12 @@ public final class ClusterStatus {
         List<Status.Cache> caches = caches();
         hotKeys.stream().limit(1).forEach(key -> findings.ofKey(key, commandsPerSecond()));
         caches.forEach(findings::ofCache);
+        findings.ofBackup(lastBackup);
         return new Status(
                 topology.clusterName(),
                 topology.epoch(),
                 service(gaps),
+                lastBackup,
                 findings.all(),
                 Timeline.of(byAddress(report -> report.run() == null ? null : report.run().events()), askedUnixMillis),
                 nodes,

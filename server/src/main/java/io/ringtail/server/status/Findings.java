@@ -130,6 +130,13 @@ final class Findings {
         }
     }
 
+    void ofBackup(Status.Backup last) {
+        if (last.overdue()) {
+            add(false, "Backups have stopped: the last one is " + Shown.seconds(last.ageSeconds()) + " old",
+                    "Look at the output of ringtail backup. If backups are meant to be rarer, raise backup-age-max.");
+        }
+    }
+
     void ofCache(Status.Cache cache) {
         if (cache.bytes() > CACHE_OVERFULL * cache.bytesMax()) {
             add(false, "Cache " + cache.prefix() + " holds " + Shown.bytes(cache.bytes()) + ", its limit is "

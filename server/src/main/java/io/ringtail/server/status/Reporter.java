@@ -30,6 +30,7 @@ public final class Reporter implements AutoCloseable {
     private final Pulse pulse;
     private final Lookout lookout;
     private final BigKeys bigKeys;
+    private final BackupNews backupNews;
 
     public Reporter(Services services, ClusterView cluster, Survey survey) {
         this.services = services;
@@ -39,6 +40,7 @@ public final class Reporter implements AutoCloseable {
         pulse = new Pulse(services, cluster);
         lookout = new Lookout(services, cluster);
         bigKeys = new BigKeys(node);
+        backupNews = new BackupNews(node, survey, services.data().lastBackup());
         survey.answer(Survey.Subject.REPORT, _ -> Status.JSON.toJson(report()).getBytes(StandardCharsets.UTF_8));
     }
 
@@ -46,6 +48,7 @@ public final class Reporter implements AutoCloseable {
     public void everySecond() {
         pulse.everySecond(lookout.unservedPercent());
         lookout.everySecond();
+        backupNews.everySecond();
     }
 
     /** The reports of the nodes that answer, by id. Blocks. */

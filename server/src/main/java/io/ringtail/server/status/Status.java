@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The cluster as one node sees it: the reply to {@code RT.STATUS}. The names of all components are those of its JSON.
  * Names of keys are {@linkplain Shown#name escaped}. Immutable.
  *
- * @param service null from an older server, as are {@code events}
+ * @param service null from an older server, as are {@code lastBackup} and {@code events}
  * @param owners for each partition, an index into {@code nodes}
  * @param change null while nothing is to move
  */
@@ -19,6 +19,7 @@ public record Status(
         String cluster,
         long epoch,
         @Nullable Service service,
+        @Nullable Backup lastBackup,
         List<Finding> findings,
         @Nullable List<Event> events,
         List<Node> nodes,
@@ -67,6 +68,14 @@ public record Status(
      */
     public record Event(
             long unixMillis, long secondsAgo, String kind, String member, String text, List<String> seenBy) {}
+
+    /**
+     * The latest moment that a complete backup can restore.
+     *
+     * @param unixMillis 0 if no backup is known
+     * @param ageSeconds -1 then
+     */
+    public record Backup(long unixMillis, long ageSeconds, boolean overdue) {}
 
     /** Something that is wrong, and what to do. */
     public record Finding(boolean critical, String text, String advice) {}

@@ -1,6 +1,7 @@
 package io.ringtail.server.status;
 
 import io.ringtail.protocol.Printable;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,6 +41,11 @@ public final class StatusScreen {
         Status.Service service = status.service();
         if (service != null) {
             lines.add(heading(service.state()) + ": " + service.text());
+        }
+        Status.Backup backup = status.lastBackup();
+        if (backup != null) {
+            lines.add("Last backup: " + (backup.unixMillis() == 0 ? "none" : Shown.seconds(backup.ageSeconds())
+                    + " ago, at " + Instant.ofEpochSecond(backup.unixMillis() / 1000)));
         }
         Status.Change change = status.change();
         if (change != null || !status.findings().isEmpty()) {

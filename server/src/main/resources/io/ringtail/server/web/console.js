@@ -72,11 +72,12 @@ function showServed({nodes}) {
   put('#served', ...strip('History of the service', span, [...Array(span.count).keys()].reverse().map(cell)));
 }
 
-function showFindings({cluster, nodes, findings, change}) {
+function showFindings({cluster, nodes, findings, change, lastBackup}) {
   const up = nodes.filter(node => !node.marks.includes('down')).length;
   const rate = nodes.reduce((sum, node) => sum + (node.seconds.at(-1)?.commands ?? 0), 0);
   document.title = `${findings.length ? `(${findings.length}) ` : ''}${cluster} · Ringtail`;
-  put('#summary', `Cluster ${cluster} · ${up} of ${nodes.length} nodes up · ${count(rate)} commands/s`);
+  const backup = lastBackup.unixMillis ? `last backup ${ago(lastBackup.ageSeconds)} ago` : 'no backup';
+  put('#summary', `Cluster ${cluster} · ${up} of ${nodes.length} nodes up · ${count(rate)} commands/s · ${backup}`);
   const note = (tone, text, advice) => html('p', {class: `note ${tone}`}, html('strong', {}, text), advice);
   const notes = findings.map(each => note(each.critical ? 'critical' : 'warning', each.text, each.advice));
   put('#findings', ...(notes.length ? notes : [note('good', 'Nothing is wrong', '')]));

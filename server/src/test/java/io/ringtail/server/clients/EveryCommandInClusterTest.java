@@ -512,6 +512,7 @@ class EveryCommandInClusterTest {
             RT.BACKUP LOG 0 0
             RT.BACKUP PATH LOG 1
             RT.BACKUP READ LOG 1 0 8
+            RT.BACKUP SAVED 1
             RT.BACKUP HELP
             RT.MERKLE KEY {t}a
             RT.LEAVE CANCEL

@@ -112,6 +112,15 @@ class AlertsTest {
                 .contains("ringtail_errors_total{error=\"OTHER\"} 1\n")
                 .doesNotContain("CUSTOMER");
 
+        rules.quiet("RingtailBackupOverdue");
+        client.ask("RT.BACKUP SAVED " + (System.currentTimeMillis() - 27 * 3_600_000L));
+        rules.fires("RingtailBackupOverdue");
+        assertThat(ToolRun.of("status", "-p", cluster.port(0)).output())
+                .contains("Last backup: 27 h 0 min ago", "WARNING   Backups have stopped");
+        assertThat(client.ask("RT.BACKUP SAVED " + Long.MAX_VALUE)).contains("in the future");
+        client.ask("CONFIG SET backup-age-max 0");
+        rules.quiet("RingtailBackupOverdue");
+
         client.ask("CONFIG SET maxclients 1");
         rules.fires("RingtailManyClients");
 

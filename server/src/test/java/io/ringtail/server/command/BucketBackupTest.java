@@ -16,6 +16,7 @@ import io.ringtail.server.backup.Restore;
 import io.ringtail.server.backup.Retention;
 import io.ringtail.server.backup.Verification;
 import io.ringtail.server.clients.LocalCluster;
+import io.ringtail.server.command.service.LastBackup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -209,6 +210,25 @@ class BucketBackupTest {
         // On a busy machine one round may take so long that a write is due.
         assertThat(throughMillis.getLast() - firstMillis).matches(gain -> gain == 0 || gain >= 5000);
         assertThat(place.find(null).throughMillis()).as("at the end").isGreaterThan(firstMillis);
+    }
+
+    @Test
+    void theNodeIsToldOfEachMomentThatIsSavedAndOfNoOther() throws IOException {
+        LastBackup known = node.server(0).services().data().lastBackup();
+        BackupRun follower = run(place, 9);
+        follower.take();
+        grow(follower);
+        long savedMillis = place.find(null).throughMillis();
+        assertThat(known.millis()).isEqualTo(savedMillis);
+        BackupRun failing = run(place, 9);
+        bucket.hook = request -> {
+            if (request.matches("put .*backup")) {
+                throw new IOException("the bucket is away");
+            }
+        };
+        assertThatThrownBy(() -> grow(follower)).hasMessage("the bucket is away");
+        assertThatThrownBy(failing::take).hasMessage("the bucket is away");
+        assertThat(known.millis()).isEqualTo(savedMillis);
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.cluster.Shares;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataStatistics;
+import io.ringtail.server.command.service.LastBackup;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Release;
 import io.ringtail.server.config.Settings;
@@ -262,6 +263,7 @@ final class InfoCommand {
         DataStatistics data = services.data().statistics();
         String refusal = services.data().writeRefusal();
         NodeUse.Disk disk = NodeUse.Disk.of(Path.of(services.configuration().text(Settings.DATA_DIR)));
+        LastBackup backup = services.data().lastBackup();
         lines.add("loading", 0)
                 .add("async_loading", 0)
                 .add("rdb_changes_since_last_save", data.memtableEntries())
@@ -286,6 +288,9 @@ final class InfoCommand {
                 .add("disk_total_bytes", disk.totalBytes())
                 .add("log_written_bytes", data.logBytesWritten())
                 .add("disk_written_bytes", data.bytesWritten())
+                .add("last_backup_time", backup.millis() / 1000)
+                .add("last_backup_age_seconds", backup.ageSeconds())
+                .add("last_backup_overdue", backup.isOverdue(services.configuration()) ? 1 : 0)
                 .add("compactions", data.compactions())
                 .add("compaction_running", data.compactionRunning() ? 1 : 0);
     }

@@ -40,6 +40,11 @@ public interface DataSource extends AutoCloseable {
         return SmallFile.NONE;
     }
 
+    /** Data without a directory have never had a backup. */
+    default LastBackup lastBackup() {
+        return new LastBackup(SmallFile.NONE, () -> 0, this::wallMillis);
+    }
+
     /** Gives the links between nodes their secrets and their TLS. Called once, before {@link #start}. */
     default void secure(Security security) throws IOException {}
 

@@ -30,7 +30,8 @@ public final class Survey {
         CACHE_BYTES,
         KEY_USE,
         STEP_BACK,
-        CONDITION
+        CONDITION,
+        LAST_BACKUP
     }
 
     private final ClusterNode node;
