@@ -159,7 +159,7 @@ public final class Spills {
     }
 
     /** Whether any spill is committed and not merged yet. */
-    boolean isMerging() {
+    public boolean isMerging() {
         return mergingTokens.length > 0;
     }
 

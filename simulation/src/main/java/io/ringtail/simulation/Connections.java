@@ -28,7 +28,7 @@ final class Connections {
     private static final long WAY_NANOS = 100_000;
     private static final Pattern UNKNOWN = Pattern.compile("(TIMEOUT|MISCONF).*");
     private static final Pattern REFUSED = Pattern.compile("(NOREPLICAS|CLUSTERDOWN|EXECABORT).*");
-    private static final Set<String> PROVOKED = Set.of(Result.WRONGTYPE, Result.HALFWAY, Result.TOO_LONG);
+    private static final Set<String> PROVOKED = Set.of(Result.WRONGTYPE, Result.HALFWAY, Result.TOO_LONG, Result.NO_SUCH_KEY);
 
     /**
      * @param lines as {@link Requests} writes them
@@ -93,7 +93,7 @@ final class Connections {
         violations.add(new Violation("NothingThrows", Requests.brief(lines), "the reply is " + reply, List.of()));
     }
 
-    /** @param mayFail whether the run has had faults */
+    /** @param mayFail whether the run has had faults, or commands that hold their locks for seconds */
     List<Violation> check(boolean mayFail) {
         List<Violation> all = new ArrayList<>(violations);
         for (Pipeline pipeline : underWay) {

@@ -30,20 +30,27 @@ final class Family {
         }
     }
 
-    final StrictCommands commands;
+    final FamilyCommands commands;
 
     private final String name;
     private final List<Step> history = new ArrayList<>();
     private final List<Sent> pipeline = new ArrayList<>();
     private int unanswered;
 
-    Family(String name, StrictCommands commands) {
+    /** Commands that are under way, and writes of unknown outcome. */
+    private int open;
+
+    Family(String name, FamilyCommands commands) {
         this.name = name;
         this.commands = commands;
     }
 
     boolean isFull() {
         return unanswered >= UNANSWERED_MAX || history.size() >= STEPS_MAX;
+    }
+
+    boolean isCrowded() {
+        return open >= commands.concurrentMax();
     }
 
     /** The commands that are added from now on do not follow those before. */
@@ -54,21 +61,26 @@ final class Family {
     /** Adds a command to the history. The result is to be sent at once, behind those that were added before. */
     Command add(Asked asked, String node, long nowNanos) {
         Step step = new Step(node + " " + Requests.brief(asked.lines()), asked.meaning(), nowNanos);
-        Set<String> keys = commands.keysOf(asked);
+        if (asked.writes() && !commands.repliesTellChanges()) {
+            step.untelling();
+        }
+        Set<String> keys = Requests.keys(asked.lines(), name);
         Set<String> writtenSlots =
                 asked.writes() ? keys.stream().map(Requests::slotName).collect(Collectors.toSet()) : Set.of();
         Sent sent = new Sent(step, keys, writtenSlots);
         pipeline.stream().filter(sent::follows).forEach(earlier -> step.follows(earlier.step));
         pipeline.add(sent);
         history.add(step);
+        open++;
         unanswered += asked.writes() ? 1 : 0;
         return new Command(asked.lines(), result -> {
             if (result.status() == Result.Status.UNKNOWN && asked.writes()) {
                 return;
             }
+            open--;
             unanswered -= asked.writes() ? 1 : 0;
             if (result.isAnswered()) {
-                step.replied(result.text(), result.span().replyNanos());
+                step.replied(commands.replied(asked, result.text()), result.span().replyNanos());
             } else {
                 history.remove(step);
             }
@@ -76,6 +88,8 @@ final class Family {
     }
 
     List<Violation> check() {
-        return Linearizability.check(name, history);
+        List<Violation> violations = new ArrayList<>(commands.check());
+        violations.addAll(Linearizability.check(name, history));
+        return violations;
     }
 }

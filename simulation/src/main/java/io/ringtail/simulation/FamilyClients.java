@@ -29,6 +29,7 @@ final class FamilyClients implements StrictWorkload {
     private final int inUse;
     private final int depthMax;
     private final boolean flushes;
+    private final boolean hasLongCommands;
     private final long thoughtNanos;
 
     /** A flush that may still take effect. It belongs to the history of every family, also of later ones. */
@@ -38,6 +39,12 @@ final class FamilyClients implements StrictWorkload {
     private int unread;
 
     FamilyClients(SimulatedWorld world, Pacing pacing, String prefix) {
+        this(world, pacing, prefix, false);
+    }
+
+    /** @param hasLongCommands whether most families are collections with {@link LongCommands} */
+    FamilyClients(SimulatedWorld world, Pacing pacing, String prefix, boolean hasLongCommands) {
+        this.hasLongCommands = hasLongCommands;
         this.prefix = prefix;
         this.world = world;
         this.pacing = pacing;
@@ -45,22 +52,35 @@ final class FamilyClients implements StrictWorkload {
         inUse = 1 << random.nextInt(5);
         flushes = random.nextInt(8) == 0;
         depthMax = random.nextBoolean() ? 1 : DEPTH_MAX;
-        thoughtNanos = TimeUnit.MILLISECONDS.toNanos((depthMax == 1 ? 15L : 45L) << random.nextInt(3));
+        long thoughtMillis = (depthMax == 1 ? 15L : 45L) * (hasLongCommands ? 3 : 1);
+        thoughtNanos = TimeUnit.MILLISECONDS.toNanos(thoughtMillis << random.nextInt(3));
         for (int i = 0; i < inUse; i++) {
             addFamily();
         }
     }
 
     private void addFamily() {
+        families.add(hasLongCommands && random.nextInt(5) != 0 ? newLargeCollections() : newFamily());
+        if (!openFlush.isEmpty()) {
+            addFlush(families.getLast());
+        }
+    }
+
+    /** Only keys with a hash tag get inodes. Each family has its own, for its scripts may lock the slot for seconds. */
+    private Family newLargeCollections() {
+        LargeCollection type = LargeCollection.values()[random.nextInt(LargeCollection.values().length)];
+        String name = "large-" + type.name().toLowerCase(Locale.ROOT) + families.size() + "." + random.nextInt(100);
+        name = random.nextInt(3) == 0 ? name : "{" + name + "}";
+        return new Family(name, new LongCommands(type, name, random));
+    }
+
+    private Family newFamily() {
         StrictCommands.Kind kind = StrictCommands.Kind.values()[random.nextInt(StrictCommands.Kind.values().length)];
         String name = prefix + kind.name().toLowerCase(Locale.ROOT) + families.size() + "." + random.nextInt(100);
         name = random.nextInt(3) < (kind.isRenamed() ? 2 : 1)
                 ? "{" + prefix + "tag" + random.nextInt(2) + "}" + name
                 : name;
-        families.add(new Family(name, new StrictCommands(kind, name, random)));
-        if (!openFlush.isEmpty()) {
-            addFlush(families.getLast());
-        }
+        return new Family(name, new StrictCommands(kind, name, random));
     }
 
     private void addFlush(Family family) {
@@ -83,6 +103,9 @@ final class FamilyClients implements StrictWorkload {
         List<Command> pipeline = new ArrayList<>();
         Family family = drawFamily();
         for (int i = random.nextInt(depthMax); i >= 0; i--) {
+            if (family.isCrowded()) {
+                family = spareFamily();
+            }
             Asked asked = family.isFull() ? family.commands.readAll() : family.commands.next();
             pipeline.add(family.add(asked, connection.toString(), world.nowNanos()));
             family = random.nextBoolean() ? family : drawFamily();
@@ -95,6 +118,14 @@ final class FamilyClients implements StrictWorkload {
 
     private Family drawFamily() {
         return families.get(families.size() - 1 - random.nextInt(inUse));
+    }
+
+    /** The latest family that is not crowded, which may be a new one. */
+    private Family spareFamily() {
+        if (families.stream().allMatch(Family::isCrowded)) {
+            addFamily();
+        }
+        return families.reversed().stream().filter(family -> !family.isCrowded()).findFirst().orElseThrow();
     }
 
     private Command flush() {

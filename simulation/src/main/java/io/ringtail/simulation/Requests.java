@@ -1,6 +1,9 @@
 package io.ringtail.simulation;
 
 import java.util.List;
+import java.util.Set;
+import java.util.StringTokenizer;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,12 +19,35 @@ final class Requests {
     private static final String BEYOND_LIMIT = "redis.call('GET',string.rep('k'," + TOO_LONG_BYTES + "))";
     private static final String LONG_FIELD = "f".repeat(TOO_LONG_BYTES);
 
+    /**
+     * Its arguments are requests, each behind its number of words, and last the number of yield points to pass after
+     * the first request. The interpreter charges a step for each character that {@code tonumber} is given.
+     */
+    private static final String LONG_SCRIPT = ("local replies, at, filler = {}, 1, string.rep('x', "
+                    + ScriptPace.STEPS_PER_POINT + ") while at < #ARGV do"
+                    + " replies[#replies + 1] = redis.pcall(unpack(ARGV, at + 1, at + ARGV[at]))"
+                    + " if at == 1 then for i = 1, ARGV[#ARGV] do tonumber(filler) end end"
+                    + " at = at + ARGV[at] + 1 end return replies")
+            .replace(' ', '\t');
+
     private Requests() {}
 
     static List<List<String>> parse(String command) {
         return Stream.of(command.split(";", -1))
                 .map(line -> List.of(line.split(" ", -1)))
                 .toList();
+    }
+
+    /** The words of a command that are keys, which all begin with {@code prefix}. */
+    static Set<String> keys(String command, String prefix) {
+        Set<String> keys = new TreeSet<>();
+        for (StringTokenizer words = new StringTokenizer(command, " ;"); words.hasMoreTokens(); ) {
+            String word = words.nextToken();
+            if (word.startsWith(prefix)) {
+                keys.add(word);
+            }
+        }
+        return keys;
     }
 
     static String transaction(String... requests) {
@@ -35,6 +61,20 @@ final class Requests {
     /** A script that makes one request, whose second word is its key, and returns the reply. */
     static String scripted(String request) {
         return script("return " + call(request), keyOf(request));
+    }
+
+    /**
+     * A script that takes too many steps for an event loop. It makes the requests and returns their replies, errors
+     * included.
+     *
+     * @param stallMillis about how long it stays suspended after the first request; 0 for a moment
+     */
+    static String longScript(Set<String> keys, List<String> requests, long stallMillis) {
+        StringBuilder command = new StringBuilder("EVAL " + LONG_SCRIPT + " " + keys.size());
+        keys.forEach(key -> command.append(' ').append(key));
+        requests.forEach(request ->
+                command.append(' ').append(request.split(" ", -1).length).append(' ').append(request));
+        return command.append(' ').append(ScriptPace.pointsFor(stallMillis)).toString();
     }
 
     /** A script that makes the request and then raises an error. The change stays, as in Redis. */
@@ -59,7 +99,7 @@ final class Requests {
 
     /** The command as reports show it. */
     static String brief(String command) {
-        return command.replace(LONG_FIELD, "<too long>").replace('\t', ' ');
+        return command.replace(LONG_FIELD, "<too long>").replace(LONG_SCRIPT, "<long script>").replace('\t', ' ');
     }
 
     private static String keyOf(String request) {

@@ -24,6 +24,8 @@ record Result(Status status, String text, Span span) {
     /** Stands for the error of a command that {@link Requests#doomed} has made. */
     static final String TOO_LONG = "TOO_LONG";
 
+    static final String NO_SUCH_KEY = "ERR no such key";
+
     enum Status {
         /** It got a reply that one Redis could give, which may be an error. */
         ANSWERED,

@@ -1,10 +1,13 @@
 package io.ringtail.simulation;
 
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
 import io.ringtail.simulation.check.Gauge;
 import io.ringtail.simulation.check.Held;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -102,8 +105,11 @@ public interface SimulatedNode {
      */
     Held beyond(long throughHlc, Held held, @Nullable Held header);
 
-    /** The hybrid time up to which everything was cleared here; 0 for never. */
-    long clearedThroughHlc();
+    /** The hybrid time up to which everything in a database was cleared here; 0 for never. */
+    long clearedThroughHlc(int database);
+
+    /** Shows the record of each key in its store, hidden ones too, and no elements. Both are valid during the call. */
+    void forEachKey(BiConsumer<Key, Record> visitor);
 
     /**
      * Walks all live keys of the cluster.

@@ -12,13 +12,16 @@ import io.ringtail.simulation.check.Held;
 import io.ringtail.simulation.check.HintsDrained;
 import io.ringtail.simulation.check.HintsReachAllReplicas;
 import io.ringtail.simulation.check.History;
+import io.ringtail.simulation.check.InodeState;
 import io.ringtail.simulation.check.NoIncrementIsLost;
+import io.ringtail.simulation.check.NoLiveInodeIsFreed;
 import io.ringtail.simulation.check.NothingAcknowledgedIsLost;
 import io.ringtail.simulation.check.NothingInvented;
 import io.ringtail.simulation.check.NothingLeaked;
 import io.ringtail.simulation.check.NothingShadowed;
 import io.ringtail.simulation.check.NothingStale;
 import io.ringtail.simulation.check.Operation;
+import io.ringtail.simulation.check.OrphansAreFreed;
 import io.ringtail.simulation.check.ReadsNeverGoBack;
 import io.ringtail.simulation.check.RingAgreement;
 import io.ringtail.simulation.check.SiblingsAreKept;
@@ -61,7 +64,8 @@ public final class Simulation {
 
     /** Families are drawn twice as often: they have the most kinds of commands. */
     private static final List<StrictWorkload.Kind> WORKLOADS = List.of(StrictWorkload.Kind.FAMILIES,
-            StrictWorkload.Kind.FAMILIES, StrictWorkload.Kind.HOT_KEYS, StrictWorkload.Kind.QUEUES);
+            StrictWorkload.Kind.FAMILIES, StrictWorkload.Kind.HOT_KEYS, StrictWorkload.Kind.QUEUES,
+            StrictWorkload.Kind.LONG_COMMANDS);
 
     /** No clock jumps: a single node shows an expired key again when its clock is set back. */
     private static final Set<Fault.Kind> OF_SINGLE_NODE = EnumSet.of(Fault.Kind.CRASH, Fault.Kind.POWER_LOSS,
@@ -186,6 +190,7 @@ public final class Simulation {
             case FAMILIES -> new FamilyClients(world, pacing, "");
             case HOT_KEYS -> new HotKeyClients(world, connections, pacing);
             case QUEUES -> new QueueClients(world, connections, pacing);
+            case LONG_COMMANDS -> new FamilyClients(world, pacing, "", true);
         };
         for (int i = 0; i < options.clients(); i++) {
             clients.addClient();
@@ -196,10 +201,14 @@ public final class Simulation {
         clients.stop();
         runUntil(() -> {
             connections.endOrphans();
-            return clients.isDone() && connections.areIdle() && NothingLeaked.check(leftovers()).isEmpty();
+            return clients.isDone() && connections.areIdle() && NothingLeaked.check(leftovers()).isEmpty()
+                    && OrphansAreFreed.check(InodeCensus.of(cluster)).isEmpty();
         });
         violations.addAll(clients.check());
-        violations.addAll(connections.check(hasFaults()));
+        violations.addAll(connections.check(hasFaults() || kind == StrictWorkload.Kind.LONG_COMMANDS));
+        InodeState inodes = InodeCensus.of(cluster);
+        violations.addAll(NoLiveInodeIsFreed.check(inodes));
+        violations.addAll(OrphansAreFreed.check(inodes));
         if (!clients.isDone()) {
             violations.add(new Violation("HealedClusterServes", "strict keys", "the last reads fail", List.of()));
         }
@@ -506,7 +515,7 @@ public final class Simulation {
      */
     private Map<String, Held> contents(SimulatedNode node) {
         Map<String, Held> contents = new TreeMap<>();
-        long clearedHlc = node.clearedThroughHlc();
+        long clearedHlc = node.clearedThroughHlc(0);
         Version cleared = clearedHlc == 0 ? null : new Version(clearedHlc, ReplicaData.FLOOR_ACTOR);
         if (cleared != null) {
             workload.keys().forEach(key -> contents.put(key, Held.NOTHING.above(cleared)));

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * unless its name has a hash tag. Replies and collections are written as their elements with blanks between them.
  * Confined to the world's thread.
  */
-final class StrictCommands {
+final class StrictCommands implements FamilyCommands {
 
     enum Kind {
         COUNTER, LOCK, QUEUE, SORTED_SET, HASH, ACCOUNTS, RENAMED_SET, RENAMED_LIST;
@@ -48,8 +48,8 @@ final class StrictCommands {
         this.random = random;
     }
 
-    /** Reads all that the family holds. */
-    Asked readAll() {
+    @Override
+    public Asked readAll() {
         return switch (kind) {
             case COUNTER, LOCK -> get(name);
             case QUEUE -> transaction(range("LRANGE", key(0)), range("LRANGE", key(1)));
@@ -60,15 +60,13 @@ final class StrictCommands {
         };
     }
 
-    /** The keys of this family that a command names. */
-    Set<String> keysOf(Asked asked) {
-        return Stream.of(asked.lines.split("[ ;]", -1))
-                .filter(word -> word.startsWith(name))
-                .collect(Collectors.toSet());
+    private Set<String> keysOf(Asked asked) {
+        return Requests.keys(asked.lines, name);
     }
 
     /** Mostly a plain command. Now and then it is wrapped in a script or a transaction, or it fails. */
-    Asked next() {
+    @Override
+    public Asked next() {
         Asked plain = nextPlain();
         // A script has to name its keys, and only the first one is found here.
         boolean isOneKey = plain.writes && !plain.lines.contains(";") && keysOf(plain).size() == 1;
@@ -81,6 +79,7 @@ final class StrictCommands {
             case 2 -> new Asked(Requests.doomed(plain.lines, random), false, _ -> Result.TOO_LONG);
             case 3 -> wrongType(keysOf(plain).iterator().next());
             case 4 -> transaction(plain, wrongType(keysOf(plain).iterator().next()));
+            case 5 -> new Asked(Requests.longScript(keysOf(plain), List.of(plain.lines), 0), true, plain.meaning);
             default -> plain;
         };
     }

@@ -12,7 +12,9 @@ public interface StrictWorkload {
         /** Deep pipelines and {@code WATCH} on one or two keys: {@link HotKeyClients}. */
         HOT_KEYS,
         /** Producers, consumers and waiting clients: {@link QueueClients}. */
-        QUEUES
+        QUEUES,
+        /** Long scripts, spills, inodes and orphans: {@link FamilyClients} with {@link LongCommands}. */
+        LONG_COMMANDS
     }
 
     /** Adds a client, which works until {@link #stop}. */

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.engine.io.SimulatedFileSystem;
-import io.ringtail.simulation.check.Violation;
-import io.ringtail.simulation.node.RunningNodeFactory;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -137,9 +135,6 @@ class AmnesiaTest {
                 .withFlaws(Set.of(Flaw.AMNESIA_IGNORED))
                 .withFaults(Set.of(Fault.Kind.POWER_LOSS, Fault.Kind.CRASH, Fault.Kind.CUT_ONE_WAY))
                 .withWorkloads(Set.of(StrictWorkload.Kind.FAMILIES));
-        SimulationResult bad = SeedRange.firstBad(
-                1, 600, seed -> Simulation.runStrict(seed, options, new RunningNodeFactory()), _ -> {});
-        assertThat(bad).isNotNull();
-        assertThat(bad.violations()).extracting(Violation::checker).contains("Linearizability");
+        assertThat(SeedRange.findersInStrictRun(9001, options)).contains("Linearizability");
     }
 }

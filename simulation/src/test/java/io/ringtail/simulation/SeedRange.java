@@ -1,5 +1,7 @@
 package io.ringtail.simulation;
 
+import io.ringtail.simulation.check.Violation;
+import io.ringtail.simulation.node.RunningNodeFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -20,7 +22,33 @@ import org.jspecify.annotations.Nullable;
 public final class SeedRange {
     private static final int THREADS = 2;
 
+    private static final int FLAWED_SEEDS_MAX = 600;
+
     private SeedRange() {}
+
+    /**
+     * A run that finds a planted flaw. A change of the production code may change what a seed does. Other seeds are
+     * searched then, which takes longer and prints one that can take the place of {@code knownSeed}.
+     */
+    public static SimulationResult finding(long knownSeed, LongFunction<SimulationResult> run) {
+        SimulationResult known = run.apply(knownSeed);
+        SimulationResult bad = known.isGood() ? firstBad(1, FLAWED_SEEDS_MAX, run, _ -> {}) : known;
+        if (bad == null) {
+            throw new AssertionError("the flaw is not found in " + FLAWED_SEEDS_MAX + " runs");
+        }
+        System.out.println("the known seed is " + knownSeed + "; the flaw is found with seed " + bad.seed());
+        return bad;
+    }
+
+    public static SimulationResult finding(long knownSeed, SimulationOptions options) {
+        return finding(knownSeed, seed -> new Simulation(seed, options, new RunningNodeFactory()).run());
+    }
+
+    /** The names of the checkers that find a planted flaw in a strict run. */
+    public static List<String> findersInStrictRun(long knownSeed, SimulationOptions options) {
+        return finding(knownSeed, seed -> Simulation.runStrict(seed, options, new RunningNodeFactory()))
+                .violations().stream().map(Violation::checker).toList();
+    }
 
     /**
      * The first bad run that is found, after which no more are begun; null when all are good.

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.simulation.StrictWorkload.Kind;
-import io.ringtail.simulation.check.Violation;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,12 +20,8 @@ class StrictRunsTest {
         return Simulation.runStrict(seed, options, new RunningNodeFactory());
     }
 
-    private static @Nullable SimulationResult firstBad(int seeds, SimulationOptions options) {
-        return SeedRange.firstBad(1, seeds, seed -> run(seed, options), _ -> {});
-    }
-
     private static void assertGood(int seeds, SimulationOptions options) {
-        SimulationResult bad = firstBad(seeds, options);
+        SimulationResult bad = SeedRange.firstBad(1, seeds, seed -> run(seed, options), _ -> {});
         assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
     }
 
@@ -61,18 +55,16 @@ class StrictRunsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder",
-        "LEADER_READS_ALONE, QUEUES, QueueOrder",
-        "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder",
-        "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder",
-        "FAILED_JOB_KEPT, HOT_KEYS, SequenceOrder",
-        "FAILED_JOB_KEPT, QUEUES, QueueOrder"
+        "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 9010",
+        "LEADER_READS_ALONE, QUEUES, QueueOrder, 9011",
+        "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder, 9012",
+        "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder, 9013",
+        "FAILED_JOB_KEPT, HOT_KEYS, SequenceOrder, 9014",
+        "FAILED_JOB_KEPT, QUEUES, QueueOrder, 9015"
     })
-    void aFlawOfTheLeaderIsFoundOnBusyKeys(Flaw flaw, Kind workload, String checker) {
-        SimulationResult bad =
-                firstBad(300, BRIEF.withWorkloads(Set.of(workload)).withFlaws(Set.of(flaw)));
+    void aFlawOfTheLeaderIsFoundOnBusyKeys(Flaw flaw, Kind workload, String checker, long knownSeed) {
+        SimulationOptions options = BRIEF.withWorkloads(Set.of(workload)).withFlaws(Set.of(flaw));
 
-        assertThat(bad).isNotNull();
-        assertThat(bad.violations()).extracting(Violation::checker).contains(checker);
+        assertThat(SeedRange.findersInStrictRun(knownSeed, options)).contains(checker);
     }
 }

@@ -98,6 +98,11 @@ final class CachedTree extends DeferredChange {
         return header;
     }
 
+    /** When the collection expires; 0 is never. Until a new tree is saved, the header is that of the key's last value. */
+    long endMillis() {
+        return isThere ? header.expireAtMillis() : 0;
+    }
+
     /** Whether the tree that has just been opened is the root in the store, without a merge or a staged change. */
     boolean isAsStored() {
         return !tree.isChanged() && !overlay.changes().touch(key);

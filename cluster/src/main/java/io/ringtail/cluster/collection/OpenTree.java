@@ -168,9 +168,7 @@ public abstract class OpenTree {
 
     /** Copies the tree to a new inode, and shows that. The pointer will take the place of the old tree. */
     private void moveToInode() {
-        long endMillis = !wasFound
-                ? 0
-                : isResident() ? inPlace.endMillis() : current.header().expireAtMillis();
+        long endMillis = !wasFound ? 0 : isResident() ? inPlace.endMillis() : current.endMillis();
         Key inode = pointer.allocate(storedKey(), type, endMillis);
         CachedTree copy = new CachedTree(data, elements, type, rule);
         OpenCollection.Found ignored = copy.open(inode, true, true);

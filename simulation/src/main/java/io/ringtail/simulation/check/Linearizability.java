@@ -46,6 +46,7 @@ public final class Linearizability {
         private final long callNanos;
         private final List<Step> predecessors = new ArrayList<>(0);
         private int index;
+        private boolean isTelling = true;
         private long replyNanos = Long.MAX_VALUE;
         private @Nullable String reply;
 
@@ -58,6 +59,12 @@ public final class Linearizability {
         /** Has this command take effect after an earlier one of its history, unless that one gets no reply. */
         public Step follows(Step earlier) {
             predecessors.add(earlier);
+            return this;
+        }
+
+        /** Says that the reply does not tell whether the command has changed anything, as that of a COPY does not. */
+        public Step untelling() {
+            isTelling = false;
             return this;
         }
 
@@ -78,9 +85,11 @@ public final class Linearizability {
 
         /** Whether its reply fits these values and says that it changes nothing. */
         private boolean onlyReads(Map<String, String> values) {
+            if (reply == null || !isTelling || UNTELLING.contains(reply)) {
+                return false;
+            }
             Map<String, String> after = new HashMap<>(values);
-            return reply != null && !UNTELLING.contains(reply) && reply.equals(meaning.apply(after))
-                    && after.equals(values);
+            return reply.equals(meaning.apply(after)) && after.equals(values);
         }
 
         @Override
@@ -133,10 +142,13 @@ public final class Linearizability {
                 take(state, history.get(read.get()), read.get(), open);
                 continue;
             }
-            Map<String, String> lasting = new HashMap<>(state.values);
-            if (lasting.values().removeIf(value -> value.endsWith(EXPIRES))) {
-                open.push(new State(state.done, lasting));
-            }
+            state.values.forEach((key, value) -> {
+                if (value.endsWith(EXPIRES)) {
+                    Map<String, String> lasting = new HashMap<>(state.values);
+                    lasting.remove(key);
+                    open.push(new State(state.done, lasting));
+                }
+            });
             next.forEach(index -> take(state, history.get(index), index, open));
         }
         return List.of(new Violation("Linearizability", subject, evidence(history, furthest), List.of()));

@@ -120,6 +120,7 @@ final class ClientConnection implements Entrance {
             RequestEncoder.encode(bytes, words.stream().map(word -> word.getBytes(StandardCharsets.UTF_8)).toList());
             awaited.add(new Awaited(each, loop().nanoTime()));
         }
+        node.expectReplies(this);
         to.writeInbound(bytes);
     }
 

@@ -11,6 +11,7 @@ import io.ringtail.cluster.transport.Calls;
 import io.ringtail.engine.Store;
 import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.net.DirectClients;
 import io.ringtail.server.session.Session;
 import io.ringtail.simulation.NodeFactory;
@@ -48,6 +49,8 @@ final class NodeClients {
     private final WrittenVersions versions;
     private final DirectClients clients;
     private final Map<Integer, ClientConnection> connections = new HashMap<>();
+    /** Those that wait for replies. A run has many more, and each turn looks at these. */
+    private final List<ClientConnection> waiting = new ArrayList<>();
     private @Nullable DataLoop opened;
 
     /** @param kind of link to other nodes: each loop has its own */
@@ -71,7 +74,23 @@ final class NodeClients {
         NettyLoop iterations = new NettyLoop(loop);
         data.add(iterations, this);
         clients = new DirectClients(iterations, services, new Workers(loop));
-        loop.atTurnEnd(() -> connections.values().forEach(ClientConnection::takeReplies));
+        loop.atTurnEnd(this::takeReplies);
+    }
+
+    private void takeReplies() {
+        for (int i = 0; i < waiting.size(); i++) {
+            waiting.get(i).takeReplies();
+            if (waiting.get(i).awaitedCount() == 0) {
+                waiting.remove(i--);
+            }
+        }
+    }
+
+    /** The connection has sent requests. */
+    void expectReplies(ClientConnection connection) {
+        if (!waiting.contains(connection)) {
+            waiting.add(connection);
+        }
     }
 
     /** Workers are beside the loop, and nobody's threads. */
@@ -159,6 +178,10 @@ final class NodeClients {
 
     SimulatedLoop loop() {
         return loop;
+    }
+
+    OwnCommands ownCommands() {
+        return clients.ownCommands();
     }
 
     /** Where a client is let in. */

@@ -29,31 +29,29 @@ import io.ringtail.cluster.topology.Transition;
 import io.ringtail.cluster.topology.TransitionGoal;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Links;
+import io.ringtail.cluster.view.BulkOptions;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.StoreSources;
 import io.ringtail.engine.compaction.TombstoneRule;
-import io.ringtail.engine.record.Causal;
-import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
-import io.ringtail.engine.record.Sibling;
 import io.ringtail.engine.sstable.Compression;
 import io.ringtail.server.Server;
+import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.data.DataCommands;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
+import io.ringtail.server.orphan.CollectCommand;
 import io.ringtail.simulation.Entrance;
 import io.ringtail.simulation.NodeFactory;
 import io.ringtail.simulation.SimulatedNode;
 import io.ringtail.simulation.Workload;
 import io.ringtail.simulation.check.Gauge;
 import io.ringtail.simulation.check.Held;
-import io.ringtail.simulation.check.Version;
 import io.ringtail.simulation.world.SimulatedLoop;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedTransport;
@@ -67,6 +65,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -88,6 +87,11 @@ final class RunningNode implements SimulatedNode {
 
     /** So few that some of the clients' commands go in chunks. */
     private static final int ENTRY_CHANGES_MAX = 4;
+
+    /** So few that copies of small collections are long commands. */
+    private static final int LONG_COUNT = 6;
+
+    private static final int STAGED_BYTES_STEP = 700;
     private static final int MEMTABLE_BYTES = 64 << 10;
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int TIMEOUT_MILLIS = 1_500;
@@ -187,15 +191,27 @@ final class RunningNode implements SimulatedNode {
                         },
                         StoreListener.NONE,
                         this::report));
+        node.local().bulkOptions(bulkOptions());
         NodeData data = new NodeData(store, node, machine.clock());
         Configuration configuration = new Configuration();
         configuration.start("repair-interval", Long.toString(repair.intervalMillis() / 1000));
         configuration.start("repair-rate", Long.toString(repair.bytesPerSecond()));
-        services = Server.services(configuration, data, DataCommands::register, flush -> {});
+        services = Server.services(configuration, data, RunningNode::register, flush -> {});
         services.scripts().simulate(new SimulatedScheduler(controlLoop, machine.random()));
         for (int i = 0; i < setup.dataLoops(); i++) {
             loops.add(new NodeClients(setup, versions, node, store, data, services, machine.newLoop("data-" + i), i + 1, this::syncSoon));
         }
+    }
+
+    private static void register(CommandTable table) {
+        DataCommands.register(table);
+        CollectCommand.register(table);
+    }
+
+    /** From run to run a spill takes all elements of a long command, most of them, or those of large ones only. */
+    private BulkOptions bulkOptions() {
+        int stagedBytesMax = STAGED_BYTES_STEP * Math.floorMod(machine.world().seed() / 2, 4);
+        return new BulkOptions(LONG_COUNT, BulkOptions.DEFAULT.longBytes(), stagedBytesMax, setup.flaws());
     }
 
     ClusterNode node() {
@@ -260,6 +276,7 @@ final class RunningNode implements SimulatedNode {
             }
         });
         maintainLater();
+        new NodeOrphans(node, store, controlLoop, loops.getFirst().ownCommands()).start();
     }
 
     // ---- the disk
@@ -283,7 +300,8 @@ final class RunningNode implements SimulatedNode {
     private void maintain() {
         syncing = false;
         int steps = 0;
-        while (steps < MAINTENANCE_STEPS_MAX && store.runMaintenance()) {
+        // A spill is merged a chunk at a time, so that commands and faults come in between.
+        while (steps < MAINTENANCE_STEPS_MAX && store.runMaintenance() && !store.spills().isMerging()) {
             steps++;
         }
         while (steps < 2 * MAINTENANCE_STEPS_MAX && hints.store().runMaintenance()) {
@@ -453,8 +471,19 @@ final class RunningNode implements SimulatedNode {
     }
 
     @Override
-    public long clearedThroughHlc() {
-        return reader.floor(0);
+    public long clearedThroughHlc(int database) {
+        return reader.floor(database);
+    }
+
+    @Override
+    public void forEachKey(BiConsumer<Key, Record> visitor) {
+        try (RecordCursor cursor = reader.scan(0, -1)) {
+            while (cursor.next()) {
+                if (!cursor.key().hasSubkey()) {
+                    visitor.accept(cursor.key(), cursor.record());
+                }
+            }
+        }
     }
 
     @Override
@@ -467,8 +496,9 @@ final class RunningNode implements SimulatedNode {
         Key of = new Key().set(0, Held.keyOf(key).getBytes(StandardCharsets.UTF_8));
         SettledTimes times = node.settledTimes();
         return Held.isMember(key) && held.causal() != null
-                ? times.byPartition().isForgotten(of.token(), times.forgottenThrough(record(header), record(held)))
-                : times.isForgotten(of, record(held));
+                ? times.byPartition().isForgotten(
+                        of.token(), times.forgottenThrough(HeldRecords.record(header), HeldRecords.record(held)))
+                : times.isForgotten(of, HeldRecords.record(held));
     }
 
     @Override
@@ -479,88 +509,12 @@ final class RunningNode implements SimulatedNode {
 
     @Override
     public Held beyond(long throughHlc, Held held, @Nullable Held header) {
-        if (held.causal() == null) {
-            return held;
-        }
-        Record record = record(held);
-        Record above = record(header);
-        // What is there stays, however old.
-        StringBuilder siblings = new StringBuilder();
-        Causal causal = record.causal();
-        for (int i = 0; i < causal.siblingCount(); i++) {
-            Sibling sibling = causal.sibling(i);
-            boolean isSettled = sibling.isTombstone() && Long.compareUnsigned(sibling.hlc(), throughHlc) <= 0;
-            if (!isSettled && !above.voids(new Record().addSibling(sibling.hlc(), sibling.actor(), new Context(), new byte[0], 0, 0, 0))) {
-                siblings.append(new Version(sibling.hlc(), sibling.actor())).append(sibling.isTombstone() ? " removed " : " ");
-            }
-        }
-        // Of a member there is nothing else.
-        String rest = header == null ? hex(record.forgetThrough(throughHlc)) + " " : "";
-        return new Held(held.version(), held.value(), held.expireAtMillis(), held.expiryVersion(), rest + siblings);
-    }
-
-    private static Record record(@Nullable Held held) {
-        Record record = new Record();
-        if (held == null) {
-            return record;
-        }
-        if (held.causal() != null) {
-            byte[] bytes = HexFormat.of().parseHex(held.causal());
-            return record.wrap(bytes, 0, bytes.length);
-        }
-        Version version = held.version();
-        Version expiryVersion = held.expiryVersion();
-        if (version != null) {
-            if (held.value() == null) {
-                record.setTombstone(version.hlc(), version.actor());
-            } else {
-                record.setValue(version.hlc(), version.actor(), 0, new byte[0], 0, 0);
-            }
-        }
-        if (expiryVersion != null) {
-            Record expiry = new Record();
-            expiry.setExpiry(expiryVersion.hlc(), expiryVersion.actor(), held.expireAtMillis());
-            record.merge(expiry);
-        }
-        return record;
-    }
-
-    private static String name(Key key) {
-        String userKey = new String(key.userKey(), StandardCharsets.UTF_8);
-        boolean isMember = key.size() > key.userKeyOffset() + key.userKeySize();
-        return isMember
-                ? Held.member(userKey, nameOfMember(key))
-                : userKey;
-    }
-
-    /** The names of pages are no text. */
-    private static String nameOfMember(Key key) {
-        byte[] name = Arrays.copyOfRange(key.bytes(), MemberKeys.memberOffset(key), key.size());
-        String text = new String(name, StandardCharsets.UTF_8);
-        return text.matches("\\p{Print}*") ? text : HexFormat.of().formatHex(name);
-    }
-
-    private static String hex(Record record) {
-        byte[] bytes = new byte[record.size()];
-        int ignored = record.encode(bytes, 0);
-        return HexFormat.of().formatHex(bytes);
+        return HeldRecords.beyond(throughHlc, held, header);
     }
 
     @Override
     public Map<String, Held> contents() {
-        Map<String, Held> contents = new TreeMap<>();
-        try (RecordCursor cursor = reader.scan(0, -1)) {
-            while (cursor.next()) {
-                Record record = cursor.record();
-                Version version = record.hasValue() ? new Version(record.hlc(), record.actor()) : null;
-                Version expiryVersion = record.hasExpiry() ? new Version(record.expiryHlc(), record.expiryActor()) : null;
-                String value = record.hasValue() && !record.isTombstone() ? new String(record.value(), StandardCharsets.UTF_8) : null;
-                contents.put(
-                        name(cursor.key()),
-                        new Held(version, value, record.expireAtMillis(), expiryVersion, record.isCausal() ? hex(record) : null));
-            }
-        }
-        return contents;
+        return HeldRecords.contents(reader);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ringtail.simulation.node;
 
 import io.ringtail.server.script.ScriptScheduler;
+import io.ringtail.simulation.ScriptPace;
 import io.ringtail.simulation.world.SimulatedLoop;
 import io.ringtail.simulation.world.SimulatedThread;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the long scripts and background commands of one life of a node on {@link SimulatedThread}s, and decides how long
- * they take. Most are quick. Some stay suspended for seconds, while memtables are flushed and tables are compacted.
+ * they take: a script at its {@link ScriptPace}, and each of them a random time whenever it gets the processor.
  *
  * <p>Confined to the world's thread.
  */
@@ -23,12 +24,7 @@ final class SimulatedScheduler implements ScriptScheduler {
     private static final long MIDDLE_NANOS_MAX = 100 * MILLI;
     private static final int MIDDLE_ONE_IN = 8;
 
-    /** Longer than compaction waits before it takes an expiry for final. */
-    private static final long LONG_NANOS_MAX = 4000 * MILLI;
-
-    private static final int LONG_ONE_IN = 12;
-
-    /** A script is held up at one of so many of its first yield points. */
+    /** A script loses the processor at one of so many of its first yield points. */
     private static final int YIELD_POINTS = 8;
 
     private final SimulatedLoop loop;
@@ -88,13 +84,15 @@ final class SimulatedScheduler implements ScriptScheduler {
     @Override
     public LongConsumer newYieldPoint() {
         return new LongConsumer() {
-            private int pointsLeft = random.nextInt(YIELD_POINTS);
+            private final int preempted = random.nextInt(YIELD_POINTS);
+            private int point;
 
             @Override
             public void accept(long realNanos) {
-                if (pointsLeft-- == 0) {
-                    boolean isLong = random.nextInt(LONG_ONE_IN) == 0;
-                    current().sleep(isLong ? random.nextLong(LONG_NANOS_MAX) : drawDelayNanos());
+                long nanos = point == preempted ? drawDelayNanos() : ScriptPace.millisAt(point) * MILLI;
+                point++;
+                if (nanos > 0) {
+                    current().sleep(nanos);
                 }
             }
         };

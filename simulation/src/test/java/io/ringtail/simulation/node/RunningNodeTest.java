@@ -37,7 +37,6 @@ class RunningNodeTest {
     private static final int GOOD_SEEDS = 120;
     /** {@code SimulationTest} runs the seeds before. */
     private static final int FIRST_GOOD_SEED = 61;
-    private static final int FLAWED_SEEDS_MAX = 600;
 
     private static SimulationResult run(long seed, SimulationOptions options) {
         return new Simulation(seed, options, new RunningNodeFactory()).run();
@@ -154,30 +153,30 @@ class RunningNodeTest {
 
     @Test
     void aQuorumCountedOneShortIsFound() {
-        isFound(Flaw.QUORUM_ONE_SHORT, Set.of(Kind.values()));
+        isFound(Flaw.QUORUM_ONE_SHORT, 9021, Set.of(Kind.values()));
     }
 
     @Test
     void readRepairLeftOutIsFound() {
         // Seen several times as often as where all kinds of faults take turns.
-        isFound(Flaw.NO_READ_REPAIR, Set.of(Kind.PARTITION, Kind.FLAPPING, Kind.CRASH));
+        isFound(Flaw.NO_READ_REPAIR, 9022, Set.of(Kind.PARTITION, Kind.FLAPPING, Kind.CRASH));
     }
 
     @Test
     void aReadThatNobodyHasConfirmedIsFound() {
-        isFound(Flaw.READ_UNCONFIRMED, Set.of(Kind.values()));
+        isFound(Flaw.READ_UNCONFIRMED, 9023, Set.of(Kind.values()));
     }
 
     @Test
     void aHintDeletedBeforeItsAcknowledgementIsFound() {
-        isFound(Flaw.HINT_DELETED_EARLY, Set.of(Kind.FLAPPING, Kind.PARTITION));
+        isFound(Flaw.HINT_DELETED_EARLY, 9024, Set.of(Kind.FLAPPING, Kind.PARTITION));
     }
 
     @Test
     void anEpochChangedWithoutAMajorityIsFound() {
         // It shows while a cluster forms: many short runs of more nodes.
         isFound(
-                Flaw.EPOCH_WITHOUT_MAJORITY,
+                9019,
                 new SimulationOptions(
                         6, 1, 1, 20, Set.of(Kind.FLAPPING, Kind.PAUSE), Set.of(Flaw.EPOCH_WITHOUT_MAJORITY),
                         Set.of()));
@@ -185,18 +184,18 @@ class RunningNodeTest {
 
     @Test
     void versionsByTheWallClockAreFound() {
-        isFound(Flaw.WALL_CLOCK_VERSIONS, Set.of(Kind.values()));
+        isFound(Flaw.WALL_CLOCK_VERSIONS, 9025, Set.of(Kind.values()));
     }
 
     @Test
     void mergingByArrivalIsFound() {
-        isFound(Flaw.MERGE_BY_ARRIVAL, Set.of(Kind.values()));
+        isFound(Flaw.MERGE_BY_ARRIVAL, 9026, Set.of(Kind.values()));
     }
 
     @Test
     void aLeafThatIsNotMarkedIsFound() {
         // Nobody dies, who would hash all anew when it comes back.
-        isFound(Flaw.LEAF_NOT_MARKED, Set.of(Kind.PARTITION, Kind.CUT_ONE_WAY, Kind.DISK_FULL));
+        isFound(Flaw.LEAF_NOT_MARKED, 9027, Set.of(Kind.PARTITION, Kind.CUT_ONE_WAY, Kind.DISK_FULL));
     }
 
     @Test
@@ -206,43 +205,41 @@ class RunningNodeTest {
                 .withNodes(5)
                 .withFaults(Set.of(Kind.PARTITION, Kind.CUT_ONE_WAY, Kind.PAUSE))
                 .withFlaws(Set.of(Flaw.LOCAL_COUNTS_REMOTE));
-        assertThat(LongStream.rangeClosed(1, Long.MAX_VALUE)
-                        .filter(RunningNodeTest::hasLastingDatacenters)
-                        .limit(FLAWED_SEEDS_MAX)
-                        .anyMatch(seed -> !run(seed, options).isGood()))
-                .isTrue();
+        assertThat(SeedRange.finding(9018, seed -> run(withLastingDatacenters(seed), options)).violations()).isNotEmpty();
     }
 
-    /** Whether a seed's run has two data centers, each of which keeps as many members as it has replicas. */
-    private static boolean hasLastingDatacenters(long seed) {
-        return ((seed & 7) == 3 || (seed & 7) == 6) && (seed & 16) != 0;
+    /** The n-th seed whose run has two data centers, each of which keeps as many members as it has replicas. */
+    private static long withLastingDatacenters(long n) {
+        return LongStream.iterate(1, seed -> seed + 1)
+                .filter(seed -> ((seed & 7) == 3 || (seed & 7) == 6) && (seed & 16) != 0)
+                .skip(n - 1)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
     void aContextThatIsIgnoredIsFound() {
-        isFound(Flaw.CONTEXT_IGNORED, Set.of(Kind.values()));
+        isFound(Flaw.CONTEXT_IGNORED, 9028, Set.of(Kind.values()));
     }
 
     @Test
     void moreSiblingsThanWritesThatHadNotSeenEachOtherAreFound() {
-        SimulationResult bad = isFound(Flaw.CONTEXT_FORGOTTEN, SimulationOptions.DEFAULT.withFaults(Set.of()).withFlaws(Set.of(Flaw.CONTEXT_FORGOTTEN)));
+        SimulationResult bad = SeedRange.finding(9020, SimulationOptions.DEFAULT.withFaults(Set.of()).withFlaws(Set.of(Flaw.CONTEXT_FORGOTTEN)));
         assertThat(bad.violations()).extracting(Violation::checker).contains("SiblingsAreKept");
         assertThat(bad.report()).contains("a write stands beside what its writer had seen");
     }
 
     @Test
     void aSiblingThatIsSentAloneIsFound() {
-        isFound(Flaw.SIBLING_SENT_ALONE, Set.of(Kind.values()));
+        isFound(Flaw.SIBLING_SENT_ALONE, 9029, Set.of(Kind.values()));
     }
 
     /** These flaws are in the way past the leaders, which few writes take otherwise. */
-    private static void isFound(Flaw flaw, Set<Kind> faults) {
-        isFound(flaw, SimulationOptions.DEFAULT.withFaults(faults).withFlaws(Set.of(flaw, Flaw.NO_LEADERS)));
+    private static void isFound(Flaw flaw, long knownSeed, Set<Kind> faults) {
+        isFound(knownSeed, SimulationOptions.DEFAULT.withFaults(faults).withFlaws(Set.of(flaw, Flaw.NO_LEADERS)));
     }
 
-    private static SimulationResult isFound(Flaw flaw, SimulationOptions options) {
-        SimulationResult bad = SeedRange.firstBad(1, FLAWED_SEEDS_MAX, options, RunningNodeFactory::new, each -> {});
-        assertThat(bad).as("%s, in %d runs", flaw, FLAWED_SEEDS_MAX).isNotNull();
-        return bad;
+    private static void isFound(long knownSeed, SimulationOptions options) {
+        assertThat(SeedRange.finding(knownSeed, options).violations()).isNotEmpty();
     }
 }

@@ -3,6 +3,7 @@ package io.ringtail.server.job.run;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.view.WriteRefusedException;
+import io.ringtail.engine.io.DiskFullException;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
@@ -89,6 +90,10 @@ public final class RunContext {
             case CommandException _, ScriptAbort _ -> String.valueOf(thrown.getMessage());
             case QuorumException e -> String.valueOf(e.getMessage());
             case WriteRefusedException e -> e.reply();
+            // A command writes no files but its spill and those in which it sorts.
+            case UncheckedIOException e
+            when e.getCause() instanceof DiskFullException full ->
+                "MISCONF the disk is too full for the temporary file of this command: " + full.getMessage();
             case UncheckedIOException e -> {
                 String reason = (e.getCause() == null ? e : e.getCause()).getMessage();
                 // Damage is told once a second, however often it is met.
