@@ -25,6 +25,7 @@ class LongCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
+        "STOPPED_CLOCK_UNKNOWN, 1, Linearizability, 9100",
         "SPILL_NOT_SYNCED, 1, CollectionsAreWhole, 9101",
         "ORPHAN_UNCHECKED, 3, NoLiveInodeIsFreed, 9102"
     })
