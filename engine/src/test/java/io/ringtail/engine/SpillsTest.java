@@ -193,15 +193,16 @@ final class SpillsTest {
 
     private List<Long> replayedTimes(long end, long throughHlc) throws IOException {
         List<Long> times = new ArrayList<>();
-        ArchivedLog.replay(disk, ArchivedLog.segments(disk, STORE.resolve("log")), 0, end, throughHlc, new CommitLogReplay() {
-            @Override
-            public void record(Key key, Record record) {
-                times.add(record.maxHlc());
-            }
+        ArchivedLog.replay(
+                disk, ArchivedLog.segments(disk, STORE.resolve("log")), 0, end, throughHlc, new CommitLogReplay() {
+                    @Override
+                    public void record(Key key, Record record) {
+                        times.add(record.maxHlc());
+                    }
 
-            @Override
-            public void clear(int database, long hlc) {}
-        });
+                    @Override
+                    public void clear(int database, long hlc) {}
+                });
         return times;
     }
 }

@@ -80,7 +80,8 @@ final class Family {
             open--;
             unanswered -= asked.writes() ? 1 : 0;
             if (result.isAnswered()) {
-                step.replied(commands.replied(asked, result.text()), result.span().replyNanos());
+                step.replied(
+                        commands.replied(asked, result.text()), result.span().replyNanos());
             } else {
                 history.remove(step);
             }

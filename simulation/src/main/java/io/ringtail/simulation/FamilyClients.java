@@ -125,7 +125,10 @@ final class FamilyClients implements StrictWorkload {
         if (families.stream().allMatch(Family::isCrowded)) {
             addFamily();
         }
-        return families.reversed().stream().filter(family -> !family.isCrowded()).findFirst().orElseThrow();
+        return families.reversed().stream()
+                .filter(family -> !family.isCrowded())
+                .findFirst()
+                .orElseThrow();
     }
 
     private Command flush() {

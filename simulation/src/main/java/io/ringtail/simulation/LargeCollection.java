@@ -57,13 +57,12 @@ enum LargeCollection {
 
     /** @param fresh elements that no key has yet, in their order */
     Asked add(String key, List<String> fresh) {
-        String request =
-                switch (this) {
-                    case SET -> "SADD " + key + each(fresh, element -> element);
-                    case HASH -> "HSET " + key + each(fresh, element -> element + " 1");
-                    case LIST -> "RPUSH " + key + each(fresh, element -> element);
-                    case SORTED_SET -> "ZADD " + key + each(fresh, element -> element.substring(1) + " " + element);
-                };
+        String request = switch (this) {
+            case SET -> "SADD " + key + each(fresh, element -> element);
+            case HASH -> "HSET " + key + each(fresh, element -> element + " 1");
+            case LIST -> "RPUSH " + key + each(fresh, element -> element);
+            case SORTED_SET -> "ZADD " + key + each(fresh, element -> element.substring(1) + " " + element);
+        };
         return changing(request, key, elements -> {
             elements.addAll(fresh);
             return Integer.toString(this == LIST ? elements.size() : fresh.size());
@@ -72,13 +71,12 @@ enum LargeCollection {
 
     /** Removes the first elements, or those that are named where there is no order. */
     Asked remove(String key, List<String> named) {
-        String request =
-                switch (this) {
-                    case SET -> "SREM " + key + each(named, element -> element);
-                    case HASH -> "HDEL " + key + each(named, element -> element);
-                    case LIST -> "LTRIM " + key + " " + TRIMMED_COUNT + " -1";
-                    case SORTED_SET -> "ZREMRANGEBYRANK " + key + " 0 " + (TRIMMED_COUNT - 1);
-                };
+        String request = switch (this) {
+            case SET -> "SREM " + key + each(named, element -> element);
+            case HASH -> "HDEL " + key + each(named, element -> element);
+            case LIST -> "LTRIM " + key + " " + TRIMMED_COUNT + " -1";
+            case SORTED_SET -> "ZREMRANGEBYRANK " + key + " 0 " + (TRIMMED_COUNT - 1);
+        };
         return changing(request, key, elements -> {
             int before = elements.size();
             if (isOrdered()) {
@@ -164,7 +162,9 @@ enum LargeCollection {
 
     private static Asked reading(String request, String key, Function<List<String>, String> reply) {
         return new Asked(
-                request, false, values -> isString(values, key) ? Result.WRONGTYPE : reply.apply(elements(values, key)));
+                request,
+                false,
+                values -> isString(values, key) ? Result.WRONGTYPE : reply.apply(elements(values, key)));
     }
 
     /** @param change changes the elements that it is given, and returns the reply */
@@ -206,7 +206,9 @@ enum LargeCollection {
 
     private static List<String> elements(Map<String, String> values, String key) {
         String value = values.get(key);
-        return value == null ? new ArrayList<>() : new ArrayList<>(List.of(unmarked(value).split(" ", -1)));
+        return value == null
+                ? new ArrayList<>()
+                : new ArrayList<>(List.of(unmarked(value).split(" ", -1)));
     }
 
     private static String markOf(String value) {

@@ -72,8 +72,10 @@ final class Requests {
     static String longScript(Set<String> keys, List<String> requests, long stallMillis) {
         StringBuilder command = new StringBuilder("EVAL " + LONG_SCRIPT + " " + keys.size());
         keys.forEach(key -> command.append(' ').append(key));
-        requests.forEach(request ->
-                command.append(' ').append(request.split(" ", -1).length).append(' ').append(request));
+        requests.forEach(request -> command.append(' ')
+                .append(request.split(" ", -1).length)
+                .append(' ')
+                .append(request));
         return command.append(' ').append(ScriptPace.pointsFor(stallMillis)).toString();
     }
 
@@ -99,7 +101,9 @@ final class Requests {
 
     /** The command as reports show it. */
     static String brief(String command) {
-        return command.replace(LONG_FIELD, "<too long>").replace(LONG_SCRIPT, "<long script>").replace('\t', ' ');
+        return command.replace(LONG_FIELD, "<too long>")
+                .replace(LONG_SCRIPT, "<long script>")
+                .replace('\t', ' ');
     }
 
     private static String keyOf(String request) {

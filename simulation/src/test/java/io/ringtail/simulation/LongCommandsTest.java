@@ -18,7 +18,10 @@ class LongCommandsTest {
     @CsvSource({"1, 20", "3, 10"})
     void longCommandsKeepEveryPromise(int nodes, int seeds) {
         SimulationResult bad = SeedRange.firstBad(
-                1, seeds, seed -> Simulation.runStrict(seed, OPTIONS.withNodes(nodes), new RunningNodeFactory()), _ -> {});
+                1,
+                seeds,
+                seed -> Simulation.runStrict(seed, OPTIONS.withNodes(nodes), new RunningNodeFactory()),
+                _ -> {});
 
         assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
     }

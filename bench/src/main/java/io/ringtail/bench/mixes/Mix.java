@@ -118,7 +118,8 @@ record Mix(
         List<String> names = all.stream().map(Mix::name).toList();
         for (String name : wanted) {
             if (!names.contains(name)) {
-                throw new IllegalArgumentException("there is no mix " + name + ": there are " + String.join(", ", names));
+                throw new IllegalArgumentException(
+                        "there is no mix " + name + ": there are " + String.join(", ", names));
             }
         }
         return all.stream().filter(mix -> wanted.contains(mix.name())).toList();

@@ -89,7 +89,8 @@ public final class MixesCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         String count = requests == null ? "" : " or " + requests + " operations";
-        String measurements = String.format(Locale.ROOT, "measurements of %.1f s%s, rounds: %d", seconds, count, rounds);
+        String measurements =
+                String.format(Locale.ROOT, "measurements of %.1f s%s, rounds: %d", seconds, count, rounds);
         out.println(options.conditions(versions, plan, measurements));
         out.println(report.rates());
         if (contestants.size() > 1) {

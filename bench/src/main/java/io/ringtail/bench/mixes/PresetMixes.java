@@ -116,7 +116,10 @@ public final class PresetMixes {
         @Option(names = "--pipeline", paramLabel = "COUNT", split = ",", description = "requests sent together; a list")
         private List<Integer> pipelines = List.of(1, 16);
 
-        @Option(names = "--requests", paramLabel = "COUNT", description = "of a round; ten times as many with pipelines")
+        @Option(
+                names = "--requests",
+                paramLabel = "COUNT",
+                description = "of a round; ten times as many with pipelines")
         private int requests = 5_000;
 
         @Option(names = "--random", paramLabel = "COUNT", description = "different keys and members; 0 for one")
@@ -184,7 +187,12 @@ public final class PresetMixes {
      * @param options further ones of {@code bench mixes}
      */
     public static int hashes(
-            CommandSpec spec, int keys, int valueBytes, List<Integer> pipelines, List<String> only, List<String> options)
+            CommandSpec spec,
+            int keys,
+            int valueBytes,
+            List<Integer> pipelines,
+            List<String> only,
+            List<String> options)
             throws IOException {
         try {
             List<Mix> commands = Mix.read("hashes.txt", Map.of("keys", keys, "bytes", valueBytes));

@@ -44,7 +44,10 @@ final class Template {
             }
             String[] words = command.strip().split("\\s+", -1);
             if (words[0].equals("inline") && words.length > 1) {
-                add(parsed, new Constant(bytes(command.strip().substring("inline".length()).strip() + "\r\n")));
+                add(
+                        parsed,
+                        new Constant(bytes(
+                                command.strip().substring("inline".length()).strip() + "\r\n")));
                 continue;
             }
             add(parsed, new Constant(bytes("*" + words.length + "\r\n")));

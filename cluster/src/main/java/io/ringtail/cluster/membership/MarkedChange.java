@@ -13,7 +13,9 @@ record MarkedChange(TopologyProposer.Change change, SpokenVersions versions) imp
     @Override
     public @Nullable Topology next(Topology now, boolean mayMove) {
         Topology next = change.next(now, mayMove);
-        return next == null ? null : next.withOnlyOwnersVoting(next.electorate().needsMark() && canMark(next, versions));
+        return next == null
+                ? null
+                : next.withOnlyOwnersVoting(next.electorate().needsMark() && canMark(next, versions));
     }
 
     @Override

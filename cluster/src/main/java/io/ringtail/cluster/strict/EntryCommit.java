@@ -184,7 +184,8 @@ public final class EntryCommit implements ChangeSink {
                     leaders, all, Objects.requireNonNullElse(chunksKey, new Key().set(0, NO_NAME)), client.writeKind());
             ending.upload = upload;
             // No replica knows of these versions before the proposal, so the books have to stay open for them.
-            ending.clock = context.store.stoppedClocks().stop(() -> HybridLogicalClock.millis(upload.oldestHlc()), false);
+            ending.clock =
+                    context.store.stoppedClocks().stop(() -> HybridLogicalClock.millis(upload.oldestHlc()), false);
             upload.begin(
                     () -> ending.propose(
                             upload.nameIn(ending.fence(leaders.proposer.lastingDraft(leadership.shards(), level)))),

@@ -41,7 +41,8 @@ final class Steps {
             for (int partition = 0; partition < topology.partitions(); partition++) {
                 ReplicaSet replicas = ring.replicasOf(keyspace, partition);
                 if (2 * countUp(topology, replicas, replicas.countBefore(), isDown) > replicas.countBefore()
-                        && countUp(topology, replicas, replicas.count(), isDown) < replicas.required(ConsistencyLevel.QUORUM)) {
+                        && countUp(topology, replicas, replicas.count(), isDown)
+                                < replicas.required(ConsistencyLevel.QUORUM)) {
                     return true;
                 }
             }

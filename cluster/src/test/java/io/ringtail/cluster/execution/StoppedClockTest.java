@@ -17,6 +17,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Stripes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -136,8 +137,9 @@ final class StoppedClockTest {
 
     @Test
     void aJobThatHasStartedAgainTwiceKeepsKeysThatItHasNotTouched() throws IOException {
-        assertThat(slowClient.findings().retries() && slowClient.findings().retries())
-                .isTrue();
+        assertThat(List.of(
+                        slowClient.findings().retries(), slowClient.findings().retries()))
+                .containsOnly(true);
         step(() -> {});
         passMinute();
         assertThatThrownBy(this::exists).isInstanceOf(Restart.class);

@@ -81,8 +81,9 @@ class ElectorateTest {
 
     @Test
     void theMarkAndLargeStepsTravelInVersion13() {
-        List<Transition.Move> moves =
-                IntStream.range(0, 257).mapToObj(each -> new Transition.Move(each, 4)).toList();
+        List<Transition.Move> moves = IntStream.range(0, 257)
+                .mapToObj(each -> new Transition.Move(each, 4))
+                .toList();
         for (Topology topology : List.of(
                 of(5, 3, Transition.NONE).withOnlyOwnersVoting(true), of(4, 3, Transition.NONE.withMoves(moves)))) {
             assertThat(TopologyCodec.versionOf(topology)).isEqualTo(13);

@@ -134,7 +134,9 @@ public final class StoreCheck {
         SortedSet<Path> found = new TreeSet<>(list(files, folder));
         List<Path> needed = spills == null
                 ? List.copyOf(found)
-                : spills.stream().map(number -> folder.resolve(number.toString())).toList();
+                : spills.stream()
+                        .map(number -> folder.resolve(number.toString()))
+                        .toList();
         for (Path spill : needed) {
             report.read(() -> readChunks(spill));
             found.remove(spill);

@@ -102,7 +102,8 @@ public final class NodeCheck {
     private void nameOthers() throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
             List<String> others = all.map(path -> path.getFileName().toString())
-                    .filter(name -> !readNames.contains(name) && !OF_THE_STORE.matcher(name).matches())
+                    .filter(name -> !readNames.contains(name)
+                            && !OF_THE_STORE.matcher(name).matches())
                     .sorted()
                     .toList();
             if (!others.isEmpty()) {

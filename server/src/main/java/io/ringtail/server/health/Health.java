@@ -120,7 +120,9 @@ public final class Health {
         }
         return cluster == null || others == null
                 ? own.among(List.of(), 1)
-                : own.among(others.conditions(), cluster.node().ring().topology().members().size());
+                : own.among(
+                        others.conditions(),
+                        cluster.node().ring().topology().members().size());
     }
 
     /** The condition of this node, whatever those of the others are. */

@@ -35,7 +35,9 @@ final class OtherClients {
             case "kill" -> kill(caller, SentinelClient.checkCount(words, Math.max(2, words.size())), reply);
             case "pause" -> {
                 // A Sentinel has no writes to hold back.
-                if (words.size() != 3 || SentinelClient.number(words.get(1)) < 0 || !words.get(2).equalsIgnoreCase("write")) {
+                if (words.size() != 3
+                        || SentinelClient.number(words.get(1)) < 0
+                        || !words.get(2).equalsIgnoreCase("write")) {
                     throw new CommandException("ERR this Sentinel takes only CLIENT PAUSE <milliseconds> WRITE");
                 }
                 reply.ok();

@@ -134,7 +134,8 @@ public final class Sentinel implements AutoCloseable {
             channel.pipeline()
                     .addLast(configuration.isTlsOnly() ? tls.forClient(channel.alloc()) : new OptionalTls(tls));
         }
-        SentinelClient client = new SentinelClient(channel, services, new MasterCommands(node.selfId(), new Facts()), new OtherClients(clients));
+        SentinelClient client = new SentinelClient(
+                channel, services, new MasterCommands(node.selfId(), new Facts()), new OtherClients(clients));
         clients.add(client);
         channel.closeFuture().addListener(_ -> clients.remove(client));
         channel.pipeline().addLast(client);

@@ -42,15 +42,14 @@ final class BackupNews {
         if (secondsLeft.decrementAndGet() <= 0 && node.isMember()) {
             secondsLeft.set(PERIOD_SECONDS);
             Loop loop = node.dataLoops().getFirst().loop();
-            var _ = survey.ask(Survey.Subject.LAST_BACKUP, new byte[0])
-                    .thenAccept(answers -> {
-                        if (answers.isEmpty()) {
-                            secondsLeft.set(0);
-                        } else {
-                            // If the threads are too busy, the next question brings the same answers.
-                            loop.execute(() -> loop.offload(() -> note(answers.values())));
-                        }
-                    });
+            var _ = survey.ask(Survey.Subject.LAST_BACKUP, new byte[0]).thenAccept(answers -> {
+                if (answers.isEmpty()) {
+                    secondsLeft.set(0);
+                } else {
+                    // If the threads are too busy, the next question brings the same answers.
+                    loop.execute(() -> loop.offload(() -> note(answers.values())));
+                }
+            });
         }
     }
 

@@ -29,7 +29,9 @@ class BackupAgeTest {
             assertThat(clients.open(cluster.port(0)).ask("INFO persistence")).contains("last_backup_age_seconds:-1");
 
             Topology topology = cluster.node(2).ring().topology();
-            int nodePort = topology.members().get(topology.indexOf(cluster.node(2).selfId())).nodePort();
+            int nodePort = topology.members()
+                    .get(topology.indexOf(cluster.node(2).selfId()))
+                    .nodePort();
             cluster.stop(2);
             assertThat(Tools.ringtail("backup", backups, "-p", cluster.port(0))).isZero();
             long millis = new BackupDirectory(backups, Duration.ZERO).find(null).throughMillis();
@@ -46,7 +48,8 @@ class BackupAgeTest {
     void theMomentOutlastsARestartAndADamagedFileDoesNotStopTheStart(@TempDir Path directory) throws IOException {
         long millis;
         try (LocalCluster node = LocalCluster.start(directory, 1, "warm-up-max", "0")) {
-            assertThat(Tools.ringtail("backup", directory.resolve("backups"), "-p", node.port(0))).isZero();
+            assertThat(Tools.ringtail("backup", directory.resolve("backups"), "-p", node.port(0)))
+                    .isZero();
             millis = known(node, 0);
         }
         try (LocalCluster node = LocalCluster.start(directory, 1, "warm-up-max", "0")) {

@@ -107,7 +107,8 @@ final class ExpiryUnderLongScriptTest {
      * @param expiring the commands that set a time in milliseconds, which stands in place of {@code #}
      * @return when the keys expire
      */
-    private long bringToGate(RespSocket client, List<String> keys, List<String> expiring, String script, List<String> named)
+    private long bringToGate(
+            RespSocket client, List<String> keys, List<String> expiring, String script, List<String> named)
             throws Exception {
         for (long ttlMillis = 200; ; ttlMillis *= 4) {
             for (String key : keys) {
@@ -155,10 +156,12 @@ final class ExpiryUnderLongScriptTest {
         List<String> prolonged = Stream.of("early:", "late:")
                 .flatMap(prefix -> TYPES.stream().map(prefix::concat))
                 .toList();
-        List<String> keys = Stream.concat(prolonged.stream(), Stream.of("changed:hash")).toList();
+        List<String> keys =
+                Stream.concat(prolonged.stream(), Stream.of("changed:hash")).toList();
         RespSocket listener = connect(2, "CONFIG SET notify-keyspace-events Ex", "SUBSCRIBE __keyevent@0__:expired");
         RespSocket client = connect(0);
-        List<String> expiring = keys.stream().map(key -> "PEXPIREAT " + key + " #").toList();
+        List<String> expiring =
+                keys.stream().map(key -> "PEXPIREAT " + key + " #").toList();
         long endMillis = bringToGate(client, keys, expiring, PROLONG, keys);
         other.ask("SET begin 1 PX 1");
         while (!listener.read().contains("begin")) {
@@ -210,8 +213,8 @@ final class ExpiryUnderLongScriptTest {
     void nobodySeesAFieldExpireThatAScriptOfASingleNodeProlongs() throws Exception {
         start(1);
         RespSocket client = connect(0);
-        List<String> expiring = List.of(
-                "HSET small 0 1 2 3", "HPEXPIREAT small # FIELDS 1 0", "HPEXPIREAT large:hash # FIELDS 1 0");
+        List<String> expiring =
+                List.of("HSET small 0 1 2 3", "HPEXPIREAT small # FIELDS 1 0", "HPEXPIREAT large:hash # FIELDS 1 0");
         String script = GATE + "return redis.call('hpersist', KEYS[1], 'fields', 1, 0)[1]"
                 + " + redis.call('hpersist', KEYS[2], 'fields', 1, 0)[1]";
         writeUntil(bringToGate(client, List.of("large:hash"), expiring, script, List.of("small", "large:hash")));
@@ -222,7 +225,9 @@ final class ExpiryUnderLongScriptTest {
         writeUntil(0);
         opened.complete(null);
         assertThat(client.read()).isEqualTo(":2");
-        assertThat(readers.get(0).read() + readers.get(1).read() + readers.get(2).read())
+        assertThat(readers.get(0).read()
+                        + readers.get(1).read()
+                        + readers.get(2).read())
                 .isEqualTo("\"1\"\"1\":300");
     }
 }

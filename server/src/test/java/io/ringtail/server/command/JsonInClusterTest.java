@@ -115,7 +115,11 @@ class JsonInClusterTest {
         succeed(left, "JSON.SET runs $ {\"a\":[" + numbers + "," + numbers.substring(1) + ",\"b\":" + numbers + "}");
         long withRuns = storedSize("a");
         assertThat(withRuns).isLessThan(3L * numbers.length());
-        succeed(right, "RT.CONSISTENCY READ ALL WRITE ONE", "JSON.NUMINCRBY runs $.*[0][500] 1", "JSON.ARRPOP runs a 1");
+        succeed(
+                right,
+                "RT.CONSISTENCY READ ALL WRITE ONE",
+                "JSON.NUMINCRBY runs $.*[0][500] 1",
+                "JSON.ARRPOP runs a 1");
         assertThat(right.ask("JSON.GET runs a"))
                 .isEqualTo("\"[" + numbers.replace(",500,", ",501,") + numbers.substring(2) + '"');
         succeed(left, "RT.CONSISTENCY READ ALL WRITE ALL");

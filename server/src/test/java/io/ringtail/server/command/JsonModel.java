@@ -172,7 +172,8 @@ final class JsonModel {
     private Value container(int depth) {
         Value value = new Value();
         if (random.nextInt(30) == 0) {
-            value.elements = random.longs(random.nextInt(400), 0, 1L << 50).mapToObj(each -> scalar("" + each))
+            value.elements = random.longs(random.nextInt(400), 0, 1L << 50)
+                    .mapToObj(each -> scalar("" + each))
                     .collect(Collectors.toCollection(ArrayList::new));
             return value;
         }
@@ -234,7 +235,8 @@ final class JsonModel {
             case 3 ->
                 new Step(
                         "[" + number + "::2]",
-                        each -> IntStream.iterate(number, i -> i < each.children().size(), i -> i + 2)
+                        each -> IntStream.iterate(
+                                        number, i -> i < each.children().size(), i -> i + 2)
                                 .boxed()
                                 .flatMap(i -> element(each, i))
                                 .toList());
@@ -343,7 +345,8 @@ final class JsonModel {
             return whole();
         }
         List<Match> removed = outermost();
-        if (removed.stream().filter(match -> match.depth() == 1).count() == root.children().size()) {
+        if (removed.stream().filter(match -> match.depth() == 1).count()
+                == root.children().size()) {
             // That would delete the key.
             return whole();
         }

@@ -179,10 +179,13 @@ class JsonTest {
         client.ask("JSON.SET doc $ " + text);
         assertThat(client.ask("JSON.GET doc")).isEqualTo('"' + text + '"');
         assertThat(Long.parseLong(client.ask("MEMORY USAGE doc").substring(1))).isLessThan(text.length() * 5L / 4);
-        for (String change : List.of("NUMINCRBY doc [500] 1", "ARRINSERT doc . 50000 7", "DEL doc [70000]", "ARRAPPEND doc . 1")) {
+        for (String change :
+                List.of("NUMINCRBY doc [500] 1", "ARRINSERT doc . 50000 7", "DEL doc [70000]", "ARRAPPEND doc . 1")) {
             long before = node.store(0).statistics().logBytesWritten();
             assertThat(client.ask("JSON." + change)).doesNotStartWith("-");
-            assertThat(node.store(0).statistics().logBytesWritten() - before).as(change).isBetween(1L, 3000L);
+            assertThat(node.store(0).statistics().logBytesWritten() - before)
+                    .as(change)
+                    .isBetween(1L, 3000L);
         }
         assertThat(client.ask("JSON.DEL doc $[1:99999]")).isEqualTo(":99998");
         assertThat(client.ask("JSON.GET doc")).isEqualTo("\"[0,99999,1]\"");

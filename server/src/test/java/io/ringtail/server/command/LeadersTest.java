@@ -34,7 +34,7 @@ class LeadersTest {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         cluster = LocalCluster.start(directory, 3, "write-timeout", "60000", "read-timeout", "60000",
-                "peer-timeout", "2000");
+                "peer-timeout", "2000", "partitions", "1024");
     }
 
     @AfterAll

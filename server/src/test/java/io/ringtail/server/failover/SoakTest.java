@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * long as they may be, all replicas are equal and all hints delivered. At the end everything that was ever written is
  * read again, after all nodes have been killed at once.
  *
- * <p>{@code ./ringtail test} does a short one; {@code ./ringtail soak MINUTES} goes on for that long, and stops nodes
- * for 30 s. On network namespaces and with clocks that jump where both are to be had;
+ * <p>{@code ./ringtail test --long} does a short one; {@code ./ringtail soak MINUTES} goes on for that long,
+ * and stops nodes for 30 s. On network namespaces and with clocks that jump where both are to be had;
  * {@code -Dringtail.soak.network=loopback} does without the first. Keys are written one value after the other, so the
  * load grows only with the errors.
  */

@@ -94,8 +94,8 @@ class HealthTest {
 
     @Test
     void nodesThatStartWithoutADeadMemberGetReadyThoughNoKeyCanBeRead() throws Exception {
-        try (LocalCluster started = LocalCluster.start(
-                directory, 3, "partitions", "8", "warm-up-max", "0", "read-consistency", "ALL")) {
+        try (LocalCluster started =
+                LocalCluster.start(directory, 3, "partitions", "8", "warm-up-max", "0", "read-consistency", "ALL")) {
             cluster = started;
             awaitReadiness(0, ".*NOTREADY.*starting.*");
             cluster.stop(2);

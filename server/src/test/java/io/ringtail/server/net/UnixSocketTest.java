@@ -137,7 +137,8 @@ class UnixSocketTest {
         try (TestServer any = new TestServer()) {
             port = any.port;
         }
-        try (TestServer server = new TestServer("port", "" + port, "cluster-client-port", "off", "unixsocket", missing);
+        try (TestServer server =
+                        new TestServer("port", "" + port, "cluster-client-port", "off", "unixsocket", missing);
                 RawClient client = new RawClient(port)) {
             assertThat(client.ask("PING")).isEqualTo("+PONG");
             assertThat(server.server.unixSocketState()).startsWith("none: ").endsWith("does not exist");
@@ -161,8 +162,9 @@ class UnixSocketTest {
 
     @Test
     void nobodyCanReachTheSocketBeforeItHasItsPermissions() throws IOException {
-        String group =
-                Files.readAttributes(directory, PosixFileAttributes.class).group().getName();
+        String group = Files.readAttributes(directory, PosixFileAttributes.class)
+                .group()
+                .getName();
         Configuration configuration = new Configuration();
         configuration.start("unixsocket", socket.toString());
         configuration.start("unixsocketperm", "0620");

@@ -181,7 +181,9 @@ class SentinelTest {
                     "NO-TOUCH ON",
                     "SETINFO LIB-NAME rueidis",
                     "TRACKING on BCAST PREFIX a NOLOOP")) {
-                assertThat(wire.text(("CLIENT " + command).split(" ", -1))).as(command).isEqualTo("OK");
+                assertThat(wire.text(("CLIENT " + command).split(" ", -1)))
+                        .as(command)
+                        .isEqualTo("OK");
             }
             assertThat(wire.text("CLIENT", "TRACKINGINFO")).contains("bcast", "noloop");
             assertThat(wire.text("CLIENT", "INFO")).contains("name=app", "lib-name=rueidis", "resp=3");
@@ -195,7 +197,9 @@ class SentinelTest {
             assertThat(wire.text("CLIENT", "LIST")).contains("NOAUTH");
             assertThat(wire.text("CLIENT", "KILL", "ID", id)).contains("NOAUTH");
             assertThat(wire.text("AUTH", PASSWORD)).isEqualTo("OK");
-            assertThat(wire.text("CLIENT", "LIST", "ID", id)).contains("id=" + id).doesNotContain("name=app");
+            assertThat(wire.text("CLIENT", "LIST", "ID", id))
+                    .contains("id=" + id)
+                    .doesNotContain("name=app");
             assertThat(wire.text("CLIENT", "KILL", "ID", id)).endsWith("1");
             assertThat(other.readToEnd(100)).isEmpty();
         }

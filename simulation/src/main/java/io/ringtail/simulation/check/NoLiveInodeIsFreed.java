@@ -11,7 +11,8 @@ public final class NoLiveInodeIsFreed {
                 .filter(pointer -> !pointer.mayHaveExpired())
                 .filter(pointer -> !state.inodes().contains(pointer.inode())
                         || !pointer.key().equals(state.backPointers().get(pointer.inode())))
-                .map(pointer -> new Violation(NoLiveInodeIsFreed.class, pointer.key(), describe(state, pointer.inode())))
+                .map(pointer ->
+                        new Violation(NoLiveInodeIsFreed.class, pointer.key(), describe(state, pointer.inode())))
                 .toList();
     }
 

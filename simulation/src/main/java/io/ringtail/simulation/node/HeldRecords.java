@@ -34,8 +34,11 @@ final class HeldRecords {
         for (int i = 0; i < causal.siblingCount(); i++) {
             Sibling sibling = causal.sibling(i);
             boolean isSettled = sibling.isTombstone() && Long.compareUnsigned(sibling.hlc(), throughHlc) <= 0;
-            if (!isSettled && !above.voids(new Record().addSibling(sibling.hlc(), sibling.actor(), new Context(), new byte[0], 0, 0, 0))) {
-                siblings.append(new Version(sibling.hlc(), sibling.actor())).append(sibling.isTombstone() ? " removed " : " ");
+            if (!isSettled
+                    && !above.voids(new Record()
+                            .addSibling(sibling.hlc(), sibling.actor(), new Context(), new byte[0], 0, 0, 0))) {
+                siblings.append(new Version(sibling.hlc(), sibling.actor()))
+                        .append(sibling.isTombstone() ? " removed " : " ");
             }
         }
         // Of a member there is nothing else.
@@ -72,9 +75,7 @@ final class HeldRecords {
     private static String name(Key key) {
         String userKey = new String(key.userKey(), StandardCharsets.UTF_8);
         boolean isMember = key.size() > key.userKeyOffset() + key.userKeySize();
-        return isMember
-                ? Held.member(userKey, nameOfMember(key))
-                : userKey;
+        return isMember ? Held.member(userKey, nameOfMember(key)) : userKey;
     }
 
     /** The names of pages are no text. */
@@ -96,11 +97,19 @@ final class HeldRecords {
             while (cursor.next()) {
                 Record record = cursor.record();
                 Version version = record.hasValue() ? new Version(record.hlc(), record.actor()) : null;
-                Version expiryVersion = record.hasExpiry() ? new Version(record.expiryHlc(), record.expiryActor()) : null;
-                String value = record.hasValue() && !record.isTombstone() ? new String(record.value(), StandardCharsets.UTF_8) : null;
+                Version expiryVersion =
+                        record.hasExpiry() ? new Version(record.expiryHlc(), record.expiryActor()) : null;
+                String value = record.hasValue() && !record.isTombstone()
+                        ? new String(record.value(), StandardCharsets.UTF_8)
+                        : null;
                 contents.put(
                         name(cursor.key()),
-                        new Held(version, value, record.expireAtMillis(), expiryVersion, record.isCausal() ? hex(record) : null));
+                        new Held(
+                                version,
+                                value,
+                                record.expireAtMillis(),
+                                expiryVersion,
+                                record.isCausal() ? hex(record) : null));
             }
         }
         return contents;

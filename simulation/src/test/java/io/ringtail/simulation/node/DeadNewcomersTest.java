@@ -34,7 +34,8 @@ class DeadNewcomersTest {
 
     private void form(int count, Program program) {
         Keyspace everywhere = new Keyspace("", count, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false);
-        cluster = new FormedCluster(SEED, count, KEYS, Mending.HINTS_AND_REPAIR, Set.of(), List.of(everywhere), program);
+        cluster =
+                new FormedCluster(SEED, count, KEYS, Mending.HINTS_AND_REPAIR, Set.of(), List.of(everywhere), program);
         cluster.writeAll(ConsistencyLevel.ALL);
     }
 
@@ -60,7 +61,9 @@ class DeadNewcomersTest {
             cluster.world.runUntil(cluster.world.nowNanos() + STEP_NANOS);
         }
         assertThat(isSo.getAsBoolean())
-                .as("seed %d: %s, in %s with %s", SEED, what, topology(), topology().transition())
+                .as(
+                        "seed %d: %s, in %s with %s",
+                        SEED, what, topology(), topology().transition())
                 .isTrue();
     }
 
@@ -71,14 +74,18 @@ class DeadNewcomersTest {
 
     private void assertServes() {
         cluster.runFor(6);
-        assertThat(cluster.readAll(0, ConsistencyLevel.QUORUM)).as("seed %d", SEED).containsOnly("a value");
+        assertThat(cluster.readAll(0, ConsistencyLevel.QUORUM))
+                .as("seed %d", SEED)
+                .containsOnly("a value");
         cluster.writeAll(ConsistencyLevel.QUORUM);
     }
 
     private void assertBecomesWhole(int count) {
         List<SimulatedNode> nodes = cluster.nodes.subList(0, count);
-        runUntil("whole", () -> topology().members().size() == count
-                && nodes.stream().allMatch(node -> node.isReady() && node.isSettled()));
+        runUntil(
+                "whole",
+                () -> topology().members().size() == count
+                        && nodes.stream().allMatch(node -> node.isReady() && node.isSettled()));
         assertThat(nodes).allSatisfy(node -> assertThat(node.contents()).hasSize(KEYS));
         assertServes();
     }
@@ -89,7 +96,8 @@ class DeadNewcomersTest {
                 id -> first().membership().waitingNodes().stream().anyMatch(node -> node.id() == id),
                 id -> topology().indexOf(id) >= 0,
                 id -> topology().transition().isReceiving(id),
-                id -> Placement.ownsAny(topology(), id) && !topology().transition().isMoving());
+                id -> Placement.ownsAny(topology(), id)
+                        && !topology().transition().isMoving());
     }
 
     @ParameterizedTest
@@ -116,7 +124,9 @@ class DeadNewcomersTest {
         form(5, Program.DURABLE);
         List.of(3, 4).forEach(cluster::crash);
         List.of(3, 4).forEach(this::startEmpty);
-        runUntil("both receive", () -> IntStream.of(3, 4).allMatch(i -> topology().transition().isReceiving(id(i))));
+        runUntil(
+                "both receive",
+                () -> IntStream.of(3, 4).allMatch(i -> topology().transition().isReceiving(id(i))));
         List.of(3, 4).forEach(cluster::crash);
         assertServes();
         List.of(3, 4).forEach(this::startEmpty);
@@ -129,7 +139,10 @@ class DeadNewcomersTest {
         form(3, Program.DURABLE);
         int[] joiners = IntStream.range(3, 3 + count).toArray();
         IntStream.of(joiners).forEach(_ -> cluster.add());
-        runUntil("all receive", () -> IntStream.of(joiners).allMatch(i -> topology().transition().isReceiving(id(i))));
+        runUntil(
+                "all receive",
+                () -> IntStream.of(joiners)
+                        .allMatch(i -> topology().transition().isReceiving(id(i))));
         cluster.crash(2);
         IntStream.of(joiners).forEach(cluster::crash);
         assertServes();

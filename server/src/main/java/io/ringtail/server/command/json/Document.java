@@ -218,7 +218,10 @@ final class Document {
     long storedSize(JsonValue value) {
         long[] size = {value.size()};
         if (value.hasRuns()) {
-            forEachLeaf(value, first -> size[0] += first.part.key.length + (first.isWholePart() ? storedSize(first) : first.part.text.length));
+            forEachLeaf(
+                    value,
+                    first -> size[0] +=
+                            first.part.key.length + (first.isWholePart() ? storedSize(first) : first.part.text.length));
         } else if (value.isSpread()) {
             forEachChild(value, child -> size[0] += child.part.key.length + storedSize(child));
         }

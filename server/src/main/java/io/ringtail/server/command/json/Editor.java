@@ -240,7 +240,11 @@ final class Editor {
         if (!array.isSpread()) {
             insertPacked(array, index, values);
         } else if (array.hasRuns()) {
-            entries.spliceRuns(array.id(), index, index, values.stream().map(ParsedJson::value).toList());
+            entries.spliceRuns(
+                    array.id(),
+                    index,
+                    index,
+                    values.stream().map(ParsedJson::value).toList());
         } else if (!entries.insert(entries.children(array.id()), index, values)) {
             // The array is written anew, which gives all its elements short positions.
             replace(array, document.text(array));

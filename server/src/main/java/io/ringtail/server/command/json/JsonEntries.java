@@ -189,7 +189,8 @@ final class JsonEntries {
         byte[] value = tree.valueArray();
         int offset = tree.valueOffset();
         long sequence = start == 0 ? 0 : EntryBytes.longAt(value, offset);
-        return withString(new Part(ofKey, sequence, depth, Arrays.copyOfRange(value, offset + start, offset + tree.valueSize())));
+        return withString(
+                new Part(ofKey, sequence, depth, Arrays.copyOfRange(value, offset + start, offset + tree.valueSize())));
     }
 
     /** Gives a part that refers to a string in pieces the text of that string. */
@@ -240,7 +241,8 @@ final class JsonEntries {
         if (stretch == null) {
             write(part.key, part.sequence, value);
         } else {
-            spliceRuns(stretch.id(), stretch.from(), stretch.to(), part.isRun() ? value.packedChildren() : List.of(value));
+            spliceRuns(
+                    stretch.id(), stretch.from(), stretch.to(), part.isRun() ? value.packedChildren() : List.of(value));
         }
     }
 
@@ -295,7 +297,8 @@ final class JsonEntries {
     private void write(byte[] toKey, long sequence, JsonValue value) {
         budget.spendFreely(2L * Budget.STEPS_OF_ENTRY);
         budget.spendOnText(value.size());
-        boolean spreads = !value.isSpread() && (isTooLargeToPack(value) || (mayRace() && value.kind().isContainer()));
+        boolean spreads = !value.isSpread()
+                && (isTooLargeToPack(value) || (mayRace() && value.kind().isContainer()));
         EntryBytes stored = new EntryBytes(Long.BYTES + (spreads ? REFERENCE_SIZE : value.size()));
         if (isObject(EntryBytes.longAt(toKey, 0))) {
             stored.addLong(sequence);

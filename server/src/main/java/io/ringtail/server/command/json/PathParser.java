@@ -90,7 +90,8 @@ final class PathParser {
 
     private JsonPath path() {
         // A legacy path may begin with a name such as $ref.
-        boolean isLegacy = peek(0) != '$' || (peek(1) != END && peek(1) != '.' && peek(1) != '[' && !JsonText.isBlank(peek(1)));
+        boolean isLegacy =
+                peek(0) != '$' || (peek(1) != END && peek(1) != '.' && peek(1) != '[' && !JsonText.isBlank(peek(1)));
         List<Segment> segments = new ArrayList<>(4);
         if (!isLegacy) {
             at++;
@@ -286,7 +287,8 @@ final class PathParser {
         Operand left = operand(ESCAPES);
         for (Operator operator : Operator.values()) {
             if (takeToken(operator.symbol)) {
-                return new Comparison(left, operator, operand(operator == Operator.MATCHES ? ESCAPES_OF_PATTERN : ESCAPES));
+                return new Comparison(
+                        left, operator, operand(operator == Operator.MATCHES ? ESCAPES_OF_PATTERN : ESCAPES));
             }
         }
         if (!(left instanceof Subpath)) {

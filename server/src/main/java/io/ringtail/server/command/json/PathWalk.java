@@ -118,7 +118,9 @@ final class PathWalk {
 
     private static void selectSlice(Document.Elements elements, Slice slice, Consumer<JsonValue> next) {
         long end = slice.endIn(elements.count());
-        for (long at = slice.startIn(elements.count()); Long.signum(slice.step()) * (end - at) > 0; at += slice.step()) {
+        for (long at = slice.startIn(elements.count());
+                Long.signum(slice.step()) * (end - at) > 0;
+                at += slice.step()) {
             next.accept(elements.get(at));
         }
     }

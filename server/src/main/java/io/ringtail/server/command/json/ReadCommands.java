@@ -29,7 +29,8 @@ final class ReadCommands {
                         "1.0.0",
                         "O(N), N bytes answered",
                         "Answers the values at paths as JSON text.",
-                        "key [INDENT indent] [NEWLINE newline] [SPACE space] [FORMAT STRING|EXPAND1|EXPAND] [path [path ...]]");
+                        "key [INDENT indent] [NEWLINE newline] [SPACE space] [FORMAT STRING|EXPAND1|EXPAND] [path"
+                                + " [path ...]]");
         JsonType.addRead(table, "json.mget", -3, ReadCommands::mget)
                 .flags(CommandFlag.EXCLUSIVE)
                 .keys(1, -2, 1)

@@ -192,7 +192,10 @@ final class RunArray {
             }
             if (entries.isTooLargeToPack(element)) {
                 long inner = entries.spread(element);
-                put(entries.newNumber(), new EntryBytes().addByte(JsonEntries.REFERENCE).addLong(inner), 1);
+                put(
+                        entries.newNumber(),
+                        new EntryBytes().addByte(JsonEntries.REFERENCE).addLong(inner),
+                        1);
                 return;
             }
             if (run == null) {
@@ -230,7 +233,9 @@ final class RunArray {
             if (!tree.find(index.key(number))) {
                 return 0;
             }
-            return JsonEntries.isAtReference(tree, 0) ? 1 : JsonValue.detached(tree.value()).packedChildren().size();
+            return JsonEntries.isAtReference(tree, 0)
+                    ? 1
+                    : JsonValue.detached(tree.value()).packedChildren().size();
         });
     }
 }

@@ -207,7 +207,8 @@ final class RunIndex {
             long own = i == 0 ? number : newNumbers.getAsLong();
             int from = (int) (i * children.size() / nodeCount);
             int to = (int) ((i + 1) * children.size() / nodeCount);
-            nodes.add(new Child(own, put(own, height, children.subList(from, to)).count()));
+            nodes.add(
+                    new Child(own, put(own, height, children.subList(from, to)).count()));
         }
         return nodes;
     }
@@ -246,7 +247,8 @@ final class RunIndex {
             if (!seen.add(child.number)) {
                 continue;
             }
-            long elements = node.height() == 1 ? leafCounts.applyAsLong(child.number) : recount(child.number, leafCounts, seen);
+            long elements =
+                    node.height() == 1 ? leafCounts.applyAsLong(child.number) : recount(child.number, leafCounts, seen);
             if (elements > 0) {
                 children.add(new Child(child.number, elements));
             }

@@ -172,7 +172,10 @@ final class WriteCommands {
             commitAndCount(query, 1, "json.del");
         } else {
             JsonPath.Slice range = path.range();
-            commitAndCount(query, range == null ? removeMatches(query, path) : removeRange(query, path.parent(), range), "json.del");
+            commitAndCount(
+                    query,
+                    range == null ? removeMatches(query, path) : removeRange(query, path.parent(), range),
+                    "json.del");
         }
     }
 

@@ -34,7 +34,8 @@ class JsonFuzzTest {
             "$..a[0,-1,1:3:1,::-1]['b',\"c\"].*",
             "a[2].b",
             "$..[?(@.b=~'(?i)x{1,2}[a-z]' || !(@ >= -1.5e3 && @.a != null) || @[?(@==$.v[0])] || @==$..c)]",
-            "$ .a [?length(@.b) > count(@..*) || match(value(@.*), '(?i)[^\\\\d&&[a-x]]\\\\pL{1,}') || !search(@, $.a)]");
+            "$ .a [?length(@.b) > count(@..*) || match(value(@.*), '(?i)[^\\\\d&&[a-x]]\\\\pL{1,}') || !search(@,"
+                    + " $.a)]");
 
     private static final String PIECES = "{}[]\"'\\,:.*$@?()!=<>&|~-+0199eEu\0 \u00c3\u00ff";
     private static final int INPUTS = Integer.getInteger("ringtail.json.inputs", 5000);
@@ -102,13 +103,16 @@ class JsonFuzzTest {
             byte[] input = mutated(DOCUMENT);
             Throwable ours = catchThrowable(() -> JsonParser.parse(input, budget()));
             Throwable theirs = catchThrowable(() -> {
-                JsonReader reader = new JsonReader(new InputStreamReader(new ByteArrayInputStream(input), UTF_8.newDecoder()));
+                JsonReader reader =
+                        new JsonReader(new InputStreamReader(new ByteArrayInputStream(input), UTF_8.newDecoder()));
                 reader.setStrictness(Strictness.STRICT);
                 elements.read(reader);
                 assertThat(reader.peek()).isEqualTo(JsonToken.END_DOCUMENT);
             });
             if (ours == null || !ours.getMessage().matches(".*(out of range|surrogate).*")) {
-                assertThat(ours == null).as("seed %d: %s", seed, new String(input, ISO_8859_1)).isEqualTo(theirs == null);
+                assertThat(ours == null)
+                        .as("seed %d: %s", seed, new String(input, ISO_8859_1))
+                        .isEqualTo(theirs == null);
             }
         }
     }
@@ -116,8 +120,11 @@ class JsonFuzzTest {
     @Test
     void aNumberIsCopiedOnlyIfThatIsItsSpelling() {
         for (int i = 0; i < INPUTS; i++) {
-            String digits = random.ints(1 + random.nextInt(19), -5, 10).mapToObj(each -> "" + Math.max(0, each)).collect(joining());
-            String number = (i % 2 == 0 ? "-" : "") + (i % 3 == 0 ? 0 : random.nextLong(1L << random.nextInt(60))) + "." + digits;
+            String digits = random.ints(1 + random.nextInt(19), -5, 10)
+                    .mapToObj(each -> "" + Math.max(0, each))
+                    .collect(joining());
+            String number = (i % 2 == 0 ? "-" : "") + (i % 3 == 0 ? 0 : random.nextLong(1L << random.nextInt(60))) + "."
+                    + digits;
             assertThat(JsonParser.parse(JsonText.ascii(number), budget()).text())
                     .as(number)
                     .isEqualTo(JsonNumbers.spell(Double.toString(Double.parseDouble(number))));

@@ -75,7 +75,9 @@ class RunArrayTest {
     }
 
     private static List<String> numbers(int count) {
-        return new ArrayList<>(IntStream.range(0, count).mapToObj(i -> "" + (1_000_000_000_000_000L + i)).toList());
+        return new ArrayList<>(IntStream.range(0, count)
+                .mapToObj(i -> "" + (1_000_000_000_000_000L + i))
+                .toList());
     }
 
     /** Opens nothing, a root, or the merge of several. */
@@ -95,7 +97,8 @@ class RunArrayTest {
 
     private List<JsonValue> matches(String path) {
         List<JsonValue> matches = new ArrayList<>();
-        new PathWalk(document, budget).forEachMatch(PathParser.parse(JsonText.ascii(path), 0, path.length(), budget), matches::add);
+        new PathWalk(document, budget)
+                .forEachMatch(PathParser.parse(JsonText.ascii(path), 0, path.length(), budget), matches::add);
         return matches;
     }
 
@@ -114,7 +117,9 @@ class RunArrayTest {
     }
 
     private String get(String path) {
-        return text(matches(path).stream().map(each -> new String(document.text(each), US_ASCII)).toList());
+        return text(matches(path).stream()
+                .map(each -> new String(document.text(each), US_ASCII))
+                .toList());
     }
 
     private String element() {
@@ -157,9 +162,12 @@ class RunArrayTest {
                 return tree.save().copy();
             }
             default -> {
-                List<String> values = Stream.generate(this::element).limit(1 << random.nextInt(8)).toList();
+                List<String> values = Stream.generate(this::element)
+                        .limit(1 << random.nextInt(8))
+                        .toList();
                 model.addAll(from, values);
-                return changeRoot((editor, root) -> editor.insert(root, from, values.stream().map(this::parse).toList()));
+                return changeRoot((editor, root) -> editor.insert(
+                        root, from, values.stream().map(this::parse).toList()));
             }
         }
     }
@@ -174,7 +182,9 @@ class RunArrayTest {
                 open(1, root);
                 root = changeAtRandom(model);
                 open(1, root);
-                assertThat(get("$").equals("[" + text(model) + "]")).as("seed %d, change %d", seed, i).isTrue();
+                assertThat(get("$").equals("[" + text(model) + "]"))
+                        .as("seed %d, change %d", seed, i)
+                        .isTrue();
                 assertThat(document.count(document.root())).isEqualTo(model.size());
             }
             assertThat(get("$[::-1]")).isEqualTo(text(model.reversed()));
@@ -212,7 +222,8 @@ class RunArrayTest {
             }
             open(1, root);
             editor.changeAll(matches(path), match -> editor.append(match, parse("\"x\"")));
-            assertThat(get("$").equals("[" + around.replace("6\"", "6x\"") + "]")).isTrue();
+            assertThat(get("$").equals("[" + around.replace("6\"", "6x\"") + "]"))
+                    .isTrue();
             assertThat(tree.count()).isEqualTo(count);
             open(1, root);
             set(path, "1");
@@ -272,8 +283,11 @@ class RunArrayTest {
             open(2, base);
             byte[] right = changeAtRandom(model);
             open(3, left, right);
-            List<JsonValue> elements = JsonValue.detached(parse(get("$[*]")).text()).packedChildren();
-            assertThat(document.count(document.root())).as("seed %d, round %d", seed, i).isEqualTo(elements.size());
+            List<JsonValue> elements =
+                    JsonValue.detached(parse(get("$[*]")).text()).packedChildren();
+            assertThat(document.count(document.root()))
+                    .as("seed %d, round %d", seed, i)
+                    .isEqualTo(elements.size());
             assertThat(get("$")).isEqualTo("[" + get("$[*]") + "]");
         }
     }

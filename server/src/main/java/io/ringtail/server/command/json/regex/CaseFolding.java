@@ -32,7 +32,9 @@ final class CaseFolding {
 
     /** The next character of the cycle; the character itself if it has no other case. */
     static int next(int character) {
-        return character < CASED_LIMIT ? character + DISTANCES[character / BLOCK_SIZE][character % BLOCK_SIZE] : character;
+        return character < CASED_LIMIT
+                ? character + DISTANCES[character / BLOCK_SIZE][character % BLOCK_SIZE]
+                : character;
     }
 
     private static void link(int from, int to) {

@@ -42,7 +42,8 @@ record CharacterClass(IntPredicate members, int cost) implements Expression {
             }
             return false;
         };
-        return new CharacterClass(members, 1 + classes.stream().mapToInt(CharacterClass::cost).sum());
+        return new CharacterClass(
+                members, 1 + classes.stream().mapToInt(CharacterClass::cost).sum());
     }
 
     boolean has(int character) {
@@ -54,12 +55,11 @@ record CharacterClass(IntPredicate members, int cost) implements Expression {
     }
 
     CharacterClass combined(Operator operator, CharacterClass other) {
-        IntPredicate result =
-                switch (operator) {
-                    case INTERSECTION -> each -> has(each) && other.has(each);
-                    case DIFFERENCE -> each -> has(each) && !other.has(each);
-                    case SYMMETRIC_DIFFERENCE -> each -> has(each) != other.has(each);
-                };
+        IntPredicate result = switch (operator) {
+            case INTERSECTION -> each -> has(each) && other.has(each);
+            case DIFFERENCE -> each -> has(each) && !other.has(each);
+            case SYMMETRIC_DIFFERENCE -> each -> has(each) != other.has(each);
+        };
         return new CharacterClass(result, cost + other.cost + 1);
     }
 

@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 final class NamedClasses {
     /** The names of each general category, at the index that {@link Character#getType} gives it. */
     private static final String[] CATEGORIES = """
-            cn unassigned, lu uppercaseletter, ll lowercaseletter, lt titlecaseletter, lm modifierletter,
-            lo otherletter, mn nonspacingmark, me enclosingmark, mc spacingmark, nd decimalnumber digit,
-            nl letternumber, no othernumber, zs spaceseparator, zl lineseparator, zp paragraphseparator,
-            cc control cntrl, cf format, -, co privateuse, cs surrogate, pd dashpunctuation, ps openpunctuation,
-            pe closepunctuation, pc connectorpunctuation, po otherpunctuation, sm mathsymbol, sc currencysymbol,
-            sk modifiersymbol, so othersymbol, pi initialpunctuation, pf finalpunctuation""".split(",\\s");
+        cn unassigned, lu uppercaseletter, ll lowercaseletter, lt titlecaseletter, lm modifierletter,
+        lo otherletter, mn nonspacingmark, me enclosingmark, mc spacingmark, nd decimalnumber digit,
+        nl letternumber, no othernumber, zs spaceseparator, zl lineseparator, zp paragraphseparator,
+        cc control cntrl, cf format, -, co privateuse, cs surrogate, pd dashpunctuation, ps openpunctuation,
+        pe closepunctuation, pc connectorpunctuation, po otherpunctuation, sm mathsymbol, sc currencysymbol,
+        sk modifiersymbol, so othersymbol, pi initialpunctuation, pf finalpunctuation\
+        """.split(",\\s");
 
     /** Each has the categories that begin with its first name. */
     private static final String[] CATEGORY_GROUPS = {
@@ -50,7 +51,10 @@ final class NamedClasses {
         add(BY_PROPERTY, "alphabetic alpha", Character::isAlphabetic);
         add(BY_PROPERTY, "lowercase lower", Character::isLowerCase);
         add(BY_PROPERTY, "uppercase upper", Character::isUpperCase);
-        add(BY_PROPERTY, "cased", each -> Character.isLowerCase(each) || Character.isUpperCase(each) || Character.isTitleCase(each));
+        add(
+                BY_PROPERTY,
+                "cased",
+                each -> Character.isLowerCase(each) || Character.isUpperCase(each) || Character.isTitleCase(each));
         add(BY_PROPERTY, "whitespace wspace space", NamedClasses::isSpace);
         add(BY_PROPERTY, "ideographic ideo", Character::isIdeographic);
         add(BY_PROPERTY, "asciihexdigit ahex", ranges("09AFaf"));
@@ -101,7 +105,8 @@ final class NamedClasses {
 
     /** @param letter {@code d}, {@code s} or {@code w} */
     static IntPredicate perl(int letter, boolean isUnicode) {
-        IntPredicate members = letter == 'd' ? Character::isDigit : letter == 's' ? NamedClasses::isSpace : NamedClasses::isWord;
+        IntPredicate members =
+                letter == 'd' ? Character::isDigit : letter == 's' ? NamedClasses::isSpace : NamedClasses::isWord;
         return isUnicode ? members : each -> each < 0x80 && members.test(each);
     }
 
@@ -155,7 +160,8 @@ final class NamedClasses {
             members = ofAnyKind(sides[0].substring(2));
         }
         if (members == null) {
-            throw new RegexException.Unsupported("has a name in \\p that is no general category, script or known property");
+            throw new RegexException.Unsupported(
+                    "has a name in \\p that is no general category, script or known property");
         }
         return members;
     }

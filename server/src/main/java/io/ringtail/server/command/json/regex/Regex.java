@@ -74,7 +74,8 @@ public final class Regex {
             return new Regex(parseOperand(pattern));
         }
         Expression body = RegexParser.parse(pattern, "R", Brackets.FLAT);
-        return new Regex(use == Use.SEARCH ? body : new Sequence(List.of(Assertion.TEXT_START, body, Assertion.TEXT_END)));
+        return new Regex(
+                use == Use.SEARCH ? body : new Sequence(List.of(Assertion.TEXT_START, body, Assertion.TEXT_END)));
     }
 
     private static Expression parseOperand(String pattern) {

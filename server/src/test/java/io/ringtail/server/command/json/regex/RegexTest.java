@@ -27,8 +27,12 @@ class RegexTest {
     }
 
     private static void check(String pattern, String matching, String other) {
-        assertThat(matches(pattern, Use.OPERATOR, matching)).as("%s in %s", pattern, matching).isTrue();
-        assertThat(matches(pattern, Use.OPERATOR, other)).as("%s in %s", pattern, other).isFalse();
+        assertThat(matches(pattern, Use.OPERATOR, matching))
+                .as("%s in %s", pattern, matching)
+                .isTrue();
+        assertThat(matches(pattern, Use.OPERATOR, other))
+                .as("%s in %s", pattern, other)
+                .isFalse();
     }
 
     @Test
@@ -66,8 +70,11 @@ class RegexTest {
         check("^\\u00e4\\U0001F600\\x41\\t\\/$", "ä😀A\t/", "ä");
         check("^\\Qa.\\E+\\101{,}[^[]\\p{^L}$", "a..A{,}x1", "a..A{,}[1");
         check("^(\\w{1,64}\\.){1,8}(\\w{2,63}){1,4}$", "a.bc", "a.b");
-        for (String invalid : List.of("(", ")", "[a", "*", "a{2,1}", "[b-a]", "\\1", "\\y", "(?=a)", "\\x{110000}", "\\")) {
-            assertThatThrownBy(() -> Regex.compile(invalid, Use.OPERATOR)).as(invalid).isInstanceOf(RegexException.Invalid.class);
+        for (String invalid :
+                List.of("(", ")", "[a", "*", "a{2,1}", "[b-a]", "\\1", "\\y", "(?=a)", "\\x{110000}", "\\")) {
+            assertThatThrownBy(() -> Regex.compile(invalid, Use.OPERATOR))
+                    .as(invalid)
+                    .isInstanceOf(RegexException.Invalid.class);
         }
     }
 
@@ -92,10 +99,11 @@ class RegexTest {
             assertThatThrownBy(() -> Regex.compile(huge, Use.OPERATOR)).isInstanceOf(RegexException.Unsupported.class);
         }
         int[] work = {0, 0};
-        boolean isFound = Regex.compile("(a*)*(a|aa)+b", Use.OPERATOR).matches("a".repeat(10_000).getBytes(UTF_8), more -> {
-            work[0] += more;
-            work[1] = Math.max(work[1], more);
-        });
+        boolean isFound = Regex.compile("(a*)*(a|aa)+b", Use.OPERATOR)
+                .matches("a".repeat(10_000).getBytes(UTF_8), more -> {
+                    work[0] += more;
+                    work[1] = Math.max(work[1], more);
+                });
         assertThat(isFound).isFalse();
         assertThat(work[0]).isBetween(10_000, 300_000);
         assertThat(work[1]).as("work without a report").isLessThan(5000);
@@ -108,7 +116,9 @@ class RegexTest {
             Pattern expected = Pattern.compile(pattern, Pattern.UNICODE_CHARACTER_CLASS | Pattern.UNIX_LINES);
             Regex regex = Regex.compile(pattern, Use.OPERATOR);
             for (int j = 0; j < 8; j++) {
-                String text = Stream.generate(() -> pick(CHARACTERS)).limit(random.nextInt(6)).collect(Collectors.joining());
+                String text = Stream.generate(() -> pick(CHARACTERS))
+                        .limit(random.nextInt(6))
+                        .collect(Collectors.joining());
                 assertThat(regex.matches(text.getBytes(UTF_8), _ -> {}))
                         .as("seed %d: %s in %s", seed, pattern, text)
                         .isEqualTo(expected.matcher(text).find());
