@@ -38,8 +38,9 @@ final class Synonyms {
     /** The setting that an unknown name probably means; null if there is none. */
     static @Nullable Setting of(String name) {
         String letters = name.toLowerCase(Locale.ROOT).replaceAll("[-_.]", "");
-        return NAMES.keySet().stream()
-                .filter(setting -> NAMES.get(setting).matcher(letters).matches())
+        return NAMES.entrySet().stream()
+                .filter(names -> names.getValue().matcher(letters).matches())
+                .map(Map.Entry::getKey)
                 .findAny()
                 .orElse(null);
     }

@@ -106,7 +106,7 @@ class JsonFuzzTest {
                 JsonReader reader =
                         new JsonReader(new InputStreamReader(new ByteArrayInputStream(input), UTF_8.newDecoder()));
                 reader.setStrictness(Strictness.STRICT);
-                elements.read(reader);
+                var _ = elements.read(reader);
                 assertThat(reader.peek()).isEqualTo(JsonToken.END_DOCUMENT);
             });
             if (ours == null || !ours.getMessage().matches(".*(out of range|surrogate).*")) {
