@@ -106,7 +106,7 @@ class ArchitectureTest {
             Map.entry("cluster.scan", List.of("engine", "engine.record", "cluster.clock", "cluster.quorum")),
             Map.entry(
                     "cluster.view",
-                    List.of("engine.resident",
+                    List.of("engine.io", "engine.resident",
                             "engine", "engine.record", "engine.tree", "cluster.clock", "cluster.flaw",
                             "cluster.message", "cluster.quorum", "cluster.replica", "cluster.scan")),
             Map.entry(
@@ -333,7 +333,7 @@ class ArchitectureTest {
                     .toArray(String[]::new);
             DescribedPredicate<JavaClass> notAllowed = describe(
                     "are Ringtail's and in none of " + Arrays.toString(allowed),
-                    type -> resideInAPackage(ROOT + "..").test(type) && !resideInAnyPackage(allowed).test(type));
+                    resideInAPackage(ROOT + "..").and(resideInAnyPackage(allowed).negate()));
             noClasses()
                     .that().resideInAPackage(ROOT + "." + name).and().doNotHaveSimpleName("ModuleTypes")
                     .should().dependOnClassesThat(notAllowed)

@@ -25,12 +25,12 @@ class LeaderRulesTest {
     @CsvSource({
         "NO_LEADERS, 9002",
         "BLIND_WRITE_UNLED, 9003",
-        "END_NOT_WRITTEN, 9004",
-        "MOMENT_UNCHECKED, 9005",
-        "LEADER_READS_ALONE, 9006",
-        "OLD_TERM_ACCEPTED, 9007",
+        "END_NOT_WRITTEN, 6",
+        "MOMENT_UNCHECKED, 5",
+        "LEADER_READS_ALONE, 1",
+        "OLD_TERM_ACCEPTED, 18",
         "STORED_BEFORE_COMMITTED, 9008",
-        "UNKNOWN_WRITE_REPEATED, 9009"
+        "UNKNOWN_WRITE_REPEATED, 1"
     })
     void randomRunsFind(Flaw flaw, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(flaw))

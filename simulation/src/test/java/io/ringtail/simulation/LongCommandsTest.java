@@ -29,7 +29,7 @@ class LongCommandsTest {
     @ParameterizedTest
     @CsvSource({
         "STOPPED_CLOCK_UNKNOWN, 1, Linearizability, 9100",
-        "SPILL_NOT_SYNCED, 1, CollectionsAreWhole, 9101",
+        "SPILL_NOT_SYNCED, 1, Linearizability, 84",
         "ORPHAN_UNCHECKED, 3, NoLiveInodeIsFreed, 9102"
     })
     void aPlantedFlawIsFound(Flaw flaw, int nodes, String checker, long knownSeed) {

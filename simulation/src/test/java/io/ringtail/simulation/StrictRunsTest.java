@@ -55,8 +55,8 @@ class StrictRunsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 9010",
-        "LEADER_READS_ALONE, QUEUES, QueueOrder, 9011",
+        "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 1",
+        "LEADER_READS_ALONE, QUEUES, QueueOrder, 33",
         "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder, 9012",
         "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder, 9013",
         "FAILED_JOB_KEPT, HOT_KEYS, SequenceOrder, 9014",

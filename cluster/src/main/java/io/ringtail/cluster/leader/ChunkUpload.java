@@ -1,5 +1,6 @@
 package io.ringtail.cluster.leader;
 
+import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -40,9 +41,9 @@ public final class ChunkUpload {
                         cause.isOutcomeUnknown() ? new Failure.Refused("too few replicas have answered") : cause));
     }
 
-    /** The least version of the changes. */
-    public long oldestHlc() {
-        return chunks.oldestHlc();
+    /** The time of the least version of the changes. */
+    public long oldestMillis() {
+        return HybridLogicalClock.millis(chunks.oldestHlc());
     }
 
     public Chunks chunks() {

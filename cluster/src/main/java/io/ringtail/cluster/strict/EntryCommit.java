@@ -1,6 +1,5 @@
 package io.ringtail.cluster.strict;
 
-import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetched;
 import io.ringtail.cluster.fetch.HeldLocks;
@@ -184,8 +183,7 @@ public final class EntryCommit implements ChangeSink {
                     leaders, all, Objects.requireNonNullElse(chunksKey, new Key().set(0, NO_NAME)), client.writeKind());
             ending.upload = upload;
             // No replica knows of these versions before the proposal, so the books have to stay open for them.
-            ending.clock =
-                    context.store.stoppedClocks().stop(() -> HybridLogicalClock.millis(upload.oldestHlc()), false);
+            ending.clock = context.store.stoppedClocks().stop(upload::oldestMillis, false);
             upload.begin(
                     () -> ending.propose(
                             upload.nameIn(ending.fence(leaders.proposer.lastingDraft(leadership.shards(), level)))),

@@ -393,6 +393,7 @@ class LeafHashesTest {
         AtomicLong nanos = new AtomicLong();
         // Each look at the clock is a microsecond later, so that a piece of work takes one.
         LeafHashes a = new LeafHashes(world.node(1).store, world.node(1).times, LEAF_BITS, world.node(1).ring, () -> nanos.addAndGet(1_000), Runnable::run, Set.of());
+        apply(1, new Change(key("w"), new Record().setTombstone(hlc(1), 1)));
         assertThat(a.refresh(List.of(ROOT))).isTrue();
         apply(1, new Change(key("x"), new Record().setTombstone(hlc(1), 1)));
         assertThat(a.refresh(List.of(ROOT))).isFalse();

@@ -66,6 +66,7 @@ public final class NodeCheck {
             read("users", id -> NodeFile.users(files, directory, id).read());
             read("peers", id -> NodeFile.peers(files, directory, id).read());
             read("functions", id -> NodeFile.functions(files, directory, id).read());
+            read("last-backup", id -> NodeFile.lastBackup(files, directory, id).read());
             if (!readNames.isEmpty()) {
                 report.say(directory + ": " + String.join(", ", readNames));
             }

@@ -166,10 +166,12 @@ class AlertsTest {
                 RespSocket writer = clients.open(joining.port());
                 rules.fires("RingtailWritesRefused", () -> writer.ask("SET big " + "v".repeat(1 << 20)));
 
-                rules.targets.add(cluster.server(0).webPort(Settings.METRICS_PORT));
+                // The first node takes the moves back. The new one does not hear of that, and has no quorum.
+                assertThat(writer.ask("DEBUG PEER CUT " + cluster.id(0))).isEqualTo("OK");
+                rules.fires("RingtailTransferStuck");
+                Clients.await(writer, "RT.STATUS", "held up");
             }
-            rules.fires("RingtailTransferStuck");
-            Clients.await(client, "RT.STATUS", "held up");
+            Clients.await(client, "RT.STATUS", "all keys can be read and written");
         }
     }
 

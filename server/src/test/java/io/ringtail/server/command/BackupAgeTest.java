@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.server.backup.BackupDirectory;
 import io.ringtail.server.clients.LocalCluster;
+import io.ringtail.server.data.NodeCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,10 @@ class BackupAgeTest {
             assertThat(known(node, 0)).isPositive().isEqualTo(millis);
         }
         Files.writeString(directory.resolve("node0/last-backup"), "damaged");
+        assertThat(NodeCheck.run(directory.resolve("node0"), new StringBuilder()))
+                .singleElement()
+                .asString()
+                .contains("last-backup");
         try (LocalCluster node = LocalCluster.start(directory, 1, "warm-up-max", "0")) {
             assertThat(known(node, 0)).isZero();
         }

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -246,10 +245,13 @@ class SetDifferentialTest {
     }
 
     @Test
-    void whatASetHadBeforeItsEndDoesNotComeBack() throws InterruptedException {
+    void whatASetHadBeforeItsEndDoesNotComeBack() {
         ask(List.of("SADD", "s", "old", "older"));
         ask(List.of("PEXPIRE", "s", "20"));
-        TimeUnit.MILLISECONDS.sleep(40);
+        long expiredMillis = System.currentTimeMillis() + 20;
+        while (System.currentTimeMillis() <= expiredMillis) {
+            Thread.onSpinWait();
+        }
         assertThat(ask(List.of("EXISTS", "s"))).isEqualTo(":0");
         assertThat(ask(List.of("SMEMBERS", "s"))).isEqualTo("[]");
         assertThat(ask(List.of("SADD", "s", "new"))).isEqualTo(":1");

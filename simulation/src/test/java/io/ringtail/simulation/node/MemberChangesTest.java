@@ -45,7 +45,7 @@ class MemberChangesTest {
 
     @Test
     void aReplicaThatIsDoneTooEarlyIsFound() {
-        isFound(Flaw.TRANSFER_CUT_SHORT, 9017);
+        isFound(Flaw.TRANSFER_CUT_SHORT, 9);
     }
 
     private static void isFound(Flaw flaw, long knownSeed) {

@@ -153,13 +153,13 @@ class RunningNodeTest {
 
     @Test
     void aQuorumCountedOneShortIsFound() {
-        isFound(Flaw.QUORUM_ONE_SHORT, 9021, Set.of(Kind.values()));
+        isFound(Flaw.QUORUM_ONE_SHORT, 2, Set.of(Kind.values()));
     }
 
     @Test
     void readRepairLeftOutIsFound() {
         // Seen several times as often as where all kinds of faults take turns.
-        isFound(Flaw.NO_READ_REPAIR, 9022, Set.of(Kind.PARTITION, Kind.FLAPPING, Kind.CRASH));
+        isFound(Flaw.NO_READ_REPAIR, 137, Set.of(Kind.PARTITION, Kind.FLAPPING, Kind.CRASH));
     }
 
     @Test
@@ -169,14 +169,14 @@ class RunningNodeTest {
 
     @Test
     void aHintDeletedBeforeItsAcknowledgementIsFound() {
-        isFound(Flaw.HINT_DELETED_EARLY, 9024, Set.of(Kind.FLAPPING, Kind.PARTITION));
+        isFound(Flaw.HINT_DELETED_EARLY, 5, Set.of(Kind.FLAPPING, Kind.PARTITION));
     }
 
     @Test
     void anEpochChangedWithoutAMajorityIsFound() {
         // It shows while a cluster forms: many short runs of more nodes.
         isFound(
-                9019,
+                13,
                 new SimulationOptions(
                         6, 1, 1, 20, Set.of(Kind.FLAPPING, Kind.PAUSE), Set.of(Flaw.EPOCH_WITHOUT_MAJORITY),
                         Set.of()));
@@ -195,7 +195,7 @@ class RunningNodeTest {
     @Test
     void aLeafThatIsNotMarkedIsFound() {
         // Nobody dies, who would hash all anew when it comes back.
-        isFound(Flaw.LEAF_NOT_MARKED, 9027, Set.of(Kind.PARTITION, Kind.CUT_ONE_WAY, Kind.DISK_FULL));
+        isFound(Flaw.LEAF_NOT_MARKED, 24, Set.of(Kind.PARTITION, Kind.CUT_ONE_WAY, Kind.DISK_FULL));
     }
 
     @Test
@@ -205,7 +205,7 @@ class RunningNodeTest {
                 .withNodes(5)
                 .withFaults(Set.of(Kind.PARTITION, Kind.CUT_ONE_WAY, Kind.PAUSE))
                 .withFlaws(Set.of(Flaw.LOCAL_COUNTS_REMOTE));
-        assertThat(SeedRange.finding(9018, seed -> run(withLastingDatacenters(seed), options)).violations()).isNotEmpty();
+        assertThat(SeedRange.finding(62, seed -> run(withLastingDatacenters(seed), options)).violations()).isNotEmpty();
     }
 
     /** The n-th seed whose run has two data centers, each of which keeps as many members as it has replicas. */
@@ -219,7 +219,7 @@ class RunningNodeTest {
 
     @Test
     void aContextThatIsIgnoredIsFound() {
-        isFound(Flaw.CONTEXT_IGNORED, 9028, Set.of(Kind.values()));
+        isFound(Flaw.CONTEXT_IGNORED, 1, Set.of(Kind.values()));
     }
 
     @Test
@@ -231,7 +231,7 @@ class RunningNodeTest {
 
     @Test
     void aSiblingThatIsSentAloneIsFound() {
-        isFound(Flaw.SIBLING_SENT_ALONE, 9029, Set.of(Kind.values()));
+        isFound(Flaw.SIBLING_SENT_ALONE, 1, Set.of(Kind.values()));
     }
 
     /** These flaws are in the way past the leaders, which few writes take otherwise. */

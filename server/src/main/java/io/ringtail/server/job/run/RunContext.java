@@ -3,7 +3,6 @@ package io.ringtail.server.job.run;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.view.WriteRefusedException;
-import io.ringtail.engine.io.DiskFullException;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
@@ -86,14 +85,10 @@ public final class RunContext {
     /** The error reply for what a handler has thrown. Logs what is not the client's own fault. */
     public String errorOf(Command command, Throwable thrown) {
         String client = call.caller().peer();
-        return switch (thrown) {
+        return switch (WriteRefusedException.ifDiskIsFull(thrown)) {
             case CommandException _, ScriptAbort _ -> String.valueOf(thrown.getMessage());
             case QuorumException e -> String.valueOf(e.getMessage());
             case WriteRefusedException e -> e.reply();
-            // A command writes no files but its spill and those in which it sorts.
-            case UncheckedIOException e
-            when e.getCause() instanceof DiskFullException full ->
-                "MISCONF the disk is too full for the temporary file of this command: " + full.getMessage();
             case UncheckedIOException e -> {
                 String reason = (e.getCause() == null ? e : e.getCause()).getMessage();
                 // Damage is told once a second, however often it is met.
