@@ -92,7 +92,10 @@ final class FetchedSource implements Source {
         if (entry.isAwaited()) {
             throw missing(part);
         }
-        if (!entry.record().isPart() || part == ValuePart.NONE) {
+        if (entry.readWhole(into)) {
+            return;
+        }
+        if (part == ValuePart.NONE) {
             into.clear().merge(entry.record());
         } else if (!quorums.readHeld(entry.key, into, part) || !haveSameVersions(into, entry.record())) {
             // Only the versions were fetched, and this node does not have that value in memory.

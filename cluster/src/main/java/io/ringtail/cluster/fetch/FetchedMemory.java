@@ -18,7 +18,7 @@ final class FetchedMemory {
     /** Keys of one command from which on their places are counted. */
     private static final int MANY_KEYS = 1024;
     /** About what a key, its record and the read of it take, beside a large value. */
-    private static final int KEY_BYTES = 500;
+    static final int KEY_BYTES = 500;
 
     private static final class Held {
         final Fetched of;

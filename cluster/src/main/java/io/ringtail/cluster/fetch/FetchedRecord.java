@@ -21,6 +21,9 @@ public final class FetchedRecord {
     public final Key key = new Key();
 
     private Record record = new Record();
+    /** In place of {@link #record}: a decoded element takes over a kilobyte, and a command may fetch very many. */
+    private byte @Nullable [] element;
+
     private boolean isAwaited;
     private boolean isAhead;
     private boolean isSkipped;
@@ -39,6 +42,7 @@ public final class FetchedRecord {
 
     void await(Key wanted) {
         key.setEncoded(wanted.bytes(), 0, wanted.size());
+        element = null;
         isAwaited = true;
         isAhead = false;
         isSkipped = false;
@@ -87,11 +91,33 @@ public final class FetchedRecord {
 
     /** A large value may have been left where it is: the record is a part then. */
     public Record record() {
-        return record;
+        return element == null ? record : new Record().wrapOwn(element, 0, element.length);
+    }
+
+    /** Copies the record. Returns false, and does nothing, if only a part of it is here. */
+    public boolean readWhole(Record into) {
+        if (element != null) {
+            into.wrapOwn(element, 0, element.length);
+        } else if (!record.isPart()) {
+            into.clear().merge(record);
+        }
+        return element != null || !record.isPart();
     }
 
     public void keep(Record current) {
+        element = null;
         record = current;
+    }
+
+    void keepCopy(Record read) {
+        if (read.isEmpty()) {
+            record.clear();
+        } else if (key.hasSubkey() && read.isCausal()) {
+            element = new byte[read.size()];
+            int ignored = read.encode(element, 0);
+        } else {
+            record.copyOf(read);
+        }
     }
 
     /** Whether the record has not been asked for yet, or has not come. */

@@ -266,7 +266,7 @@ public final class Fetcher {
             // The quorum read meets the damage too, and asks another replica.
             return false;
         }
-        entry.keep(probe.isEmpty() ? entry.record().clear() : entry.record().copyOf(probe));
+        entry.keepCopy(probe);
         entry.answered(null);
         return true;
     }
@@ -415,7 +415,7 @@ public final class Fetcher {
         if (failure != null || record.isEmpty()) {
             entry.record().clear();
         } else if (record.size() <= ReadListener.KEPT_BYTES) {
-            entry.record().copyOf(record);
+            entry.keepCopy(record);
         } else if (entry.isAhead() && !memory.hasRoomAhead(of, record.size())) {
             failure = memory.skip(entry, record.size());
         } else if (awaitsMemory(client, entry, record.size())) {

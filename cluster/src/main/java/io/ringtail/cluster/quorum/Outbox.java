@@ -128,6 +128,8 @@ final class Outbox {
 
     MessageWriter finishReads(long hlc) {
         finish(reads, readsEpoch, hlc, readCount);
+        // Operations that the pool has no room for must not stay alive here.
+        Arrays.fill(readOperations, 0, readCount, null);
         readCount = 0;
         return reads;
     }

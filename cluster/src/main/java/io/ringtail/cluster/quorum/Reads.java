@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Reads {
     private static final long REPLAN_MILLIS = 10;
-    private static final int MAX_POOLED = 4096;
+    private static final int MAX_POOLED = 1024;
     /**
      * Reads under way at one time. What a command asks for beyond that is begun as others end: the state of a read is
      * many times as large as its key.
      */
-    static final int MAX_BEGUN = 8192;
+    static final int MAX_BEGUN = 2048;
 
     /** A read that is not begun yet. */
     private static final class Waiting {

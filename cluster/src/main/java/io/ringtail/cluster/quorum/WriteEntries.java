@@ -16,6 +16,8 @@ final class WriteEntries {
     long epoch;
 
     void clear() {
+        // Operations that the pool has no room for must not stay alive here.
+        Arrays.fill(operations, 0, count, null);
         count = 0;
     }
 

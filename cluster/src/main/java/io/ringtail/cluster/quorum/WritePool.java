@@ -18,8 +18,8 @@ final class WritePool {
     /** About what a write under way takes beside its record. */
     static final int OPERATION_BYTES = 600;
 
-    private static final int MAX_POOLED = 4096;
-    private static final int MAX_POOLED_CHUNKS = 64;
+    private static final int MAX_POOLED = 1024;
+    private static final int MAX_POOLED_CHUNKS = 16;
     private static final int CHUNK_BYTES = 64 * 1024;
     private static final int KEPT_CHUNK_BYTES = 4 * CHUNK_BYTES;
 

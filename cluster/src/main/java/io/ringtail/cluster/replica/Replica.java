@@ -122,6 +122,10 @@ public final class Replica implements AutoCloseable {
     /** Answers that wait for the log's sync; beyond, the loop answers that it takes no more. */
     private static final int MAX_HELD = 1 << 16;
 
+    private static final int SPARES_MAX = 64;
+    private static final int LARGE_SPARES_MAX = 2;
+    private static final int SMALL_REPLY_BYTES = 16 << 10;
+
     /** An answer on its way, once the turn that it belongs to is durable. */
     private static final class Reply {
         final MessageWriter message = new MessageWriter();
@@ -994,7 +998,8 @@ public final class Replica implements AutoCloseable {
         reply.path.send(reply.message.bytes(), 0, reply.message.size());
         reply.message.sent();
         uncount(reply);
-        if (spare.size() < 64) {
+        // Each spare keeps its buffer, so only the first few may be large.
+        if (spare.size() < (reply.message.bytes().length > SMALL_REPLY_BYTES ? LARGE_SPARES_MAX : SPARES_MAX)) {
             spare.add(reply);
         }
     }
