@@ -17,6 +17,18 @@ public final class ActorCounts {
     private long[] sums = NONE;
     private int size;
 
+    /**
+     * Whether a change of a counter may be kept as an increment. If not, the new number has to be written: the distance
+     * from the number that was written last might not fit into a sum.
+     */
+    public static boolean mayCount(long before, long after) {
+        return isFarFromLimits(before) && isFarFromLimits(after);
+    }
+
+    private static boolean isFarFromLimits(long number) {
+        return number > Long.MIN_VALUE / 2 && number < Long.MAX_VALUE / 2;
+    }
+
     ActorCounts clear() {
         size = 0;
         return this;

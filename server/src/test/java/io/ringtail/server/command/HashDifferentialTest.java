@@ -76,6 +76,17 @@ class HashDifferentialTest {
         compare(3);
     }
 
+    @Test
+    void aFieldCountsFromOneEndOfTheIntegersToTheOther() throws IOException {
+        open(128);
+        ask("HSET h f -10");
+        ask("HEXPIRE h 50 FIELDS 1 f");
+        ask("HINCRBY h f " + Long.MAX_VALUE);
+        ask("HINCRBY h f 10");
+        assertThat(ask("HGET h f")).isEqualTo("\"" + Long.MAX_VALUE + "\"");
+        assertThat(ask("HTTL h FIELDS 1 f")).isEqualTo("[:50]");
+    }
+
     private void compare(int heldMax) throws IOException, InterruptedException {
         open(heldMax);
         List<String> differences = new ArrayList<>();

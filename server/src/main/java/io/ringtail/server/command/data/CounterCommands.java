@@ -5,6 +5,7 @@ import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
+import io.ringtail.engine.record.ActorCounts;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.server.command.Call;
@@ -87,7 +88,7 @@ final class CounterCommands {
             throw OVERFLOW;
         }
         call.changed(KeyEvent.INCRBY, 1);
-        if (call.data().keepsSiblings(key)) {
+        if (call.data().keepsSiblings(key) && ActorCounts.mayCount(value, sum)) {
             call.data().increment(key, increment, record);
             call.reply().integer(sum);
             return;

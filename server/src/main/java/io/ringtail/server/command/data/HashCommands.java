@@ -10,6 +10,7 @@ import static io.ringtail.server.command.CommandFlag.WALKS;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenCollection;
+import io.ringtail.engine.record.ActorCounts;
 import io.ringtail.engine.resident.SortedElements;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
@@ -197,7 +198,14 @@ final class HashCommands {
         }
         Request request = call.request();
         Call.checkElement(call.key(1), request.size(2));
-        hash.add(request.array(), request.offset(2), request.size(2), increment, found);
+        if (ActorCounts.mayCount(value, sum)) {
+            hash.add(request.array(), request.offset(2), request.size(2), increment, found);
+        } else {
+            byte[] digits = new byte[Numbers.MAX_LONG_DIGITS];
+            int size = Numbers.formatLong(sum, digits);
+            long endMillis = found ? hash.endMillis() : 0;
+            hash.put(request.array(), request.offset(2), request.size(2), digits, 0, size, endMillis, found);
+        }
         hash.commit();
         call.changesField(2);
         call.changed(KeyEvent.HINCRBY, 1);
