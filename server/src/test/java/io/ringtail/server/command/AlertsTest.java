@@ -121,6 +121,9 @@ class AlertsTest {
         client.ask("CONFIG SET backup-age-max 0");
         rules.quiet("RingtailBackupOverdue");
 
+        // The replies to writes wait for a disk that has stalled for long, so this client reads none.
+        RespSocket writer = clients.open(cluster.port(0));
+        writer.ask("PING");
         client.ask("CONFIG SET maxclients 1");
         rules.fires("RingtailManyClients");
 
@@ -128,8 +131,8 @@ class AlertsTest {
         CompletableFuture<Boolean> diskAnswers = new CompletableFuture<>();
         cluster.server(0).services().data().whenDurable(_ -> diskAnswers.join());
         try {
-            for (int i = 0; i < 20; i++) {
-                client.ask("SET cache:" + i + " " + "v".repeat(100_000));
+            for (int i = 0; i < 40; i++) {
+                writer.send("SET cache:" + i + " " + "v".repeat(50_000));
             }
             double busy = rules.greatest("ringtail_event_loop_busy_ratio");
             rules.fires(
@@ -138,7 +141,7 @@ class AlertsTest {
                     busy + 0.01,
                     () -> client.askAll(Collections.nCopies(2000, List.of("GET", "k"))));
             rules.fires("RingtailCacheOverfull");
-            rules.fires("RingtailDiskSlow", "2", 1.1, () -> client.ask("SET k v"));
+            rules.fires("RingtailDiskSlow", "2", 1.1, () -> writer.send("SET k v"));
         } finally {
             diskAnswers.complete(true);
         }
