@@ -11,7 +11,6 @@ import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -36,18 +35,29 @@ import org.jspecify.annotations.Nullable;
  * <p>The last step is a write without records. The member acknowledges or refuses it like any other write, so an
  * acknowledgement shows that its log works and that everything it holds is as durable as its policy asks for.
  *
- * <p>After each page the hand-over rests, as {@link Pace} says, so that clients of both nodes go first.
+ * <p>After each page the hand-over rests, as {@link Pace} says, so that clients of both nodes go first. It does
+ * not rest for records that were written since it began. Otherwise clients could append to a partition faster than the
+ * hand-over follows.
  *
  * <p>Merging is idempotent, so a page may be written again if its acknowledgement was lost.
  */
 final class Handover {
     private static final long BACKOFF_MIN_MILLIS = 100;
     private static final long BACKOFF_MAX_MILLIS = 5_000;
-    /**
-     * For so long hashes are asked for before all is read without them: a member that is written to a lot, or holds
-     * much, may not get them ready.
-     */
-    private static final long COMPARING_MAX_NANOS = TimeUnit.MINUTES.toNanos(2);
+    /** After so long, pages are read without the hashes. The hashes of a large, busy slot may never be ready. */
+    private static final long HASHES_WAIT_MILLIS = 2_000;
+
+    /** How far the comparison of hashes is. */
+    private enum Hashes {
+        WANTED,
+        AWAITED,
+        /** Pages are being read meanwhile. If the answer still comes, it narrows what is left. */
+        LATE,
+        /** The member did not say. It is asked again only after a failed step, since it may have been down. */
+        UNAVAILABLE,
+        /** Or not worth it: the first old replica finds nothing at the member, as a rule. */
+        COMPARED
+    }
 
     /** What it needs of {@link Transfers}. */
     interface Owner {
@@ -93,10 +103,11 @@ final class Handover {
     private boolean cleared;
     /** Where there may be something that the member lacks; null until that is known. */
     private @Nullable TokenRanges stretches;
-    /** When hashes were asked for first. */
-    private long comparingSinceNanos;
 
-    private boolean isComparing;
+    private Hashes hashes;
+    /** The latest version in the store when the hand-over began. */
+    private long begunHlc;
+
     private boolean allRead;
 
     private boolean busy;
@@ -109,6 +120,7 @@ final class Handover {
 
     Handover(Owner owner, Loop loop, int partition, long target, int turn) {
         this.turn = turn;
+        this.hashes = turn == 0 ? Hashes.COMPARED : Hashes.WANTED;
         this.owner = owner;
         this.loop = loop;
         this.partition = partition;
@@ -160,38 +172,34 @@ final class Handover {
             writeNothing();
             return;
         }
-        if (cleared && stretches == null) {
-            findStretches();
+        if (cleared && hashes == Hashes.WANTED) {
+            askForHashes();
             return;
         }
+        TokenRanges differing = stretches;
         // Reading yields to clients, but not what has the lock of those who write.
-        boolean taken = cleared ? loop.offloadUnhurried(() -> begin(this::readPage)) : loop.offload(() -> begin(this::readFloors));
+        boolean taken = cleared ? loop.offloadUnhurried(() -> begin(() -> readPage(differing))) : loop.offload(() -> begin(this::readFloors));
         if (!taken) {
             pause();
         }
     }
 
-    private void findStretches() {
-        Ring ring = owner.ring();
-        TokenRanges all = new TokenRanges.Builder().add(ring.firstToken(partition), ring.lastToken(partition)).build();
-        if (turn == 0) {
-            // Nobody has been before, as a rule: the member holds nothing yet.
-            stretches = all;
-            stepEnded(true);
-            return;
-        }
-        if (!isComparing) {
-            isComparing = true;
-            comparingSinceNanos = loop.nanoTime();
-        }
+    private void askForHashes() {
+        hashes = Hashes.AWAITED;
         owner.carrier().differing(target, partition, differing -> {
-            if (differing != null) {
-                stretches = differing;
-            } else if (loop.nanoTime() - comparingSinceNanos > COMPARING_MAX_NANOS) {
-                stretches = all;
+            boolean wasAwaited = hashes == Hashes.AWAITED;
+            hashes = differing == null ? Hashes.UNAVAILABLE : Hashes.COMPARED;
+            stretches = differing;
+            if (wasAwaited) {
+                stepEnded(true);
             }
-            stepEnded(stretches != null);
         });
+        loop.schedule(() -> {
+            if (hashes == Hashes.AWAITED) {
+                hashes = Hashes.LATE;
+                stepEnded(true);
+            }
+        }, HASHES_WAIT_MILLIS);
     }
 
     private void writeNothing() {
@@ -220,7 +228,9 @@ final class Handover {
                 floors[database] = session.floor(database);
             }
         }
+        long latestHlc = owner.store().maxHlc();
         loop.execute(() -> {
+            begunHlc = latestHlc;
             if (!cancelled) {
                 owner.carrier().clear(target, owner.ring().epoch(), floors, this::cleared);
             }
@@ -232,9 +242,9 @@ final class Handover {
         stepEnded(successful);
     }
 
-    private void readPage() {
+    private void readPage(@Nullable TokenRanges differing) {
         Ring ring = owner.ring();
-        TokenRanges wanted = Objects.requireNonNull(stretches);
+        TokenRanges wanted = differing != null ? differing : new TokenRanges.Builder().add(ring.firstToken(partition), ring.lastToken(partition)).build();
         TransferPage page = null;
         IOException problem = null;
         int index = ring.topology().indexOf(target);
@@ -303,6 +313,9 @@ final class Handover {
 
     private void reached(TransferPage page) {
         long restNanos = owner.restNanos(this, page, loop.nanoTime() - pageBegunNanos);
+        if (page.count() > 0) {
+            restNanos = restNanos * page.countThrough(begunHlc) / page.count();
+        }
         // Not the page itself: most hand-overs rest most of the time, and their pages would outlive several
         // collections.
         byte[] last = page.last();
@@ -332,6 +345,9 @@ final class Handover {
 
     private void pause() {
         busy = false;
+        if (hashes == Hashes.UNAVAILABLE) {
+            hashes = Hashes.WANTED;
+        }
         notBeforeNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoffMillis);
         backoffMillis = Math.min(BACKOFF_MAX_MILLIS, 2 * backoffMillis);
         owner.rests(this);

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
  * for the same processors.
  *
  * <p>The longest rest shrinks meanwhile. On a machine that stays busy every page is slow, whatever the hand-over does,
- * and it still has to end.
+ * and it still has to end. That rest is for a full page. A page of small records gets its share, so the lowest rate in
+ * bytes is the same for all data.
  *
  * <p>One for everything that a node hands over to a member. Confined to the control loop.
  */
@@ -61,6 +62,7 @@ final class Pace {
         int times = Math.max(REST, halvings >= Integer.SIZE ? 0 : FIRST_REST >> halvings);
         long burden = Math.max(tookNanos - fastestNanos, tookNanos / 8);
         long longest = Math.max(REST_MAX_NANOS, halvings >= Long.SIZE ? 0 : FIRST_REST_MAX_NANOS >> halvings);
+        longest = longest * Math.min(pageBytes, TransferPage.MAX_BYTES) / TransferPage.MAX_BYTES;
         return burden >= longest / times ? longest : times * burden;
     }
 }

@@ -98,6 +98,16 @@ public final class TransferPage {
         return keys.size();
     }
 
+    /** How many of the records have no version later than {@code hlc}. */
+    int countThrough(long hlc) {
+        Record record = new Record();
+        int count = 0;
+        for (int i = 0; i < count(); i++) {
+            count += Long.compareUnsigned(record(i, record).maxHlc(), hlc) <= 0 ? 1 : 0;
+        }
+        return count;
+    }
+
     /** Of keys and records. */
     public long bytes() {
         return bytes;

@@ -39,6 +39,8 @@ class HandoverTest {
     /** How often the store is asked for until that fails; by a programming error, say. */
     private int crashesAfter = -1;
 
+    private long restNanos;
+
     private final Handover.Owner owner = new Handover.Owner() {
         @Override
         public boolean mayHaveForgotten(int partition) {
@@ -75,7 +77,7 @@ class HandoverTest {
 
         @Override
         public long restNanos(Handover of, TransferPage page, long tookNanos) {
-            return tookNanos;
+            return Math.max(restNanos, tookNanos);
         }
 
         @Override
@@ -133,13 +135,17 @@ class HandoverTest {
 
     /** Puts keys of the only partition that is handed over, and returns those of a stretch of it. */
     private Set<String> fill(TokenRanges stretches) {
+        return fill(stretches, 1L << 40);
+    }
+
+    private Set<String> fill(TokenRanges stretches, long hlc) {
         Set<String> inside = new TreeSet<>();
         store.writeLock().lock();
         try (StoreSession session = store.session()) {
             for (int i = 0; i < KEYS; i++) {
                 String name = "k" + i;
                 Key key = new Key().set(0, name.getBytes(StandardCharsets.UTF_8));
-                session.merge(key, new Record().setTombstone(1L << 40, 7));
+                session.merge(key, new Record().setTombstone(hlc, 7));
                 if (stretches.contains(key.token())) {
                     inside.add(name);
                 }
@@ -190,22 +196,57 @@ class HandoverTest {
     }
 
     @Test
-    void whenNobodySaysWhereHashesDifferAllIsReadAfterAWhile() {
+    void whenNobodySaysWhereHashesDifferAllIsRead() {
         Set<String> all = fill(partition());
         carrier.comparesNoHashes = true;
-        Handover handover = new Handover(owner, loop, 0, 2, 1);
-        for (int second = 0; second < 110; second++) {
-            handover.resume();
-            loop.pass(1_000);
-        }
-        assertThat(carrier.compared).isEmpty();
-        assertThat(told).contains("rests");
-        for (int second = 0; second < 20; second++) {
-            handover.resume();
-            loop.pass(1_000);
-        }
+        handOver(1);
         assertThat(carrier.compared).containsExactlyInAnyOrderElementsOf(all);
+    }
+
+    @Test
+    void aMemberThatWasDownIsAskedForHashesAgain() {
+        fill(partition());
+        carrier.comparesNoHashes = true;
+        carrier.written = RecordCarrier.Written.FAILED;
+        Handover handover = new Handover(owner, loop, 0, 2, 1);
+        handover.resume();
+        loop.pass(200);
+        carrier.comparesNoHashes = false;
+        carrier.written = null;
+        carrier.differing = TokenRanges.NONE;
+        handover.resume();
+        loop.pass(100);
         assertThat(handover.isDone()).isTrue();
+        assertThat(carrier.compared).hasSize(TransferPage.MAX_RECORDS);
+    }
+
+    @Test
+    void pagesAreReadWhileHashesAreLateAndLateHashesSpareTheRest() {
+        fill(partition());
+        restNanos = 1_000_000_000;
+        carrier.differing = TokenRanges.NONE;
+        carrier.hashesMillis = 3_500;
+        Handover handover = new Handover(owner, loop, 0, 2, 1);
+        handover.resume();
+        loop.pass(1_900);
+        assertThat(carrier.compared).isEmpty();
+        loop.pass(10_000);
+        assertThat(handover.isDone()).isTrue();
+        assertThat(carrier.compared).hasSize(2 * TransferPage.MAX_RECORDS);
+    }
+
+    @Test
+    void aHandOverDoesNotRestForWhatClientsHaveWrittenSinceItBegan() {
+        fill(partition());
+        restNanos = 1_000_000_000;
+        Handover handover = new Handover(owner, loop, 0, 2, 0);
+        handover.resume();
+        loop.pass(900);
+        assertThat(carrier.compared).hasSize(TransferPage.MAX_RECORDS);
+        Set<String> all = fill(partition(), 2L << 40);
+        loop.pass(200);
+        assertThat(handover.isDone()).isTrue();
+        assertThat(carrier.compared).containsExactlyInAnyOrderElementsOf(all);
     }
 
     @Test

@@ -29,6 +29,9 @@ final class KnownCarrier implements RecordCarrier {
     /** Whether nobody says where hashes differ. */
     boolean comparesNoHashes;
 
+    /** How long hashes take, if that is more than the usual millisecond. */
+    long hashesMillis;
+
     /** Keys whose versions were compared. */
     final List<String> compared = new ArrayList<>();
 
@@ -70,7 +73,11 @@ final class KnownCarrier implements RecordCarrier {
         long first = (long) partition << shift;
         TokenRanges all = new TokenRanges.Builder().add(first, first + (1L << shift) - 1).build();
         TokenRanges known = differing == null ? all : differing;
-        answer(() -> told.accept(comparesNoHashes ? null : known));
+        if (hashesMillis > 0) {
+            loop.schedule(() -> told.accept(known), hashesMillis);
+        } else {
+            answer(() -> told.accept(comparesNoHashes ? null : known));
+        }
     }
 
     @Override

@@ -47,6 +47,7 @@ class PaceTest {
         assertThat(restAfter(0, 60_000_000)).isEqualTo(2_000_000);
         settle();
         assertThat(restAfter(0, 60_000_000)).isEqualTo(250_000);
+        assertThat(pace.restNanos(PAGE / 2, 60_000_000_000L, nowNanos)).as("half a page").isEqualTo(125_000_000);
         assertThat(pace.restNanos(0, 60_000_000_000L, nowNanos)).as("a small page").isEqualTo(50_000_000);
     }
 

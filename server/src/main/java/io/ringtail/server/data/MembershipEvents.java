@@ -84,7 +84,7 @@ final class MembershipEvents implements MembershipListener {
 
     @Override
     public void forgotten(Topology topology) {
-        LOG.error("no member any more of {}: another node has removed this one", describe(topology));
+        LOG.warn("no member any more of {}: another node has removed this one", describe(topology));
         refused.accept("this node was removed from its cluster");
     }
 
