@@ -398,6 +398,8 @@ class RingCommandsTest {
             lonely.add("join", "127.0.0.1:1");
             try (RespClient client = new RespClient(lonely.port(0))) {
                 assertThat(client.ask("GET x")).asString().contains("CLUSTERDOWN");
+                assertThat(List.of(client.ask("MULTI"), client.ask("SET x 1"), client.ask("EXEC")).getLast())
+                        .asString().contains("CLUSTERDOWN").doesNotContain("EXECABORT");
                 assertThat(client.ask("PING")).isEqualTo(new RespClient.Simple("PONG"));
                 assertThat(client.ask("CLUSTER INFO")).asString().contains("cluster_state:fail", "cluster_slots_assigned:0");
                 assertThat(client.ask("CLUSTER SLOTS")).isEqualTo(List.of());

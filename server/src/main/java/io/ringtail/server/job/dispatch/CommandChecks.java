@@ -210,6 +210,10 @@ final class CommandChecks {
         if (session != null) {
             session.endTransaction();
         }
+        if (error.startsWith("CLUSTERDOWN ")) {
+            // Redis leaves this code in front, and clients try another node when they see it.
+            return runner.fail(job, exec, reply, error);
+        }
         String cause = error.startsWith("ERR ") ? error.substring("ERR ".length()) : error;
         return runner.fail(job, exec, reply, "EXECABORT Transaction discarded because of: " + cause);
     }
