@@ -275,6 +275,19 @@ public final class CollectionView implements ElementTracker {
         known.keep(key, before, header.maxHlc());
     }
 
+    /**
+     * Announces the reads of the elements that a command changes. A worker of a cluster keeps no record that it has
+     * read, so it would wait for each one again. An event loop has them all.
+     */
+    void expect(Key key, ElementChanges changes) {
+        if (section.mayBlock() && !overlay.isAlone() && changes.count() > 1) {
+            Key element = new Key();
+            for (int i = 0; i < changes.count(); i++) {
+                boolean ignored = overlay.expect(changes.key(i, element, key));
+            }
+        }
+    }
+
     KeptHeader newKeptHeader() {
         return new KeptHeader(overlay, node.store.changes());
     }
@@ -308,6 +321,11 @@ public final class CollectionView implements ElementTracker {
         public void write(Key key, Record record, boolean isWhole) {
             // Only then is the store still as it was read, and need not merge.
             overlay.write(key, record, isWhole && overlay.commitsAtOnce());
+        }
+
+        @Override
+        public void expect(Key key, ElementChanges changes) {
+            CollectionView.this.expect(key, changes);
         }
 
         @Override

@@ -57,6 +57,9 @@ public final class CollectionWriter {
          */
         void read(Key key, Context seen, Record state);
 
+        /** The records of these elements are about to be read, in this order. */
+        void expect(Key key, ElementChanges changes);
+
         /** @param isWhole whether the record has all of the state that {@link #read} has found */
         void write(Key key, Record record, boolean isWhole);
 
@@ -119,6 +122,7 @@ public final class CollectionWriter {
         long end = isThere ? shown.outsideEndMillis() : 0;
         long latest = latestOfHeader;
         if (hasOutside) {
+            place.expect(key, changes);
             for (int i = 0; i < changes.count(); i++) {
                 place.read(changes.key(i, elementKey, key), seenOfElement, element);
                 latest = later(latest, element.maxHlc());
@@ -156,6 +160,9 @@ public final class CollectionWriter {
         }
         if (!counts) {
             place.writeHeader(key, header);
+        }
+        if (hasOutside) {
+            place.expect(key, changes);
         }
         for (int i = 0; i < changes.count(); i++) {
             changes.key(i, elementKey, key);

@@ -350,6 +350,9 @@ public final class OpenCollection {
         kept.forget();
         boolean begins = begins();
         if (!maybeMoveToInode(begins)) {
+            if (hasOutside && !begins) {
+                elements.expect(key, changes);
+            }
             FieldCount counted =
                     hasOutside && !begins ? elements.fields.beginChange(key, header, changes, expiryOf) : null;
             elements.change(key, header, changes, begins);

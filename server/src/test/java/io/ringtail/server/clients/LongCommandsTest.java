@@ -133,6 +133,20 @@ final class LongCommandsTest {
         }
 
         @Test
+        void theElementsThatFollowALongCommandAreReadTogether() {
+            Map<String, String> fields = names(i -> i < 5000).stream().collect(toMap(name -> name, name -> name));
+            client.hset("{e}hash", fields);
+            long before = messageCount();
+
+            Transaction all = client.multi();
+            all.copy("{e}hash", "{e}copy", false);
+            all.hset("{e}hash", fields);
+            assertThat(all.exec()).containsExactly(true, 0L);
+
+            assertThat(messageCount() - before).as("messages between nodes").isLessThan(fields.size() / 2);
+        }
+
+        @Test
         void aChangedSetOrHashIsScannedAndNotReadMemberByMember() {
             client.copy("all", "{c}set", false);
             client.hset("{c}hash", names(i -> i < 5000).stream().collect(toMap(name -> name, name -> name)));
