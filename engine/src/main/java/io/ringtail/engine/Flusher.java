@@ -7,10 +7,12 @@ import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.resident.Residents.Maintenance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,11 @@ final class Flusher {
 
     /** About what a step of write-back or packing handles. */
     private static final long RESIDENTS_STEP_BYTES = 128 << 10;
+
+    /** A write-back that nobody waits for rests so many times as long as it works, but no longer than the maximum. */
+    private static final int REST = 9;
+
+    private static final long REST_NANOS_MAX = 3_000_000;
 
     private final Store store;
     private final @Nullable Thread thread;
@@ -113,9 +120,14 @@ final class Flusher {
     private boolean maintainResidents() throws IOException {
         DiskPressure pressure = store.pressure();
         try {
-            boolean hasWork = store.residents().maintain(pressure != null && pressure.isShort());
-            ThreadNice.courtesy().worked(RESIDENTS_STEP_BYTES);
-            return hasWork;
+            long begunNanos = nanos.getAsLong();
+            Maintenance left = store.residents().maintain(pressure != null && pressure.isShort());
+            if (left == Maintenance.PACED && thread != null && store.view().full.isEmpty()) {
+                LockSupport.parkNanos(Math.min(REST_NANOS_MAX, REST * (nanos.getAsLong() - begunNanos)));
+            } else {
+                ThreadNice.courtesy().worked(RESIDENTS_STEP_BYTES);
+            }
+            return left != Maintenance.DONE;
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

@@ -21,7 +21,9 @@ import io.ringtail.engine.manifest.ManifestState;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.memtable.MemtableWriter;
 import io.ringtail.engine.record.ClearFloors;
+import io.ringtail.engine.record.Delta;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.Stripes;
@@ -95,7 +97,10 @@ public final class Store implements Closeable {
     /** Each further memtable that waits doubles that pause, because the next step is to refuse writes. */
     private static final int THROTTLE_DOUBLINGS_MAX = 3;
 
-    /** A memtable that write-backs have put so much into is written out: the residents have the same in memory. */
+    /**
+     * A memtable with so much of pages and deltas is written out. Residents have the same in memory, and much of it is
+     * freed or void by then.
+     */
     private static final long WRITTEN_BACK_BYTES_MIN = 24 << 20;
 
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
@@ -545,6 +550,9 @@ public final class Store implements Closeable {
                     active.keepAsBase(record);
                 }
                 noteChange(key, record);
+                if (MemberKeys.isOfTree(key)) {
+                    countTreeBytes(record);
+                }
             }
             case NO_ROOM -> rotate(Memtable.capacityFor(key.size(), record.size()));
             case UNCHANGED, REFUSED -> {}
@@ -640,8 +648,13 @@ public final class Store implements Closeable {
         writer.logMerged(putIntoMemtable(writer, key, record, false), key, record, false);
         changes.changed(key);
         mergeListener.merged(key.token());
+        countTreeBytes(record);
+    }
+
+    /** Has the memtable written out early if it is mostly pages and deltas. */
+    private void countTreeBytes(Record record) {
         MemtableHandle active = view.active;
-        long writtenBytes = active.writtenBackBytes.addAndGet(record.size());
+        long writtenBytes = active.writtenBackBytes.addAndGet(Delta.OVERHEAD_BYTES + record.size());
         long bytesMax = Math.max(WRITTEN_BACK_BYTES_MIN, residents.bytes() / 4);
         if (writtenBytes > Math.max(bytesMax, active.memtable.usedBytes() / 2) && view.full.isEmpty()) {
             active.isDue = true;

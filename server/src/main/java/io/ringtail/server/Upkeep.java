@@ -2,6 +2,8 @@ package io.ringtail.server;
 
 import io.ringtail.server.cache.EvictCommand;
 import io.ringtail.server.cache.Evictor;
+import io.ringtail.server.checkpoint.CheckpointCommand;
+import io.ringtail.server.checkpoint.Checkpointer;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Survey;
@@ -24,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server does besides answering clients: reports, eviction, orphans, health, the console, metrics and the Sentinel. Only
+ * What a server does besides answering clients: reports, eviction, orphans, checkpoints, health, the console, metrics and the Sentinel. Only
  * wires them. Called by the thread that starts the server, in the order of the methods.
  */
 final class Upkeep {
@@ -32,6 +34,7 @@ final class Upkeep {
     private volatile @Nullable Reporter reporter;
     private volatile @Nullable Evictor evictor;
     private volatile @Nullable OrphanCollector orphans;
+    private volatile @Nullable Checkpointer checkpointer;
     private volatile @Nullable WebServer web;
     private volatile @Nullable Health health;
     private volatile @Nullable Sentinel sentinel;
@@ -42,6 +45,7 @@ final class Upkeep {
         ClusterStatus.register(services.table(), services, () -> Objects.requireNonNull(reporter));
         EvictCommand.register(services.table(), services);
         CollectCommand.register(services.table());
+        CheckpointCommand.register(services.table());
     }
 
     /** Before the node starts, so that a port that is taken does not end a node that has just joined. */
@@ -53,6 +57,7 @@ final class Upkeep {
             reporter = new Reporter(services, cluster, survey);
             evictor = new Evictor(services, cluster.node(), survey, listener.ownCommands());
             orphans = new OrphanCollector(cluster.node(), listener.ownCommands());
+            checkpointer = new Checkpointer(cluster.node().wantedCheckpoints(), listener.ownCommands());
             if (services.configuration().differs(Settings.SENTINEL_PORT)) {
                 Sentinel made = new Sentinel(services, cluster.node(), health(), survey);
                 sentinel = made;
@@ -82,6 +87,9 @@ final class Upkeep {
         if (orphans != null) {
             orphans.start();
         }
+        if (checkpointer != null) {
+            checkpointer.start();
+        }
         if (web != null) {
             web.serve();
         }
@@ -109,6 +117,9 @@ final class Upkeep {
         }
         if (web != null) {
             web.close();
+        }
+        if (checkpointer != null) {
+            checkpointer.stop();
         }
         if (orphans != null) {
             orphans.close();

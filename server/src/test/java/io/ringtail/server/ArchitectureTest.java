@@ -116,7 +116,7 @@ class ArchitectureTest {
                             "cluster.view")),
             Map.entry(
                     "cluster.collection",
-                    List.of("engine.resident", "cluster.clock",
+                    List.of("engine.resident", "cluster.clock", "cluster.flaw",
                             "engine", "engine.record", "engine.tree", "cluster.message", "cluster.quorum",
                             "cluster.replica", "cluster.scan", "cluster.view")),
             Map.entry(

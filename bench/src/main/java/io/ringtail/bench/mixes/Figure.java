@@ -6,7 +6,11 @@ enum Figure {
     P50("p50 µs"),
     P99("p99 µs"),
     CPU("CPU µs/op"),
+    CPU_WITHOUT_COMPILERS("without compilers"),
+    BUSIEST_CPU("of the busiest process"),
     COMPILING("compiling"),
+    PEER_WRITES("socket writes/op between nodes"),
+    PEER_BYTES("B/op between nodes"),
     LOGGED("logged B/op"),
     ALLOCATED("allocated B/op"),
     RESIDENT("resident MB"),
@@ -24,8 +28,8 @@ enum Figure {
         return title;
     }
 
-    /** Whether only a JVM has this figure. */
-    boolean isOfJvm() {
-        return this == COMPILING || this == ALLOCATED;
+    /** Whether no peer has this figure. */
+    boolean isOfRingtail() {
+        return this == CPU_WITHOUT_COMPILERS || this == COMPILING || this == PEER_WRITES || this == ALLOCATED;
     }
 }

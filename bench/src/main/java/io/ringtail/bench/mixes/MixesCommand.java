@@ -37,7 +37,13 @@ public final class MixesCommand implements Callable<Integer> {
     private List<Integer> pipelines = List.of(1, 16);
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "of each measurement")
-    private double seconds = 3;
+    private double seconds = 2;
+
+    @Option(
+            names = "--repeats",
+            paramLabel = "COUNT",
+            description = "measurements of each row on the same warm servers")
+    private int repeats = 5;
 
     @Option(names = "--requests", paramLabel = "COUNT", description = "operations of each measurement at most")
     private @Nullable Long requests;
@@ -70,6 +76,7 @@ public final class MixesCommand implements Callable<Integer> {
         List<Contestant> contestants;
         try {
             TrialOptions.requireWithin("--rounds", rounds, 1, 1000);
+            TrialOptions.requireWithin("--repeats", repeats, 1, 1000);
             TrialOptions.requireWithin("--seconds", seconds, 0.01, 3600);
             long operationsMax = requests == null ? Long.MAX_VALUE : requests;
             TrialOptions.requireWithin("--requests", operationsMax, 1, Long.MAX_VALUE);
@@ -90,7 +97,7 @@ public final class MixesCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         String count = requests == null ? "" : " or " + requests + " operations";
         String measurements =
-                String.format(Locale.ROOT, "measurements of %.1f s%s, rounds: %d", seconds, count, rounds);
+                String.format(Locale.ROOT, "%d measurements of %.1f s%s, rounds: %d", repeats, seconds, count, rounds);
         out.println(options.conditions(versions, plan, measurements));
         out.println(report.rates());
         if (contestants.size() > 1) {
@@ -110,7 +117,7 @@ public final class MixesCommand implements Callable<Integer> {
         try (SystemUnderTest system = contestant.starter().start(mix)) {
             versions.put(contestant.name(), Info.of(system.servers().getFirst()).version());
             try {
-                measured = new Trial(plan, mix, system, errors).run();
+                measured = new Trial(plan, mix, system, errors).run(repeats);
             } catch (IOException e) {
                 progress("The last output of " + contestant.name() + ":" + system.lastOutput());
                 throw e;

@@ -118,7 +118,7 @@ final class Report {
         return line(title, pipeline, cells);
     }
 
-    /** Each cell has the figures of all contestants, in their order; those of a JVM are left out for peers. */
+    /** Each cell has the figures of all contestants, in their order; some are left out for peers. */
     String costs() {
         List<Figure> figures = Arrays.stream(Figure.values())
                 .filter(figure -> figure != Figure.RATE && (figure != Figure.SAVED || hasSaved()))
@@ -137,7 +137,7 @@ final class Report {
 
     private String cell(Row row, Figure figure) {
         return contestants.stream()
-                .filter(contestant -> !(figure.isOfJvm() && contestant.isPeer()))
+                .filter(contestant -> !(figure.isOfRingtail() && contestant.isPeer()))
                 .map(contestant -> TextTable.number(median(row, contestant, figure)))
                 .collect(Collectors.joining(" / "));
     }

@@ -1,5 +1,6 @@
 package io.ringtail.bench.mixes;
 
+import io.ringtail.bench.Median;
 import io.ringtail.bench.load.LoadGenerator;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.LoadResult;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,6 +68,9 @@ final class Trial {
             double longestPauseMillis,
             double cpuMicros,
             double megabytesAboveIdle) {}
+
+    /** One measurement of so many operations. */
+    private record Timed(Map<Figure, Double> figures, long count) {}
 
     private final Plan plan;
     private final Mix mix;
@@ -157,11 +162,11 @@ final class Trial {
      *
      * @throws IOException when the system refuses a part of its data, closes a connection or stops answering
      */
-    Map<Integer, Map<Figure, Double>> run() throws IOException {
+    Map<Integer, Map<Figure, Double>> run(int repeats) throws IOException {
         prepare();
         Map<Integer, Map<Figure, Double>> rows = new LinkedHashMap<>();
         for (int pipeline : mix.pipelinesOf(plan.pipelines)) {
-            rows.put(pipeline, time(pipeline));
+            rows.put(pipeline, timeRepeatedly(pipeline, repeats));
         }
         try (Allocations allocations = new Allocations()) {
             if (isRingtail) {
@@ -170,7 +175,9 @@ final class Trial {
                 }
             }
             for (Map.Entry<Integer, Map<Figure, Double>> row : rows.entrySet()) {
-                row.getValue().putAll(countBytes(row.getKey(), allocations, isRingtail ? COUNT_ATTEMPTS_MAX : 1));
+                countBytes(row.getKey(), allocations, isRingtail ? COUNT_ATTEMPTS_MAX : 1)
+                        .forEach((figure, count) ->
+                                row.getValue().merge(figure, count, (known, _) -> known.isNaN() ? count : known));
             }
         }
         return rows;
@@ -222,13 +229,66 @@ final class Trial {
         } while (System.nanoTime() - startNanos < seconds * 1e9);
     }
 
+    /** Times are medians. Bytes and writes are those of all measurements together, so that checkpoints count. */
+    private Map<Figure, Double> timeRepeatedly(int pipeline, int repeats) throws IOException {
+        long errorsBefore = errors.count();
+        List<Info> before = infos();
+        List<Map<Figure, Double>> measured = new ArrayList<>();
+        double count = 0;
+        for (int i = 0; i < repeats; i++) {
+            Timed timed = time(pipeline);
+            measured.add(timed.figures);
+            count += timed.count;
+        }
+        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+        for (Figure figure : measured.getFirst().keySet()) {
+            figures.put(
+                    figure,
+                    Median.of(measured.stream()
+                            .mapToDouble(each -> each.get(figure))
+                            .toArray()));
+        }
+        List<Info> after = infos();
+        for (int i = 0; i < after.size(); i++) {
+            figures.merge(Figure.LOGGED, after.get(i).loggedBytesSince(before.get(i)) / count, Double::sum);
+            figures.merge(
+                    Figure.PEER_WRITES, after.get(i).growth("peer_socket_writes", before.get(i)) / count, Double::sum);
+            figures.merge(
+                    Figure.PEER_BYTES,
+                    after.get(i).growth("total_net_repl_output_bytes", before.get(i)) / count,
+                    Double::sum);
+        }
+        if (errors.count() > errorsBefore) {
+            figures.put(Figure.RATE, Double.NaN);
+        }
+        return figures;
+    }
+
+    private List<Info> infos() throws IOException {
+        List<Info> infos = new ArrayList<>();
+        for (ServerUnderTest server : system.servers()) {
+            infos.add(Info.of(server));
+        }
+        return infos;
+    }
+
+    private double[] cpuSeconds() throws IOException {
+        double[] seconds = new double[system.servers().size()];
+        for (int i = 0; i < seconds.length; i++) {
+            seconds[i] = system.servers().get(i).cpuSeconds();
+        }
+        return seconds;
+    }
+
     /** A load with error replies has no rate: a refusal is faster than the work. */
-    private Map<Figure, Double> time(int pipeline) throws IOException {
+    private Timed time(int pipeline) throws IOException {
         long errorsBefore = errors.count();
         double compilerBefore = system.compilerSeconds();
-        double cpuBefore = system.cpuSeconds();
+        double[] cpuBefore = cpuSeconds();
         LoadResult result = drive(pipeline, plan.seconds, plan.operationsMax);
-        double cpuSeconds = system.cpuSeconds() - cpuBefore;
+        double[] cpu = cpuSeconds();
+        Arrays.setAll(cpu, i -> cpu[i] - cpuBefore[i]);
+        double cpuSeconds = Arrays.stream(cpu).sum();
         double compilerSeconds = Math.max(0, system.compilerSeconds() - compilerBefore);
         double megabytes = residentMegabytes();
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
@@ -236,12 +296,14 @@ final class Trial {
         figures.put(Figure.P50, result.p50Micros());
         figures.put(Figure.P99, result.p99Micros());
         figures.put(Figure.CPU, cpuSeconds * 1e6 / result.requests());
+        figures.put(Figure.CPU_WITHOUT_COMPILERS, Math.max(0, cpuSeconds - compilerSeconds) * 1e6 / result.requests());
+        figures.put(Figure.BUSIEST_CPU, Arrays.stream(cpu).max().orElseThrow() * 1e6 / result.requests());
         figures.put(Figure.COMPILING, compilerSeconds / result.seconds());
         figures.put(Figure.RESIDENT, megabytes);
         figures.put(Figure.ABOVE_IDLE, Math.max(0, megabytes - idleMegabytes));
         figures.put(Figure.DRIVER_BUSY, result.driverBusy());
         figures.put(Figure.SAVED, savedMegabytes);
-        return figures;
+        return new Timed(figures, result.requests());
     }
 
     private double residentMegabytes() throws IOException {
@@ -256,10 +318,7 @@ final class Trial {
     private Map<Figure, Double> countBytes(int pipeline, Allocations allocations, int attemptsMax) throws IOException {
         List<ServerUnderTest> servers = system.servers();
         for (int attempt = 1; ; attempt++) {
-            List<Info> before = new ArrayList<>();
-            for (ServerUnderTest server : servers) {
-                before.add(Info.of(server));
-            }
+            List<Info> before = infos();
             double allocatedBefore = allocations.bytes();
             long count = drive(pipeline, Math.min(COUNT_SECONDS, plan.seconds)).requests();
             double allocated = allocations.bytes() - allocatedBefore;

@@ -5,16 +5,22 @@ import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.DeferredChange;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.RecordSink;
+import io.ringtail.engine.record.Chain;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
+import io.ringtail.engine.resident.ChainLimits;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.engine.tree.MergeRule;
+import io.ringtail.engine.tree.PageId;
 import io.ringtail.engine.tree.PagedTree;
+import io.ringtail.engine.tree.VoidChanges;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The header holds the root as an element without a name. Roots that were written at the same time lie side by side
  * there: readers merge them in memory, and the next change stores the merge. So one record decides what the collection
- * is, and a command takes effect whole on each replica.
+ * is, and a command takes effect whole on each replica. The chain of a root is merged in likewise.
  *
  * <p>Reused for other keys; confined to its thread.
  */
@@ -50,11 +56,22 @@ final class CachedTree extends DeferredChange {
     private final Key key;
     private final Record header;
     private final PageRecords pages;
+    private final ChainReader chains;
+    private final ChainLimits limits;
     private final PagedTree tree;
     private final ShownElements roots = new ShownElements();
     private final ElementChanges change = new ElementChanges();
     private final Context seen = new Context();
     private Stage stage = Stage.COMMITTED;
+    /** The version of the command's changes. */
+    private long hlc;
+
+    /** Whether the tree is still that of the header which was found. */
+    private boolean isOpen;
+
+    /** The pages of checkpoints that a save ends. */
+    private List<PageId> abandoned = List.of();
+
     private int userCount;
 
     private boolean isLive;
@@ -83,6 +100,8 @@ final class CachedTree extends DeferredChange {
         this.key = kept.key;
         this.header = kept.record;
         this.pages = new PageRecords(elements, type, key, header);
+        this.chains = new ChainReader(elements);
+        this.limits = elements.node.store.residents().chainLimits();
         this.tree = new PagedTree(elements.node.treeShape(), rule, pages);
     }
 
@@ -92,6 +111,14 @@ final class CachedTree extends DeferredChange {
 
     CollectionType type() {
         return type;
+    }
+
+    long hlc() {
+        return hlc;
+    }
+
+    VoidChanges voids() {
+        return pages;
     }
 
     Record header() {
@@ -143,17 +170,19 @@ final class CachedTree extends DeferredChange {
     }
 
     /**
-     * Opens what a key holds. The tree is empty unless a collection of its type is found.
+     * Reads the header of a key. The tree is empty unless a collection of its type is found. Then {@link #open} follows,
+     * unless the command uses a resident.
      *
      * @param replaces whether the tree begins empty, whatever the key holds
      */
-    OpenCollection.Found open(Key of, boolean changes, boolean replaces) {
-        boolean isOpen = kept.read(of) && isOfHeader && !tree.isChanged() && !header.hasEnds();
+    OpenCollection.Found find(Key of, boolean changes, boolean replaces) {
+        isOpen = kept.read(of) && isOfHeader && !tree.isChanged() && !header.hasEnds();
         isOfHeader = false;
         isHeaderSaved = false;
         stage = Stage.OPENED;
         pages.begin();
-        long hlc = changes ? beginChange() : -1;
+        hlc = changes ? beginChange() : -1;
+        abandoned = List.of();
         if (!replaces && isPointer()) {
             isThere = false;
             return OpenCollection.Found.NOTHING;
@@ -162,33 +191,67 @@ final class CachedTree extends DeferredChange {
             isLive = data.countRead(header);
         }
         isThere = isLive && header.collectionType() == type && !replaces;
-        if (isThere && !changes && isMergedAlready()) {
+        if (isThere) {
             return OpenCollection.Found.COLLECTION;
         }
         mergedHeader = null;
         tree.begin(hlc, actor);
-        if (!isThere) {
-            tree.clear();
-            isLive = isLive && !data.isEmptied(key, header);
-            return isLive && !replaces ? OpenCollection.Found.ANOTHER_TYPE : OpenCollection.Found.NOTHING;
+        tree.clear();
+        isLive = isLive && !data.isEmptied(key, header);
+        return isLive && !replaces ? OpenCollection.Found.ANOTHER_TYPE : OpenCollection.Found.NOTHING;
+    }
+
+    /** Opens the tree of the collection that {@link #find} has found. */
+    void open(boolean changes) {
+        if (!changes && isMergedAlready()) {
+            return;
         }
+        mergedHeader = null;
+        tree.begin(hlc, actor);
         if (!isOpen) {
             openRoots(changes);
         }
         isOfHeader = true;
-        return OpenCollection.Found.COLLECTION;
     }
 
     private void openRoots(boolean changes) {
         roots.of(header, data.nowMillis());
-        if (header.causal().elementCount() == 1 && roots.find(NO_NAME, 0, 0)) {
-            tree.open(roots.valueArray(), roots.valueOffset(), roots.valueSize());
+        ByteBuffer sole = header.causal().elementCount() == 1 && roots.find(NO_NAME, 0, 0)
+                ? ByteBuffer.wrap(roots.valueArray(), roots.valueOffset(), roots.valueSize())
+                : null;
+        if (sole != null && (!Chain.isIn(sole) || ChainReader.chainOf(sole).isEmpty())) {
+            ByteBuffer root = Chain.innerRoot(sole);
+            tree.open(root.array(), root.position(), root.remaining());
         } else {
-            tree.merge(roots.allValues());
+            merge(roots.allValues(), changes);
         }
         if (tree.isChanged() && !changes && !header.hasEnds()) {
             mergedHeader = Arrays.copyOf(header.encoded(), header.size());
         }
+    }
+
+    private void merge(List<ByteBuffer> values, boolean changes) {
+        List<Chain> all = values.stream().map(ChainReader::chainOf).toList();
+        if (all.stream().anyMatch(limits::isLong)) {
+            overlay.whenEnded(this::forgetChain);
+        }
+        tree.mergeChained(chains.roots(key, values, pages, changes));
+        if (changes && overlay.commit().isAtomic()) {
+            abandoned = all.stream()
+                    .flatMap(chain -> ChainedTree.abandonedPages(chain).stream())
+                    .toList();
+        }
+    }
+
+    /** A long chain takes much of the heap, and this object may not be used again for long. */
+    private void forgetChain() {
+        if (isIdle()) {
+            mergedHeader = null;
+            isOfHeader = false;
+            tree.begin(-1, actor);
+            tree.clear();
+        }
+        tree.trim();
     }
 
     private boolean isMergedAlready() {
@@ -252,6 +315,7 @@ final class CachedTree extends DeferredChange {
         }
         pages.beginSave(sink);
         EntryBytes root = tree.save();
+        abandoned.forEach(pages::free);
         change.begin(type).put(NO_NAME, 0, 0, root.array(), 0, root.size(), 0, isThere);
         header.changeElements(tree.hlc(), actor, change, seen.of(header), !isThere, data.nowMillis());
         sink.write(key, header, true);

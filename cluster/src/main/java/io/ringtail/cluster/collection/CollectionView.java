@@ -38,6 +38,7 @@ public final class CollectionView implements ElementTracker {
     final Overlay overlay;
     final PageSource pages;
     final InodeRules inodes;
+    final ChainRules chains;
     final CountedFields fields;
 
     private final CriticalSection section;
@@ -51,11 +52,13 @@ public final class CollectionView implements ElementTracker {
 
     private boolean mayLeaveHeader;
 
-    public CollectionView(NodeCollections node, Overlay overlay, PageSource pages, InodeRules inodes) {
+    public CollectionView(
+            NodeCollections node, Overlay overlay, PageSource pages, InodeRules inodes, ChainRules chains) {
         this.node = node;
         this.overlay = overlay;
         this.pages = pages;
         this.inodes = inodes;
+        this.chains = chains;
         this.section = overlay.section();
         this.fields = new CountedFields(node.fieldCounts, section, overlay);
         this.known = node.knownMembers();

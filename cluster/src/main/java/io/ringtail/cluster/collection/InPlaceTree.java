@@ -15,12 +15,12 @@ import io.ringtail.engine.tree.Tree;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resident tree of one key, as a command uses it through an {@link OpenTree}. Reused; confined to its thread.
+ * The resident tree of one key on a node alone, as a command uses it through an {@link OpenTree}. Reused; confined to its thread.
  *
- * <p>Only the event loops of a node alone use resident trees, because they hold the write lock meanwhile. Any other
+ * <p>Only event loops use resident trees, because they hold the write lock meanwhile. Any other
  * command has the tree written back, and uses its records through a {@link CachedTree}.
  */
-final class InPlaceTree {
+final class InPlaceTree implements ResidentUse {
     /** A queue that is nearly empty is deleted and made anew all the time. Its header is all there is to change. */
     private static final int COUNT_MIN = 4;
 
@@ -47,12 +47,13 @@ final class InPlaceTree {
         this.handle = new TreeHandle(residents);
     }
 
-    Key key() {
+    @Override
+    public Key key() {
         return key;
     }
 
-    /** When the collection expires; 0 is never. */
-    long endMillis() {
+    @Override
+    public long endMillis() {
         return handle.endMillis();
     }
 
@@ -121,8 +122,8 @@ final class InPlaceTree {
         return handle.change(hlc);
     }
 
-    /** Makes the command's changes count, and returns whether it has made any. */
-    boolean commit(boolean isEmptied) {
+    @Override
+    public boolean commit(boolean isEmptied) {
         boolean isChanged = isEmptied || handle.latestHlc() == hlc;
         overlay.changedInPlace(key);
         if (isEmptied) {

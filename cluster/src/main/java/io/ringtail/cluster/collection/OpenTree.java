@@ -10,6 +10,7 @@ import io.ringtail.engine.tree.Tree;
 import io.ringtail.engine.tree.TreeBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A collection that is stored as a {@link Tree}, as one command sees it and changes it. Each such type has a subclass,
@@ -42,8 +43,11 @@ public abstract class OpenTree {
 
     private CachedTree current;
 
-    /** In use while {@link #tree} is not that of {@link #current}. */
     private final InPlaceTree inPlace;
+    private final ChainedTree chained;
+
+    /** One of these two while {@link #tree} is not that of {@link #current}. */
+    private ResidentUse resident;
 
     private final Pointer pointer;
 
@@ -59,6 +63,8 @@ public abstract class OpenTree {
         this.type = type;
         this.rule = rule;
         inPlace = new InPlaceTree(data, elements, type);
+        chained = new ChainedTree(data, elements, type);
+        resident = inPlace;
         pointer = new Pointer(data, elements);
         current = new CachedTree(data, elements, type, rule);
         current.retain();
@@ -96,18 +102,29 @@ public abstract class OpenTree {
             show(dirty).resume();
             return OpenCollection.Found.COLLECTION;
         }
-        overlay.saveDeferred(of);
         boolean changes = purpose != Purpose.READ;
-        Tree resident = purpose == Purpose.REPLACE ? null : inPlace.open(of, changes);
-        if (resident == null) {
-            OpenCollection.Found found = show(freeTree(of)).open(of, changes, purpose == Purpose.REPLACE);
-            resident = found == OpenCollection.Found.COLLECTION ? inPlace.admit(current, changes) : null;
-            if (resident == null) {
-                return found;
-            }
+        if (purpose != Purpose.REPLACE && show(chained, chained.resume(of, changes))) {
+            return OpenCollection.Found.COLLECTION;
         }
-        tree = resident;
-        return OpenCollection.Found.COLLECTION;
+        overlay.saveDeferred(of);
+        if (purpose != Purpose.REPLACE && show(inPlace, inPlace.open(of, changes))) {
+            return OpenCollection.Found.COLLECTION;
+        }
+        OpenCollection.Found found = show(freeTree(of)).find(of, changes, purpose == Purpose.REPLACE);
+        if (found == OpenCollection.Found.COLLECTION && !show(chained, chained.open(current, changes))) {
+            current.open(changes);
+            boolean ignored = show(inPlace, inPlace.admit(current, changes));
+        }
+        return found;
+    }
+
+    /** Returns whether there is a resident tree to show. */
+    private boolean show(ResidentUse use, @Nullable Tree opened) {
+        if (opened != null) {
+            resident = use;
+            tree = opened;
+        }
+        return opened != null;
     }
 
     private boolean isResident() {
@@ -159,23 +176,38 @@ public abstract class OpenTree {
     }
 
     private boolean commitStored(boolean isEmptied) {
-        return isResident() ? inPlace.commit(isEmptied) : current.commit(mayBeEmpty());
+        return isResident() ? resident.commit(isEmptied) : current.commit(mayBeEmpty());
     }
 
     private Key storedKey() {
-        return isResident() ? inPlace.key() : current.key();
+        return isResident() ? resident.key() : current.key();
     }
 
     /** Copies the tree to a new inode, and shows that. The pointer will take the place of the old tree. */
     private void moveToInode() {
-        long endMillis = !wasFound ? 0 : isResident() ? inPlace.endMillis() : current.endMillis();
+        long endMillis = !wasFound ? 0 : isResident() ? resident.endMillis() : current.endMillis();
         Key inode = pointer.allocate(storedKey(), type, endMillis);
         CachedTree copy = new CachedTree(data, elements, type, rule);
-        OpenCollection.Found ignored = copy.open(inode, true, true);
+        OpenCollection.Found ignored = copy.find(inode, true, true);
         TreeBuilder.copy(tree, 0, tree.count(), copy.tree());
         // The old tree ends as after any command, so that a rollback can bring it back.
         boolean ignoredChange = commitStored(false);
         tree = show(copy).tree();
+    }
+
+    /**
+     * Stages one step that makes pages of the chain at a key, unless its mark is later than a time already. Where no
+     * resident can do that, all of the chain becomes pages at once. Returns whether more steps have to follow.
+     */
+    public final boolean checkpoint(Key of, long markHlc) {
+        if (openStored(of, Purpose.CHANGE) != OpenCollection.Found.COLLECTION) {
+            return false;
+        }
+        if (isResident()) {
+            return resident == chained && chained.checkpoint(markHlc);
+        }
+        boolean ignored = (tree.count() > 0 || mayBeEmpty()) && current.commit(mayBeEmpty());
+        return false;
     }
 
     protected boolean mayBeEmpty() {
@@ -208,7 +240,7 @@ public abstract class OpenTree {
         }
         long entryBytes = samples == 0 ? 0 : bytes / samples * tree.count();
         return isResident()
-                ? inPlace.key().size() + entryBytes
+                ? resident.key().size() + entryBytes
                 : current.key().size() + Math.max(current.header().size(), entryBytes);
     }
 

@@ -96,7 +96,7 @@ public final class Execution implements AutoCloseable {
                 node.collections(),
                 overlay,
                 new PageFetches(context, store, this::isReplicaOf),
-                new KeyspaceInodeRules(context, peers));
+                new KeyspaceInodeRules(context, peers), new KeyspaceChainRules(context, peers));
         view = new DataView(overlay, node.clock(), node.store().actor(), node.siblingWriter(), node.census(), elements);
         node.opened(view);
     }

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.DeltaGathering;
 import io.ringtail.cluster.fetch.Fetched;
 import io.ringtail.cluster.fetch.FetchedRecord;
 import io.ringtail.cluster.fetch.Fetcher;
@@ -15,6 +16,8 @@ import io.ringtail.cluster.strict.BorrowedLocks;
 import io.ringtail.cluster.strict.SnapshotCheck;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Source;
+import io.ringtail.engine.record.Delta;
+import io.ringtail.engine.record.DeltaRange;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -189,6 +192,20 @@ final class FetchedSource implements Source {
     @Override
     public PausingCursor members(Key key, Record header, long fromHash) {
         return NameCursor.of(key, header, gather(key, header, 0, Integer.MAX_VALUE, false), fromHash);
+    }
+
+    @Override
+    public List<Delta> deltas(DeltaRange range) {
+        ClientState client = context.client();
+        if (!client.placement.isPlaced()) {
+            throw missing(ValuePart.ALL);
+        }
+        for (DeltaGathering gathered : client.fetched.chains) {
+            if (gathered.isOf(range)) {
+                return gathered.deltas();
+            }
+        }
+        throw client.fetched.miss(new Fetched.Missing.Deltas(new DeltaGathering(range)));
     }
 
     @Override

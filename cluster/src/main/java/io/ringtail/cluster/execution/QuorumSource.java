@@ -6,6 +6,8 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.scan.MemberCursor;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.view.Source;
+import io.ringtail.engine.record.Delta;
+import io.ringtail.engine.record.DeltaRange;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -101,6 +103,14 @@ final class QuorumSource implements Source {
             }
         }
         return gathered.list;
+    }
+
+    @Override
+    public List<Delta> deltas(DeltaRange range) {
+        Key tree = range.tree();
+        ClusterWalk walk = scan(tree.database(), tree.token(), tree.token()).ofMembers(range.start());
+        walk.expectMany();
+        return range.takeAll(walk);
     }
 
     @Override

@@ -28,9 +28,15 @@ public final class Fetched {
 
         /** A copy of a large value where it can grow to {@code size} bytes. */
         record Copy(Key key, int size) implements Missing {}
+
+        /** The deltas of a long chain. */
+        record Deltas(DeltaGathering gathering) implements Missing {}
     }
 
     public final List<MemberGathering> gatherings = new ArrayList<>(0);
+
+    /** Those that are done. */
+    public final List<DeltaGathering> chains = new ArrayList<>(0);
 
     /** Keys that the job has found expired, and that other clocks may not. */
     public final List<Key> expired = new ArrayList<>(0);
@@ -211,6 +217,7 @@ public final class Fetched {
             entries[i].dropLargeValue();
         }
         gatherings.clear();
+        chains.clear();
         expired.clear();
         missing = null;
         index = null;

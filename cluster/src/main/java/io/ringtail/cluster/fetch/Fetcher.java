@@ -15,9 +15,9 @@ import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.view.CriticalSection;
-import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import java.io.UncheckedIOException;
@@ -178,6 +178,13 @@ public final class Fetcher {
             case Fetched.Missing.Verification _ -> verify(client);
             case Fetched.Missing.Comparison(FetchedRecord entry) -> compare(of, entry);
             case Fetched.Missing.Copy copy -> copy(of, copy);
+            case Fetched.Missing.Deltas(DeltaGathering deltas) -> {
+                deltas.begin(quorums, client.recordLevel(), () -> of.number() != number, () -> {
+                    of.chains.add(deltas);
+                    of.resume();
+                });
+                yield false;
+            }
             case null -> {
                 if (of.unaskedCount() == 0) {
                     throw new IllegalStateException("a command waits for nothing");
@@ -274,7 +281,7 @@ public final class Fetcher {
     private boolean assume(ClientState client, Key key) {
         Fetched of = client.fetched;
         // A trace is to show the replicas, and a page that this node lacks has to come from them.
-        if (client.findings().has(Need.QUORUM_READS) || client.trace() != null || FreedPages.isPage(key)) {
+        if (client.findings().has(Need.QUORUM_READS) || client.trace() != null || MemberKeys.isOfTree(key)) {
             return false;
         }
         ReadGroup group = Objects.requireNonNullElseGet(of.assumed(), ReadGroup::new);
@@ -295,7 +302,7 @@ public final class Fetcher {
         of.await();
         for (int i = 0; i < of.count(); i++) {
             FetchedRecord entry = of.entry(i);
-            if (entry.hasRecord() && !FreedPages.isPage(entry.key)) {
+            if (entry.hasRecord() && !MemberKeys.isOfTree(entry.key)) {
                 of.await();
                 quorums.readVersions(entry.key, client.fetchLevel(), loop.nanoTime(), (record, failure) -> {
                     if (of.number() == number) {
@@ -454,6 +461,7 @@ public final class Fetcher {
     public void leave(ClientState client) {
         client.placement.end();
         client.fetched.gatherings.clear();
+        client.fetched.chains.clear();
     }
 
     /** Lets go of the client's records and of its lock. */

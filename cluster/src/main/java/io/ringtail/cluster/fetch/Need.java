@@ -20,6 +20,9 @@ public enum Need {
     PARTS,
     /** Other replicas have not confirmed the leader's own records, so the job reads at a quorum. */
     QUORUM_READS,
+    /** A change of a tree is too large for a delta, so the job uses no resident trees, and writes pages. */
+    PAGES,
+
     /** The handler has made all its changes without a read, so no records are fetched ahead. */
     NO_RECORDS,
     /** Somebody hears the job's messages, so the job waits for the earlier writes of its client. */

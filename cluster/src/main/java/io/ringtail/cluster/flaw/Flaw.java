@@ -132,5 +132,20 @@ public enum Flaw {
     /** The jobs of a group are answered as soon as they have run, whatever becomes of their entry. */
     REPLY_BEFORE_ENTRY,
     /** A job that cannot end in its group leaves its changes there. */
-    FAILED_JOB_KEPT
+    FAILED_JOB_KEPT,
+
+    /** A command uses a resident tree that lacks deltas of its header's chain. */
+    STALE_RESIDENT_USED,
+
+    /** A leader goes on with a resident tree that has the changes of a void entry. */
+    VOID_DELTA_KEPT,
+
+    /** A checkpoint goes on to its next step, and in the end to its root, although the last step was void. */
+    ROOT_BEFORE_PAGES,
+
+    /** A checkpoint puts the mark at its end, which makes the deltas void that were made meanwhile. */
+    DELTA_DROPPED_EARLY,
+
+    /** Roots that were written at the same time are merged without their chains. */
+    CHAIN_NOT_MERGED
 }

@@ -91,6 +91,9 @@ public final class ProtocolVersion {
     /** From which on a topology may say that only owners vote, and may move all partitions of a member at once. */
     public static final int OWNERS_VOTE = 13;
 
+    /** From which on a tree may have a chain of deltas. */
+    public static final int CHAINS = 13;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

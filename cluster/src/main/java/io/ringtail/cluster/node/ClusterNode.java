@@ -59,6 +59,7 @@ import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.resident.WantedCheckpoints;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -782,6 +783,10 @@ public final class ClusterNode implements RingView {
 
     public OrphanSearch orphanSearch() {
         return new OrphanSearch(place.store());
+    }
+
+    public WantedCheckpoints wantedCheckpoints() {
+        return place.store().residents().wantedCheckpoints();
     }
 
     public KeySizes keySizes() {

@@ -8,6 +8,7 @@ import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.record.HeaderAbove;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TreeHeader;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -170,7 +171,7 @@ public final class WalkPage {
                 if (isWanted()) {
                     return true;
                 }
-            } else if (!merged.isCausal() || !above.isAbove(current) || !above.record().voids(merged)) {
+            } else if (!merged.isCausal() || !above.isAbove(current) || !TreeHeader.voids(above.record(), current, merged)) {
                 return true;
             }
         }

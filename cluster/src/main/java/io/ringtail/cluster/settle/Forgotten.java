@@ -2,9 +2,11 @@ package io.ringtail.cluster.settle;
 
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.record.Delta;
 import io.ringtail.engine.record.HeaderAbove;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,7 +52,8 @@ public final class Forgotten {
             above.begin(key);
             lookFor(above.key());
         }
-        return times.forgottenThrough(above.record(), record);
+        boolean isVoidDelta = Delta.isKey(key) && TreeHeader.voids(above.record(), key, record);
+        return isVoidDelta ? SettledTimes.ALREADY : times.forgottenThrough(above.record(), record);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.WriteKind;
@@ -59,7 +60,7 @@ final class SteppedWrites {
     }
 
     void add(Key key, Record record, boolean isComputed) {
-        boolean isPage = FreedPages.isPage(key);
+        boolean isPage = MemberKeys.isOfTree(key);
         Key copied = new Key().setEncoded(key.bytes(), 0, key.size());
         List<Write> step = isPage ? pages : others;
         step.add(new Write(copied, new Record().copyOf(record), isComputed || isPage));

@@ -8,6 +8,8 @@ import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.Source;
 import io.ringtail.engine.Store;
+import io.ringtail.engine.record.Delta;
+import io.ringtail.engine.record.DeltaRange;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -55,6 +57,13 @@ public final class StoreSource implements Source {
     @Override
     public List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
         return members.gather(key, header, fromHash, wanted, toChange);
+    }
+
+    @Override
+    public List<Delta> deltas(DeltaRange range) {
+        section.checkMayWait();
+        Key tree = range.tree();
+        return range.takeAll(reader.records(tree.database(), range.start(), tree.token(), tree.token()));
     }
 
     @Override

@@ -24,12 +24,12 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.view.ChangeSink;
 import io.ringtail.cluster.view.Changes;
-import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.Spill;
 import io.ringtail.engine.StoppedClocks.StoppedClock;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
@@ -246,7 +246,7 @@ public final class EntryCommit implements ChangeSink {
         } else {
             chunksFor(chunks, key).write(key, record);
         }
-        if (client.locks.slot() == key.slot() && record.hasValue() && !FreedPages.isPage(key)) {
+        if (client.locks.slot() == key.slot() && record.hasValue() && !MemberKeys.isOfTree(key)) {
             leadership.currentKeys().add(key, client.locks.term(), record);
         }
         client.pending.wrote(key, false, false);

@@ -7,9 +7,9 @@ import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +69,7 @@ public final class SnapshotCheck {
         }
         if (entry == null) {
             shownCount++;
-        } else if (isWatched(key) && !FreedPages.isPage(key)) {
+        } else if (isWatched(key) && !MemberKeys.isOfTree(key)) {
             firstFetched = firstFetched == null ? entry : firstFetched;
             hasSeveral |= entry != firstFetched;
             hasChanged |= entry.hasChanged();

@@ -174,7 +174,7 @@ public final class Changes {
 
     private Change copy(KeyIndex.Entry<Change> entry, Record record, boolean isWhole) {
         Change change = next(entry, isExpiry(record) ? Kind.EXPIRY : isWhole ? Kind.WHOLE_RECORD : Kind.RECORD);
-        hasPages |= FreedPages.isPage(entry.key());
+        hasPages |= MemberKeys.isOfTree(entry.key());
         if (!record.isCausal() && record.valueSize() > COPIED_BYTES_MAX) {
             change.register.merge(record);
             change.borrowedBytes = record.valueSize();

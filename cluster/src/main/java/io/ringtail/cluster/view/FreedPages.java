@@ -1,6 +1,5 @@
 package io.ringtail.cluster.view;
 
-import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -14,12 +13,6 @@ import java.util.List;
 public record FreedPages(Key collection, int type, List<PageId> ids, long hlc, long actor) {
     /** About what an id takes of the heap. */
     static final int ID_BYTES = 32;
-
-    /** Whether a key is that of a page of a tree. */
-    public static boolean isPage(Key key) {
-        CollectionType of = key.hasSubkey() ? CollectionType.of(key.bytes()[key.subkeyOffset()]) : null;
-        return of != null && of.isTree();
-    }
 
     public Key key(int index, Key into) {
         return MemberKeys.set(into, collection, type, ids.get(index).bytes(), 0, PageId.SIZE);

@@ -8,6 +8,8 @@ import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.resident.ResidentSession;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Above the staged changes lie the {@link DeferredChanges}. A cluster saves them before it commits. On a node alone
  * a commit only puts them out of the reach of a rollback, and they are saved when the exclusive section ends.
  *
- * <p>Beneath the staged changes lie the {@link InPlaceChanges} of a node alone. They are committed first.
+ * <p>Beneath the staged changes lie the {@link InPlaceChanges}. A node alone commits them first. In a cluster they are
+ * staged as deltas too, and become final when their entry is proposed.
  */
 public final class Overlay implements RecordSink {
     private static final long GUARDED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
@@ -34,6 +37,7 @@ public final class Overlay implements RecordSink {
     private final CriticalSection section;
     private final ResidentSession residents;
     private final InPlaceChanges inPlace;
+    private final List<Runnable> releases = new ArrayList<>();
 
     /** This thread's own, or those of a suspension. */
     private Changes changes = own;
@@ -105,6 +109,7 @@ public final class Overlay implements RecordSink {
     /** The staged changes have been committed past {@link #commitChanges}. */
     public void noteCommitted() {
         hasCommitted = true;
+        commitInPlace(true);
     }
 
     /**
@@ -333,6 +338,18 @@ public final class Overlay implements RecordSink {
     public void endRead() {
         versions = null;
         inPlace.end();
+        runReleases();
+    }
+
+    /** Has memory given back when the attempt ends. */
+    public void whenEnded(Runnable release) {
+        releases.add(release);
+    }
+
+    private void runReleases() {
+        while (!releases.isEmpty()) {
+            releases.removeLast().run();
+        }
     }
 
     // ---- deferred changes
@@ -490,6 +507,7 @@ public final class Overlay implements RecordSink {
         changes.clear();
         inPlace.end();
         deferred.rollBack(Savepoint.COMMIT);
+        runReleases();
         return committed;
     }
 

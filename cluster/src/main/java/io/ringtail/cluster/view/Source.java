@@ -2,6 +2,8 @@ package io.ringtail.cluster.view;
 
 import io.ringtail.cluster.scan.KeyFilter;
 import io.ringtail.cluster.scan.PausingCursor;
+import io.ringtail.engine.record.Delta;
+import io.ringtail.engine.record.DeltaRange;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -45,6 +47,9 @@ public interface Source {
 
     /** The names of as many elements as wanted, from a hash on and then from the first. Likewise. */
     List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange);
+
+    /** The deltas that are to be found in a range, in the order of their times. */
+    List<Delta> deltas(DeltaRange range);
 
     default long countMembers(Key key, Record header) {
         return members(key, header, 0).countRest();

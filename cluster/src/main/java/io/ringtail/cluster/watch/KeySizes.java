@@ -2,12 +2,14 @@ package io.ringtail.cluster.watch;
 
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.record.Delta;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Inodes;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.TreeHeader;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -81,7 +83,8 @@ public final class KeySizes {
         boolean isFilled = header.isSurelyFilled();
         boolean hasMore;
         while ((hasMore = next(all, isStopped)) && all.key().hasSubkey()) {
-            if (MemberKeys.isMember(all.key(), headerKey, type) && header.hasMember(all.record(), nowMillis)) {
+            boolean isPart = Delta.isKeyOf(all.key(), headerKey) ? !TreeHeader.voids(header, all.key(), all.record()) : MemberKeys.isMember(all.key(), headerKey, type);
+            if (isPart && header.hasMember(all.record(), nowMillis)) {
                 bytes += bytes(all);
                 isFilled = true;
             }

@@ -4,6 +4,7 @@ import io.ringtail.engine.record.HeaderAbove;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.TokenRanges;
+import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.engine.sstable.Sstable;
 import io.ringtail.engine.sstable.SstableProperties;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       member by name may get the header from replicas that know of no deletion, and the member from this replica and
  *       another one that missed the removal. So must a member that is not void but invisible, because its header has
  *       been dropped. A field that has expired goes as an expired value does.
+ *   <li>A delta is dropped likewise when the pages of its tree contain it.
  *   <li>The header of a collection is dropped like a tombstone when it voids all changes of members that it knows of.
  *       Old members may be left in other tables. They stay invisible: the next change by the same actor voids all
  *       earlier changes of that actor, unless a header counts one of them. When a collection has expired, the header
@@ -129,7 +131,7 @@ final class Purge {
         Record header = headers.header();
         // It has to be told of for as long as others may lack it, void or not.
         boolean isRemoval = record.isTombstone() || !record.hasValue();
-        if (!isRemoval && header.voids(record)) {
+        if (!isRemoval && TreeHeader.voids(header, key, record)) {
             owesHeader = headers.isUnwritten();
             headers.written();
             return null;

@@ -83,6 +83,11 @@ public final class MemberKeys {
                 && key.bytes()[end] == (byte) type;
     }
 
+    /** Whether a key is that of a page, a large value or a delta of a tree. What these say never changes. */
+    public static boolean isOfTree(Key key) {
+        return key.hasSubkey() && (Delta.isKey(key) || (CollectionType.of(key.bytes()[key.subkeyOffset()]) instanceof CollectionType type && type.isTree()));
+    }
+
     /** Of a member's key, the member's hash. */
     public static long hash(Key member) {
         return (long) LONG.get(member.bytes(), member.userKeyOffset() + member.userKeySize() + HASH_OFFSET);

@@ -10,6 +10,7 @@ import java.util.Objects;
 public final class TreeHeader {
     private static final byte[] NO_NAME = {};
     private static final long ANY_TIME = Long.MIN_VALUE;
+    private static final long MIXER = 0x9E3779B97F4A7C15L;
 
     private TreeHeader() {}
 
@@ -37,9 +38,61 @@ public final class TreeHeader {
         return record.causal().context.members.actor(record.causal().latestChange(ANY_TIME));
     }
 
-    /** The bytes of the sole root. They are valid until the record changes. */
+    /** The bytes of the sole root, without its chain. They are valid until the record changes. */
     public static ByteBuffer root(Record record) {
+        return Chain.innerRoot(soleValue(record));
+    }
+
+    /** Of the sole root. */
+    public static Chain chain(Record record) {
+        return Chain.of(soleValue(record), new Chain.Link(rootHlc(record), rootActor(record)));
+    }
+
+    /** Whether a record has a sole root of format 2. Its chain may be empty. */
+    public static boolean isChained(Record record) {
+        return hasSoleRoot(record) && Chain.isIn(soleValue(record));
+    }
+
+    /** Of a header that {@link #isChained}: it changes with the entries and with the expiry, and not with a checkpoint. */
+    public static long changeHash(Record record) {
+        Chain.Link head = chain(record).head();
+        long hash = head.hlc() * MIXER + head.actor();
+        VersionVector writes = record.causal().context.vector;
+        for (int i = 0; i < writes.size(); i++) {
+            hash = (hash * MIXER + writes.hlc(i)) * MIXER + writes.actor(i);
+        }
+        return hash;
+    }
+
+    private static ByteBuffer soleValue(Record record) {
         return new ShownElements().of(record, ANY_TIME).allValues().getFirst();
+    }
+
+    /**
+     * Whether a member may as well not be there: the header {@linkplain Record#voids voids} it, or it is a delta that the
+     * header knows, and that no root of the header needs. A root that arrives later may name it still. But then another
+     * root has its changes, and the merge does without it.
+     */
+    public static boolean voids(Record header, Key member, Record record) {
+        if (header.voids(record)) {
+            return true;
+        }
+        if (!Delta.isKey(member) || !header.isCollection()) {
+            return false;
+        }
+        Chain.Link delta = Delta.versionOf(member);
+        Elements roots = header.causal().elements();
+        for (int i = 0; i < roots.size(); i++) {
+            Element root = roots.get(i);
+            ByteBuffer value = ByteBuffer.wrap(root.valueArray, root.valueOffset, root.valueSize);
+            boolean isRoot = CollectionType.of(root.type) instanceof CollectionType type && type.isTree();
+            if (isRoot
+                    && Chain.isIn(value)
+                    && delta.isAfter(Chain.of(value, delta).mark())) {
+                return false;
+            }
+        }
+        return header.causal().context.members.covers(delta.hlc(), delta.actor());
     }
 
     /** When the collection expires; 0 is never. */

@@ -91,7 +91,7 @@ final class ElementPacker {
                 return null;
             }
         }
-        if (found instanceof KeptElements) {
+        if (found instanceof KeptElements || found instanceof KeptChain) {
             residents.remove(found);
         }
         if (!(found instanceof KeptTree) && wanted.size() < WANTED_MAX && residents.hasRoom()) {

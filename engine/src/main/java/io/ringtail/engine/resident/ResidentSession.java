@@ -31,9 +31,9 @@ public final class ResidentSession implements ResidentCursor.Meter {
     private final Residents all;
     final RecordReader records;
     final Patience patience;
-    final TreeJournal<KeptTree> journal = new TreeJournal<>();
+    final TreeJournal<Resident> journal = new TreeJournal<>();
 
-    private final TreeJournal.Sink<KeptTree> toLog = this::log;
+    private final TreeJournal.Sink<Resident> toLog = this::log;
     private final Key key = new Key();
 
     /** The stripes whose trees the command has asked for. */
@@ -138,12 +138,16 @@ public final class ResidentSession implements ResidentCursor.Meter {
         journal.rollBack(savepoint);
     }
 
-    /** Hands the changes to the log. */
+    /** Makes the changes final. Those of a node alone go to the log. */
     public void commit() {
         journal.commit(toLog);
     }
 
-    private void log(KeptTree kept, byte[] array, int offset, int size) {
+    /** The changes of a chain are records, which its command has committed. */
+    private void log(Resident changed, byte[] array, int offset, int size) {
+        if (!(changed instanceof KeptTree kept)) {
+            return;
+        }
         ResidentStripe residents = all.ofToken(kept.token);
         residents.dirty.changed(kept);
         // A long removal changes as many pages as many deltas do.

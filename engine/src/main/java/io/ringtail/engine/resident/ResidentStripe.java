@@ -3,6 +3,7 @@ package io.ringtail.engine.resident;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.TreeHeader;
+import io.ringtail.engine.resident.Residents.Maintenance;
 import io.ringtail.engine.tree.TreeMemory;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,24 +16,28 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by that stripe, which the methods take that say so. Memory is freed only between commands.
  *
  * <ol>
- *   <li>A resident tree is the root in its header, and the deltas that were logged behind it. {@link DirtyTrees} makes
+ *   <li>On a node alone, a resident tree is the root in its header, and the deltas that were logged behind it. {@link DirtyTrees} makes
  *       records of them before the log may go.
  *   <li>A record that takes the root out of a header ends the resident, dirty or not.
  *   <li>All else that a header says is always in the store. So only who needs a tree's entries, or the time of its
  *       last change, has to ask here.
  * </ol>
+ *
+ * <p>In a cluster the records are the whole truth, and a {@link KeptChain} only caches them.
  */
 final class ResidentStripe {
     /** What a resident counts for beside its nodes. It is more than its objects take, to keep their number small. */
     private static final int RESIDENT_BYTES = 1024;
 
     /** A smaller budget is for tests, whose trees should have several levels. */
-    private static final long TINY_BUDGET_BYTES = 1 << 20;
+    static final long TINY_BUDGET_BYTES = 1 << 20;
 
     private static final int BUCKETS_PER_STEP = 1024;
 
     /** A step passes at most this part of the buckets, so that the hands of all stripes go round together. */
     private static final int STEPS_PER_ROUND = 8;
+
+    private static final int ROUNDS_MAX = 3;
 
     /** The other stripes may be mistaken about this one by so small a part of the budget. */
     private static final int UNREPORTED_SHARE = 2048;
@@ -40,6 +45,7 @@ final class ResidentStripe {
     final ResidentHost host;
     final TreeMemory memory;
     final DirtyTrees dirty;
+    final OwnedChains owned;
     final ElementPacker packer;
 
     /** Of the names that {@link KeptElements} have noted. */
@@ -78,6 +84,7 @@ final class ResidentStripe {
         this.memory = new TreeMemory(budgetBytes < TINY_BUDGET_BYTES ? TreeMemory.Shape.TINY : TreeMemory.Shape.USUAL);
         this.table = new ResidentTable(seed);
         this.dirty = new DirtyTrees(this, budgetBytes);
+        this.owned = new OwnedChains(host, all.chainLimits(), all.wantedCheckpoints());
         this.packer = new ElementPacker(this);
     }
 
@@ -124,6 +131,8 @@ final class ResidentStripe {
         shownCount = table.count();
         if (resident instanceof KeptTree tree) {
             dirty.forget(tree);
+        } else if (resident instanceof KeptChain chain) {
+            owned.forget(chain);
         }
         retired.add(resident);
     }
@@ -207,6 +216,11 @@ final class ResidentStripe {
         return usedBytes() < budgetBytes;
     }
 
+    /** Whether a collection may become resident that another node has resident too. */
+    boolean hasSpareRoom() {
+        return usedBytes() < budgetBytes / 2;
+    }
+
     /** Whether eviction is so far behind that commands have to do without more memory. */
     boolean isOverdrawn() {
         return usedBytes() > budgetBytes + budgetBytes / 8;
@@ -240,23 +254,31 @@ final class ResidentStripe {
     // ---- maintenance
 
     /** See {@link Residents#maintain}. Takes the lock. */
-    boolean maintain(boolean lacksDisk) {
+    Maintenance maintain(boolean lacksDisk) {
         boolean hasEvicted;
+        boolean isPressed;
         lock();
         try {
             hasWoken = false;
+            owned.lookForIdle();
             hasEvicted = !dirty.isWriting() && evictSome();
             freeRetired();
             report();
+            isPressed = lacksDisk || needsEviction();
         } finally {
             unlock();
         }
         boolean hasWritten = dirty.writeBackSome(lacksDisk);
-        return packer.packNext() || hasWritten || hasEvicted;
+        if (packer.packNext() || hasEvicted || (hasWritten && isPressed)) {
+            return Maintenance.URGENT;
+        }
+        return hasWritten ? Maintenance.PACED : Maintenance.DONE;
     }
 
     private boolean evictSome() {
-        if (!needsEviction() && !(hasCleared && bucketsPassed < table.bucketCount())) {
+        // What is left after so many rounds waits for checkpoints, which this thread does not make.
+        boolean isStuck = bucketsPassed > (long) ROUNDS_MAX * table.bucketCount();
+        if (isStuck || (!needsEviction() && !(hasCleared && bucketsPassed < table.bucketCount()))) {
             hasCleared = false;
             bucketsPassed = 0;
             return false;
@@ -291,7 +313,7 @@ final class ResidentStripe {
         } else if (resident instanceof KeptTree tree && tree.isDirty()) {
             tree.isEvicted = true;
             dirty.begin(tree);
-        } else {
+        } else if (!(resident instanceof KeptChain chain) || owned.evict(chain)) {
             remove(resident);
         }
     }

@@ -18,12 +18,22 @@ import java.util.function.Supplier;
  */
 public final class Residents implements AutoCloseable {
 
+    /** What a step of {@link #maintain} has left to do. */
+    public enum Maintenance {
+        DONE,
+        /** A write-back that nobody waits for may go on. */
+        PACED,
+        URGENT
+    }
+
     final WriteLock lock;
     final long budgetBytes;
 
     /** The sum of what the stripes have last said that they use. */
     final AtomicLong reportedBytes = new AtomicLong();
 
+    private final ChainLimits chainLimits;
+    private final WantedCheckpoints wantedCheckpoints = new WantedCheckpoints();
     private final ResidentStripe[] stripes;
     private volatile boolean lacksDisk;
     private volatile boolean hasPeers;
@@ -35,8 +45,18 @@ public final class Residents implements AutoCloseable {
     public Residents(Supplier<ResidentHost> hosts, WriteLock lock, long budgetBytes, long seed) {
         this.lock = lock;
         this.budgetBytes = budgetBytes;
+        chainLimits =
+                budgetBytes < ResidentStripe.TINY_BUDGET_BYTES ? ChainLimits.TINY : ChainLimits.usual(budgetBytes);
         stripes = new ResidentStripe[lock.isStriped() ? Stripes.COUNT : 1];
         Arrays.setAll(stripes, index -> new ResidentStripe(this, hosts.get(), 1L << index, seed));
+    }
+
+    public ChainLimits chainLimits() {
+        return chainLimits;
+    }
+
+    public WantedCheckpoints wantedCheckpoints() {
+        return wantedCheckpoints;
     }
 
     ResidentStripe of(Key key) {
@@ -72,7 +92,7 @@ public final class Residents implements AutoCloseable {
         return of(key).digestOf(key, header, nowMillis);
     }
 
-    /** Whether trees may be changed in place. */
+    /** Whether trees may be changed with no more than a delta in the log. */
     boolean takesChanges() {
         return !lacksDisk && !hasPeers;
     }
@@ -132,16 +152,16 @@ public final class Residents implements AutoCloseable {
      * Does a short step of what is due in the next stripe that has work: evicts, writes trees back, and packs elements.
      *
      * @param isDiskShort only records let the log go, so trees take no changes while the disk is nearly full
-     * @return whether more may be due
      */
-    public boolean maintain(boolean isDiskShort) {
+    public Maintenance maintain(boolean isDiskShort) {
         lacksDisk = isDiskShort;
         for (int i = 0; i < stripes.length; i++) {
-            if (at(++maintained).maintain(isDiskShort)) {
-                return true;
+            Maintenance left = at(++maintained).maintain(isDiskShort);
+            if (left != Maintenance.DONE) {
+                return left;
             }
         }
-        return false;
+        return Maintenance.DONE;
     }
 
     /** Frees all memory. Changes that were not written back are in the log. */

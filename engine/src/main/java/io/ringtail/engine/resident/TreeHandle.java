@@ -20,7 +20,7 @@ public final class TreeHandle {
 
     private final ResidentSession session;
     private final StoredPages pages;
-    private final ResidentCursor<KeptTree> cursor;
+    private final ResidentCursor<Resident> cursor;
     private @Nullable ResidentStripe stripe;
     private long endMillis;
 
@@ -61,6 +61,9 @@ public final class TreeHandle {
      * @param header read after {@link #find} has failed
      */
     public boolean admit(Key key, Record header) {
+        if (residents().find(key) instanceof KeptChain ofCluster) {
+            residents().remove(ofCluster);
+        }
         if (!residents().takesChanges()
                 || !residents().hasRoom()
                 || !TreeHeader.hasSoleRoot(header)

@@ -45,6 +45,11 @@ public final class EntryBytes {
         size = 0;
     }
 
+    /** Keeps only so many of its first bytes. */
+    public void truncate(int keptSize) {
+        size = keptSize;
+    }
+
     /** Takes bytes off the end. Returns their offset: they stay in the array until more is added. */
     int remove(int bytes) {
         size -= bytes;

@@ -59,6 +59,11 @@ final class PageFormat {
 
     /** Reads a root into the given parts, and returns its page. */
     static Page readRoot(ByteBuffer in, Writers writers, long[] summary, Run run) {
+        readRootHead(in, writers, summary);
+        return readPage(in, run);
+    }
+
+    static void readRootHead(ByteBuffer in, Writers writers, long[] summary) {
         check(in.remaining() > Integer.BYTES && in.get() == FORMAT, "its format is unknown");
         int count = in.getInt();
         check(count >= 0 && (long) count * WRITER_SIZE < in.remaining(), "its writers are cut off");
@@ -70,7 +75,6 @@ final class PageFormat {
         for (int i = 0; i < summary.length; i++) {
             summary[i] = in.getLong();
         }
-        return readPage(in, run);
     }
 
     static Page readPage(ByteBuffer in, Run run) {

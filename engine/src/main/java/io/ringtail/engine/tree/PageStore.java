@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Where the pages and large values of one {@link PagedTree} are kept. Reads may throw, and end the tree's use. */
-public interface PageStore {
+public interface PageStore extends VoidChanges {
     /** Null if the page is not there: it was freed, or has not arrived. */
     @Nullable Page page(PageId id);
 
@@ -17,8 +17,7 @@ public interface PageStore {
     /** What to throw when something is not there that a root refers to. */
     RuntimeException missing();
 
-    /** Whether a deletion of the whole collection has seen a change. */
-    boolean isVoid(long hlc, long actor);
+    
 
     /**
      * Stores a page or a value. The bytes are valid for the call.

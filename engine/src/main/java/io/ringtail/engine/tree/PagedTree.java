@@ -125,9 +125,33 @@ public final class PagedTree extends Tree {
 
     /** Opens the merge of roots that were written at the same time. The merge is a change that is not saved yet. */
     public void merge(List<ByteBuffer> roots) {
+        mergeChained(roots.stream().map(ChainedRoot::of).toList());
+    }
+
+    /**
+     * The same for roots with chains. The deltas of a sole root only join the changes that wait in it, which reads no
+     * page. The root is then as large as its chain until the tree is changed or saved.
+     */
+    public void mergeChained(List<ChainedRoot> roots) {
         clear();
         changed();
+        if (roots.size() == 1) {
+            Page stored = PageFormat.readRoot(roots.getFirst().root().duplicate(), writers, summary, new Run(0, 0));
+            if (!writers.haveVoid(draft.store)) {
+                Run changes = roots.getFirst().changes();
+                Run all = stored.run.under(changes, 0, changes.count, stored.isLeaf());
+                root = new Page(stored.height, rootRun.append(all, 0, all.count), stored.children);
+                count = root.count();
+                return;
+            }
+            writers.clear();
+        }
         new TreeMerge(this, rule).merge(roots, summary);
+    }
+
+    /** Gives up the memory that a long chain has taken. The entries stay. */
+    public void trim() {
+        rootRun.trim();
     }
 
     /** Makes a page of any size the root. */

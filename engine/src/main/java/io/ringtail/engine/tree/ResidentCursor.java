@@ -37,6 +37,9 @@ public final class ResidentCursor<T> extends Tree {
 
     private @Nullable T owner;
     private @Nullable ResidentTree tree;
+    /** Null unless the tree has a chain. The journal then only takes changes back, and its deltas have no steps. */
+    private @Nullable DeltaDraft draft;
+
     private long hlc;
     private boolean isEmptied;
 
@@ -56,6 +59,12 @@ public final class ResidentCursor<T> extends Tree {
 
     /** @param changeHlc the version of the changes that follow, not earlier than the tree's */
     public void open(T ofOwner, ResidentTree of, long changeHlc) {
+        open(ofOwner, of, changeHlc, null);
+    }
+
+    /** The same for a tree with a chain. */
+    public void open(T ofOwner, ResidentTree of, long changeHlc, @Nullable DeltaDraft changes) {
+        draft = changes;
         owner = ofOwner;
         tree = of;
         hlc = changeHlc;
@@ -223,6 +232,10 @@ public final class ResidentCursor<T> extends Tree {
         // A write-back may have stored the value since the entry was copied.
         int ignored = leaf().copy(index, current.clear());
         long block = Entries.block(entry(), 0);
+        byte[] unsaved = draft == null ? null : draft.value(Entries.valueId(entry(), 0));
+        if (unsaved != null) {
+            return unsaved;
+        }
         if (block == 0) {
             ByteBuffer stored = pages.read(Entries.valueId(entry(), 0));
             PageFormat.check(stored.remaining() == size, "a value has another size than its entry says");
@@ -268,7 +281,10 @@ public final class ResidentCursor<T> extends Tree {
     public void summary(int which, long value) {
         long before = tree().summary[which];
         if (value != before) {
-            TreeDelta.summary(delta(), which, value - before);
+            EntryBytes delta = delta();
+            if (draft == null) {
+                TreeDelta.summary(delta, which, value - before);
+            }
             journal.changesSummary(which, before);
             tree().summary[which] = value;
         }
@@ -285,8 +301,13 @@ public final class ResidentCursor<T> extends Tree {
             replace(value, offset, size);
             return;
         }
-        TreeDelta.add(delta(), key, value, offset, size);
+        EntryBytes delta = delta();
         makeEntry(key.array(), 0, key.size(), value, offset, size);
+        if (draft == null) {
+            TreeDelta.add(delta, key, value, offset, size);
+        } else {
+            draft.put(made.array(), null);
+        }
         tree().insert(leaf(), ~index, made.array(), 0, made.size());
         journal.added(key.array(), 0, key.size());
     }
@@ -297,8 +318,15 @@ public final class ResidentCursor<T> extends Tree {
         made.clear().addInt(isExternal ? Run.head(Run.EXTERNAL, keySize, Long.BYTES) : Run.head(0, keySize, size));
         made.add(key, keyOffset, keySize);
         if (isExternal) {
-            long block = of.memory.blocks.allocate(size);
-            of.memory.blocks.region(block).write(BlockPool.offset(block), value, offset, size);
+            long block = 0;
+            if (draft == null) {
+                block = of.memory.blocks.allocate(size);
+                of.memory.blocks.region(block).write(BlockPool.offset(block), value, offset, size);
+            } else {
+                draft.addValue(
+                        new PageId(hlc, of.writer, of.nextValueNumber),
+                        Arrays.copyOfRange(value, offset, offset + size));
+            }
             made.addInt(of.nextValueNumber++)
                     .addInt(size)
                     .addLong(hlc)
@@ -315,8 +343,13 @@ public final class ResidentCursor<T> extends Tree {
         meter.spends(size);
         int keySize = keySize();
         Leaf at = leaf();
-        TreeDelta.replace(delta(), currentRank(), value, offset, size);
+        EntryBytes delta = delta();
         makeEntry(entry(), Entries.HEAD_SIZE, keySize, value, offset, size);
+        if (draft == null) {
+            TreeDelta.replace(delta, currentRank(), value, offset, size);
+        } else {
+            draft.put(made.array(), entry());
+        }
         tree().touch(at);
         journal.removes(at, index);
         if (made.size() == current.size()) {
@@ -331,7 +364,10 @@ public final class ResidentCursor<T> extends Tree {
     @Override
     public void remove() {
         meter.spends(leaf().sizeOf(index));
-        TreeDelta.remove(delta(), currentRank(), 1);
+        EntryBytes delta = delta();
+        if (draft == null) {
+            TreeDelta.remove(delta, currentRank(), 1);
+        }
         removeFromLeaf(index + 1);
     }
 
@@ -340,6 +376,10 @@ public final class ResidentCursor<T> extends Tree {
         tree().touch(at);
         for (int i = index; i < end; i++) {
             journal.removes(at, i);
+            if (draft != null) {
+                int ignored = at.copy(i, made.clear());
+                draft.remove(made.array());
+            }
         }
         tree().remove(at, index, end);
         journal.shrunk(tree(), at);
@@ -364,7 +404,8 @@ public final class ResidentCursor<T> extends Tree {
         boolean joins = !earlier.isEmpty()
                 && !tree().isSweeping()
                 && to <= earlier.getLast().rank();
-        if (joins || to - from > tree().memory.shape.leafBytes() / ENTRY_BYTES_MIN) {
+        // A delta of a chain names each key that it removes.
+        if (draft == null && (joins || to - from > tree().memory.shape.leafBytes() / ENTRY_BYTES_MIN)) {
             Objects.checkFromToIndex(from, to, count());
             Removal cut = Removal.cut(joins ? tree() : settled(), from, to);
             boolean ignored = cut.prepare(pages, meter);
@@ -372,7 +413,10 @@ public final class ResidentCursor<T> extends Tree {
             order(cut);
             return;
         }
-        TreeDelta.remove(delta(), from, to - from);
+        EntryBytes delta = delta();
+        if (draft == null) {
+            TreeDelta.remove(delta, from, to - from);
+        }
         for (long left = to - from; left > 0; ) {
             seek(from);
             int count = (int) Math.min(left, leaf().count - index);
@@ -387,7 +431,7 @@ public final class ResidentCursor<T> extends Tree {
         ScoreRange scores = new ScoreRange(this, from, to);
         long size = count() / 2;
         Removal sweep = Removal.sweep(tree(), size, scores, to - from);
-        if (sweep.prepare(pages, meter)) {
+        if (draft == null && sweep.prepare(pages, meter)) {
             Removal cut = Removal.cut(tree(), from, to);
             boolean ignored = cut.prepare(pages, meter);
             TreeDelta.removeMembers(delta(), from, to - from);
@@ -395,7 +439,7 @@ public final class ResidentCursor<T> extends Tree {
             order(cut);
             return;
         }
-        // Only the small shapes of tests make large values of scores.
+        // The tree has a chain, or has large values of scores, which only the small shapes of tests make.
         for (long rank = count() - 1; rank >= size; rank--) {
             byte[] value = seek(rank).valueArray();
             if (scores.has(keyArray(), keyOffset(), keySize(), value, valueOffset())) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A node with an {@linkplain Node#origin origin} has the entries of that stub, and so have all nodes beneath it.
  *   <li>A node that loses its origin adds the page to those that the next write-back frees.
- *   <li>A leaf that is {@linkplain Leaf#isOwed owed} is written before it is changed.
+ *   <li>A leaf that is {@linkplain Leaf#isOwed owed} is copied before it is changed.
  *   <li>Only {@link TreeTidier} gives a node a wider range, between two commands. So taking a change back reads
  *       nothing.
  * </ol>
@@ -44,6 +44,11 @@ public final class ResidentTree {
 
     /** The time of the last change that a write-back has taken in. */
     long takenHlc;
+
+    int changedLeafCount;
+
+    /** Whether its write-backs free the large values that it has lost. A {@link DeltaDraft} does that by itself. */
+    private boolean freesValues = true;
 
     int nextValueNumber;
     int nextPageNumber = FIRST_PAGE_NUMBER;
@@ -74,6 +79,26 @@ public final class ResidentTree {
         Page page = PageFormat.readRoot(storedRoot, writers, summary, new Run(0, 0));
         count = page.count();
         root = nodeOf(page, page.run, Child.LEAST_KEY);
+    }
+
+    /** The same for a tree whose changes go to a chain. Any actor may change it, and its large values are records. */
+    public static ResidentTree chained(TreeMemory memory, ByteBuffer storedRoot, long hlc, long actor) {
+        ResidentTree tree = new ResidentTree(memory, storedRoot, hlc, actor);
+        tree.freesValues = false;
+        return tree;
+    }
+
+    public long[] copySummary() {
+        return summary.clone();
+    }
+
+    /** About how many leaves the next write-back will write. */
+    public int changedLeafCount() {
+        return Math.max(0, changedLeafCount);
+    }
+
+    public long changedBytes() {
+        return (long) changedLeafCount() * memory.shape.leafBytes();
     }
 
     public long hlc() {
@@ -154,8 +179,9 @@ public final class ResidentTree {
     /** Comes before any change of a node. */
     void touch(Node node) {
         if (node instanceof Leaf leaf && leaf.isOwed) {
-            Objects.requireNonNull(writeBack).write(leaf);
+            Objects.requireNonNull(writeBack).preserve(leaf);
         }
+        changedLeafCount += node instanceof Leaf && node.origin != null ? 1 : 0;
         for (Node at = node; at != null && at.origin != null; at = at.parent) {
             addFreed(at.origin.id);
             at.origin = null;
@@ -172,10 +198,10 @@ public final class ResidentTree {
     /** Frees the large value of an entry whose removal is final. */
     void freeValue(byte[] entry, int offset) {
         long block = Entries.block(entry, offset);
-        if (block == 0) {
-            addFreed(Entries.valueId(entry, offset));
-        } else {
+        if (block != 0) {
             memory.blocks.free(block);
+        } else if (freesValues) {
+            addFreed(Entries.valueId(entry, offset));
         }
     }
 
@@ -244,6 +270,7 @@ public final class ResidentTree {
                 : leaf.boundBehind(at, least, keyOffset, keySize, memory);
         Leaf upper = new Leaf(moved.array(), 0, moved.size(), leafBytes, memory);
         leaf.remove(at, leaf.count, memory);
+        changedLeafCount++;
         addBehind(leaf, low, upper.count, upper);
         return upper;
     }
@@ -339,13 +366,16 @@ public final class ResidentTree {
 
     /** Gives all memory back. Changes that were not written back are lost. */
     public void free() {
-        writeBack = null;
+        if (writeBack != null) {
+            writeBack.abandon();
+        }
         free(root);
     }
 
     void free(Node node) {
         node.parent = null;
         if (node instanceof Leaf leaf) {
+            changedLeafCount -= leaf.origin == null ? 1 : 0;
             leaf.free(memory);
         } else if (node instanceof Inner inner) {
             memory.heapBytes -= inner.heapBytes();

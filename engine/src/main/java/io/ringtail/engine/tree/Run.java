@@ -280,6 +280,12 @@ final class Run {
         }
     }
 
+    /** Gives up the room that it does not use. */
+    void trim() {
+        bytes = Arrays.copyOf(bytes, size());
+        starts = Arrays.copyOf(starts, count + 1);
+    }
+
     void replaces(int index, boolean replaces) {
         int bit = REPLACES << FLAGS_SHIFT_IN_BYTE;
         bytes[starts[index]] = (byte) ((bytes[starts[index]] & ~bit) | (replaces ? bit : 0));

@@ -82,6 +82,10 @@ final class TreeMerge {
     private final PageStore store;
     private final List<Side> sides = new ArrayList<>();
 
+    /** The chains of the roots. Each is a side that speaks only of its own keys, and knows what its root knows. */
+    private final List<Side> chains = new ArrayList<>();
+
+
     /** Each page is read once: it may be freed at any moment. */
     private final Map<PageId, Optional<Page>> pages = new HashMap<>();
 
@@ -99,9 +103,9 @@ final class TreeMerge {
         this.store = tree.draft.store;
     }
 
-    void merge(List<ByteBuffer> roots, long[] summary) {
+    void merge(List<ChainedRoot> roots, long[] summary) {
         roots.forEach(root -> readSide(root, summary));
-        for (Side side : sides) {
+        for (Side side : chains) {
             Writers known = side.writers;
             for (int i = 0; i < known.count(); i++) {
                 tree.writers.add(known.actor(i), hasVoid ? 0 : known.firstHlc(i), known.lastHlc(i));
@@ -117,10 +121,16 @@ final class TreeMerge {
         rule.finish(tree);
     }
 
-    private void readSide(ByteBuffer encoded, long[] summary) {
+    private void readSide(ChainedRoot chained, long[] summary) {
         Writers writers = new Writers();
         long[] own = sides.isEmpty() ? summary : new long[summary.length];
-        sides.add(new Side(writers, PageFormat.readRoot(encoded, writers, own, new Run(0, 0)), new TreeMap<>(KEYS)));
+        Page root = PageFormat.readRoot(chained.root().duplicate(), writers, own, new Run(0, 0));
+        sides.add(new Side(writers.through(chained.markHlc()), root, new TreeMap<>(KEYS)));
+        Run changes = chained.changes();
+        chains.add(new Side(writers, Page.leaf(changes), new TreeMap<>(KEYS)));
+        for (int i = 0; i < changes.count; i++) {
+            keys.add(changes.key(i));
+        }
         rule.mergeSummary(summary, own);
         hasVoid |= writers.haveVoid(store);
     }
@@ -270,6 +280,11 @@ final class TreeMerge {
     private void mergeKey(byte[] key, Map<byte[], List<byte[]>> conflicts) {
         List<Opinion> opinions = new ArrayList<>(sides.size());
         sides.forEach(side -> ask(side, key, opinions));
+        for (Side chain : chains) {
+            if (chain.root.run.search(0, key, 0, key.length) >= 0) {
+                ask(chain, key, opinions);
+            }
+        }
         NavigableSet<Version> left = new TreeSet<>((a, b) -> b.compareTo(a));
         for (Opinion opinion : opinions) {
             Version version = opinion.version;

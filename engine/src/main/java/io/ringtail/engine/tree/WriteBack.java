@@ -1,5 +1,7 @@
 package io.ringtail.engine.tree;
 
+import io.ringtail.engine.io.BlockPool;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,7 +13,7 @@ import java.util.Set;
 /**
  * Makes pages and a root of a {@link ResidentTree} as it is at one moment, in steps between which the tree may change:
  * a fuzzy checkpoint. At that moment it only names the changed leaves and encodes the inner pages. A leaf is written by
- * a later step, or by the first change that would alter it.
+ * a later step. A change that would alter it first copies it, which costs far less than writing it.
  *
  * <p>Guarded by the lock of its tree. No command may be in the midst of a change when it begins.
  */
@@ -19,20 +21,31 @@ public final class WriteBack {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record InnerPage(PageId id, byte[] bytes) {}
 
+    /** A leaf as it was, encoded in a block. */
+    private record Copy(PageId id, long block, int size) {}
+
     private final ResidentTree tree;
     private final PageSink sink;
     private final long hlc;
     private final ArrayDeque<Leaf> owed = new ArrayDeque<>();
     private final ArrayDeque<InnerPage> innerPages = new ArrayDeque<>();
+    private final ArrayDeque<Copy> copies = new ArrayDeque<>();
     private final EntryBytes page = new EntryBytes();
     private final List<PageId> freed;
     private final byte[] root;
+    private final int rootPageOffset;
+    private final int pageCount;
 
     public WriteBack(ResidentTree tree, PageSink sink) {
+        this(tree, tree.hlc, sink);
+    }
+
+    /** @param hlc of the ids of its pages. No other write-back of the tree's actor has it, unless that was adopted */
+    public WriteBack(ResidentTree tree, long hlc, PageSink sink) {
         assert tree.writeBack == null && tree.removals.isEmpty();
         this.tree = tree;
         this.sink = sink;
-        this.hlc = tree.hlc;
+        this.hlc = hlc;
         if (!tree.fitsHeader()) {
             Inner ignored = tree.deepen();
         }
@@ -44,7 +57,10 @@ public final class WriteBack {
         if (tree.root instanceof Inner inner) {
             nameChildren(inner);
         }
+        pageCount = tree.nextPageNumber - ResidentTree.FIRST_PAGE_NUMBER;
+        tree.changedLeafCount = 0;
         PageFormat.writeRootHead(tree.writers, tree.summary, page.clear());
+        rootPageOffset = page.size();
         if (tree.root instanceof Inner inner) {
             encode(inner);
         } else {
@@ -66,6 +82,17 @@ public final class WriteBack {
                 tree.nextPageNumber = Math.max(tree.nextPageNumber, PageId.serial(id.number()) + 1);
             }
         }
+    }
+
+    /** The ids that the pages of a write-back may have, of which only the version and the count of pages are known. */
+    public static List<PageId> possibleIds(long hlc, long actor, int pageCount) {
+        List<PageId> ids = new ArrayList<>();
+        for (int i = 0; i < pageCount; i++) {
+            int number = ResidentTree.FIRST_PAGE_NUMBER + i;
+            ids.add(new PageId(hlc, Writers.writerOf(actor), number));
+            ids.add(new PageId(hlc, Writers.writerOf(actor), number | PageId.PLAIN_LEAF));
+        }
+        return ids;
     }
 
     private static void removeValues(ResidentTree tree, Node node, Set<PageId> ids) {
@@ -131,7 +158,24 @@ public final class WriteBack {
         }
     }
 
-    void write(Leaf leaf) {
+    /** An owed leaf is about to be changed. Its large values are written now, because the change may free them. */
+    void preserve(Leaf leaf) {
+        page.clear();
+        encode(leaf);
+        BlockPool blocks = tree.memory.blocks;
+        long block = blocks.allocate(page.size());
+        blocks.region(block).write(BlockPool.offset(block), page.array(), 0, page.size());
+        copies.add(new Copy(Objects.requireNonNull(leaf.origin).id, block, page.size()));
+        leaf.isOwed = false;
+    }
+
+    private void write(Copy copy) {
+        page.clear().makeRoom(copy.size);
+        tree.memory.blocks.region(copy.block).read(BlockPool.offset(copy.block), page.array(), 0, copy.size);
+        sink.write(copy.id, page.array(), copy.size);
+    }
+
+    private void write(Leaf leaf) {
         page.clear();
         encode(leaf);
         sink.write(Objects.requireNonNull(leaf.origin).id, page.array(), page.size());
@@ -140,6 +184,11 @@ public final class WriteBack {
 
     /** Writes one page. Returns false if none is left. */
     public boolean step() {
+        if (!copies.isEmpty()) {
+            write(copies.getFirst());
+            tree.memory.blocks.free(copies.removeFirst().block);
+            return true;
+        }
         while (!owed.isEmpty()) {
             Leaf leaf = owed.getFirst();
             if (leaf.isOwed) {
@@ -166,9 +215,26 @@ public final class WriteBack {
         return root;
     }
 
+    /** The part of the {@link #root} that follows its writers and its summary. */
+    public ByteBuffer rootPage() {
+        return ByteBuffer.wrap(root, rootPageOffset, root.length - rootPageOffset);
+    }
+
+    public int pageCount() {
+        return pageCount;
+    }
+
     /** What the stored root refers to, and the new one does not. */
     public List<PageId> freed() {
         return freed;
+    }
+
+    /** Its tree is being freed. */
+    void abandon() {
+        tree.writeBack = null;
+        while (!copies.isEmpty()) {
+            tree.memory.blocks.free(copies.removeFirst().block);
+        }
     }
 
     /** The root has been stored. */

@@ -31,6 +31,15 @@ final class Writers {
         return this;
     }
 
+    /** What it knows of the changes through a time. */
+    Writers through(long hlc) {
+        Writers earlier = new Writers().copyOf(this);
+        for (int i = 0; i < count; i++) {
+            earlier.numbers[WIDTH * i + LAST] = Long.compareUnsigned(lastHlc(i), hlc) < 0 ? lastHlc(i) : hlc;
+        }
+        return earlier;
+    }
+
     int count() {
         return count;
     }
@@ -90,9 +99,9 @@ final class Writers {
     }
 
     /** Whether the tree may have something that a deletion of the whole collection has seen. */
-    boolean haveVoid(PageStore store) {
+    boolean haveVoid(VoidChanges voids) {
         for (int i = 0; i < count; i++) {
-            if (firstHlc(i) != 0 && store.isVoid(firstHlc(i), actor(i))) {
+            if (firstHlc(i) != 0 && voids.isVoid(firstHlc(i), actor(i))) {
                 return true;
             }
         }

@@ -73,6 +73,9 @@ public record WatchedKey(
         if (data.isAlone() && TreeHeader.hasSoleRoot(live)) {
             return live.maxHlc();
         }
+        if (TreeHeader.isChained(live)) {
+            return TreeHeader.changeHash(live);
+        }
         // Where siblings are kept, a write may leave the version that is shown as it was.
         return new Digest().set(live).hash(0);
     }

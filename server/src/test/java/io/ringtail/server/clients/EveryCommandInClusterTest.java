@@ -495,6 +495,7 @@ class EveryCommandInClusterTest {
             RT.READY
             RT.EVICT {t}a 0
             RT.COLLECT {t}a {t}b
+            RT.CHECKPOINT {t}a 0 0
             RT.TOPOLOGY
             RT.HINTS
             RT.KEYSPACE

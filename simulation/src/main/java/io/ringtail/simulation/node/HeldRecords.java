@@ -3,11 +3,14 @@ package io.ringtail.simulation.node;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Causal;
 import io.ringtail.engine.record.Context;
+import io.ringtail.engine.record.Delta;
+import io.ringtail.engine.record.HeaderAbove;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.Sibling;
+import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.simulation.check.Held;
 import io.ringtail.simulation.check.Version;
 import java.nio.charset.StandardCharsets;
@@ -80,6 +83,9 @@ final class HeldRecords {
 
     /** The names of pages are no text. */
     private static String nameOfMember(Key key) {
+        if (Delta.isKey(key)) {
+            return HexFormat.of().formatHex(key.bytes(), key.subkeyOffset(), key.size());
+        }
         byte[] name = Arrays.copyOfRange(key.bytes(), MemberKeys.memberOffset(key), key.size());
         String text = new String(name, StandardCharsets.UTF_8);
         return text.matches("\\p{Print}*") ? text : HexFormat.of().formatHex(name);
@@ -93,9 +99,18 @@ final class HeldRecords {
 
     static Map<String, Held> contents(StoreSession reader) {
         Map<String, Held> contents = new TreeMap<>();
+        HeaderAbove above = new HeaderAbove();
         try (RecordCursor cursor = reader.scan(0, -1)) {
             while (cursor.next()) {
                 Record record = cursor.record();
+                if (!cursor.key().hasSubkey()) {
+                    above.meet(cursor.key(), record);
+                } else if (Delta.isKey(cursor.key())
+                        && above.isAbove(cursor.key())
+                        && TreeHeader.voids(above.record(), cursor.key(), record)) {
+                    // Each replica drops such a delta when it comes to it.
+                    continue;
+                }
                 Version version = record.hasValue() ? new Version(record.hlc(), record.actor()) : null;
                 Version expiryVersion =
                         record.hasExpiry() ? new Version(record.expiryHlc(), record.expiryActor()) : null;

@@ -41,6 +41,8 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.sstable.Compression;
 import io.ringtail.server.Server;
+import io.ringtail.server.checkpoint.CheckpointCommand;
+import io.ringtail.server.checkpoint.Checkpointer;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.data.DataCommands;
 import io.ringtail.server.command.service.Services;
@@ -93,6 +95,10 @@ final class RunningNode implements SimulatedNode {
 
     private static final int STAGED_BYTES_STEP = 700;
     private static final int MEMTABLE_BYTES = 64 << 10;
+
+    /** Resident collections get twice as much. With the least they are evicted all the time. */
+    private static final int[] CACHE_BYTES = {4 << 10, 64 << 10, 64 << 10};
+
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int TIMEOUT_MILLIS = 1_500;
     private static final long MAX_DRIFT_MILLIS = 7_200_000;
@@ -131,7 +137,7 @@ final class RunningNode implements SimulatedNode {
                 .withFileSystem(machine.disk())
                 .withSyncPolicy(setup.program().syncPolicy())
                 .withCompression(Compression.NONE)
-                .withSizes(MEMTABLE_BYTES, 0, MEMTABLE_BYTES, SEGMENT_BYTES)
+                .withSizes(MEMTABLE_BYTES, CACHE_BYTES[machine.random().nextInt(CACHE_BYTES.length)], MEMTABLE_BYTES, SEGMENT_BYTES)
                 .withTombstoneRule(TombstoneRule.KEEP)
                 .withMemtableAge(MEMTABLE_AGE_MILLIS)
                 .withCores(setup.dataLoops())
@@ -206,6 +212,7 @@ final class RunningNode implements SimulatedNode {
     private static void register(CommandTable table) {
         DataCommands.register(table);
         CollectCommand.register(table);
+        CheckpointCommand.register(table);
     }
 
     /** From run to run a spill takes all elements of a long command, most of them, or those of large ones only. */
@@ -277,6 +284,7 @@ final class RunningNode implements SimulatedNode {
         });
         maintainLater();
         new NodeOrphans(node, store, controlLoop, loops.getFirst().ownCommands()).start();
+        new Checkpointer(node.wantedCheckpoints(), loops.getFirst().ownCommands()).start();
     }
 
     // ---- the disk

@@ -461,6 +461,7 @@ final class InfoCommand {
                 .add("peer_messages_out", messagesOut)
                 .add("peer_bytes_in", bytesIn)
                 .add("peer_bytes_out", bytesOut)
+.add("peer_socket_writes", ofLinks(link -> link.writes.sum()))
                 .add("peer_bytes_out_other_datacenters", isMember ? bytesToOtherDatacenters(node, links) : 0);
         if (isMember) {
             int peer = 0;

@@ -16,10 +16,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Trees for commands that take any type. Stateless. */
-final class WholeTrees {
+public final class WholeTrees {
     private WholeTrees() {}
 
-    static OpenTree of(OpenTrees trees, CollectionType type) {
+    public static OpenTree of(OpenTrees trees, CollectionType type) {
         return type.isOfModule() ? trees.of(ModuleTypes.of(type)) : trees.of(type);
     }
 

@@ -8,6 +8,7 @@ import io.ringtail.protocol.client.ReplyDecoder;
 import io.ringtail.protocol.client.ReplyLimits;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.job.Origin;
+import io.ringtail.server.job.pipeline.Turns;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,11 @@ public final class OwnCommands {
 
     public OwnCommands(Pipelines pipelines) {
         this.pipelines = pipelines;
+    }
+
+    /** Of the event loop that runs the commands. */
+    public Turns turns() {
+        return pipelines.context().turns();
     }
 
     public static Request request(String... words) {

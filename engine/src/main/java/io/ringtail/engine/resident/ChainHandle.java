@@ -1,0 +1,210 @@
+package io.ringtail.engine.resident;
+
+import io.ringtail.engine.record.Chain;
+import io.ringtail.engine.record.Chain.Link;
+import io.ringtail.engine.record.Delta;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.tree.ChainReplay;
+import io.ringtail.engine.tree.DeltaDraft;
+import io.ringtail.engine.tree.PageReader;
+import io.ringtail.engine.tree.ResidentCursor;
+import io.ringtail.engine.tree.ResidentTree;
+import io.ringtail.engine.tree.Tree;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command's hold on one {@link KeptChain}. It is valid until its session {@linkplain ResidentSession#end ends}.
+ * Reused; confined to its thread.
+ */
+public final class ChainHandle {
+    /** How a resident stands to the header that a command has read. */
+    public enum Standing {
+        ABSENT,
+        /** It lacks deltas. It may also have one that the header's chain has not. */
+        BEHIND,
+        CURRENT,
+        /** It has a change that is not committed yet, or never will be; or the header is not the latest. */
+        AHEAD
+    }
+
+    private final ResidentSession session;
+    private final PageReader pages;
+    private final ResidentCursor<Resident> cursor;
+    private @Nullable ResidentStripe stripe;
+    private @Nullable KeptChain kept;
+
+    public ChainHandle(ResidentSession session, PageReader pages, ResidentCursor.Meter meter) {
+        this.session = session;
+        this.pages = pages;
+        this.cursor = new ResidentCursor<>(session.journal, pages, meter);
+    }
+
+    private ResidentStripe residents() {
+        return Objects.requireNonNull(stripe);
+    }
+
+    public KeptChain kept() {
+        return Objects.requireNonNull(kept);
+    }
+
+    /** Takes hold of the resident of a key, if it has one. */
+    public Standing find(Key key, Chain chain) {
+        stripe = session.lock(key);
+        Resident found = residents().find(key);
+        kept = found instanceof KeptChain ofChain ? ofChain : null;
+        if (kept == null) {
+            return Standing.ABSENT;
+        }
+        if (kept.checkpoint instanceof TreeCheckpoint own && own.mark().equals(chain.mark())) {
+            own.end();
+            kept.mark = chain.mark();
+            kept.checkpoint = null;
+            kept.wantedNanos = null;
+        }
+        if (chain.mark().isAfter(kept.mark)) {
+            // Its unread pages may be freed.
+            drop();
+            return Standing.ABSENT;
+        }
+        Link tip = kept.tip();
+        if (!kept.mark.equals(chain.mark())
+                || !(tip.equals(chain.tip()) || chain.tip().isAfter(tip))) {
+            return Standing.AHEAD;
+        }
+        return kept.replay == null && tip.equals(chain.tip()) ? Standing.CURRENT : Standing.BEHIND;
+    }
+
+    /** Goes on with a resident that an earlier command of the session has changed. */
+    public void resume(Key key, KeptChain changed) {
+        stripe = session.lock(key);
+        kept = changed;
+    }
+
+    public void drop() {
+        residents().remove(kept());
+        kept = null;
+    }
+
+    /** Whether another tree may become resident. */
+    public boolean hasRoom() {
+        return residents().hasRoom();
+    }
+
+    /** The same for a tree that this node only reads. */
+    public boolean hasSpareRoom() {
+        return residents().hasSpareRoom();
+    }
+
+    /** Whether eviction is so far behind that commands should do without more memory. */
+    public boolean isOverdrawn() {
+        return residents().isOverdrawn();
+    }
+
+    /**
+     * Makes a resident of a tree's pages, without its chain, and takes hold of it. Returns false while the key has a tree
+     * from the time when this node was alone, and that tree is being written back.
+     *
+     * @param actor this node's
+     */
+    public boolean admit(Key key, ByteBuffer root, Link mark, long actor) {
+        Resident other = residents().find(key);
+        if (other instanceof KeptTree tree && tree.isDirty()) {
+            return false;
+        }
+        if (other != null) {
+            residents().remove(other);
+        }
+        kept = new KeptChain(key, ResidentTree.chained(residents().memory, root, mark.hlc(), actor), mark);
+        residents().add(kept);
+        return true;
+    }
+
+    // ---- catching up
+
+    /** The link that the resident is at, or is on its way to. */
+    public Link tip() {
+        return kept().tip();
+    }
+
+    /** About how many bytes of a chain it has yet to read. */
+    public int lackingBytes(Chain chain) {
+        return kept == null ? chain.bytes() : chain.bytes() - kept.chainBytes;
+    }
+
+    public boolean isReplaying() {
+        return kept != null && kept.replay != null;
+    }
+
+    /** @param deltas those behind its tip through the tip of the chain, in their order */
+    public void beginReplay(List<Delta> deltas, Chain chain, long[] summary) {
+        KeptChain of = kept();
+        of.replay = new ChainReplay(
+                of.tree,
+                deltas.stream().map(Delta::entries).toList(),
+                chain.tip().hlc(),
+                summary);
+        of.replayed = chain.tip();
+        of.chainBytes = chain.bytes();
+    }
+
+    /** Replays so many entries at most. Returns whether that were all. */
+    public boolean replay(int count) {
+        KeptChain of = kept();
+        of.usedNanos = residents().host.nanos();
+        if (Objects.requireNonNull(of.replay).step(count, pages)) {
+            of.replay = null;
+        }
+        return of.replay == null;
+    }
+
+    // ---- using it
+
+    /** @param isLed whether the command has the lock of a leader */
+    public void used(Chain chain, boolean isLed) {
+        KeptChain of = kept();
+        of.isUsed = true;
+        of.chainBytes = chain.bytes();
+        if (isLed) {
+            of.usedNanos = residents().host.nanos();
+            residents().owned.used(of);
+        }
+    }
+
+    public Tree read() {
+        cursor.open(kept(), kept().tree, kept().tree.hlc());
+        return cursor;
+    }
+
+    /** @param hlc the version of the changes, which go to the draft as well */
+    public Tree change(long hlc, DeltaDraft draft) {
+        cursor.open(kept(), kept().tree, hlc, draft);
+        return cursor;
+    }
+
+    public boolean isChangedAt(long hlc) {
+        return kept().tree.hlc() == hlc;
+    }
+
+    public long[] summary() {
+        return kept().tree.copySummary();
+    }
+
+    // ---- checkpoints
+
+    /** Whether the resident has begun a checkpoint that the header does not know. It names pages that no store has. */
+    public boolean hasLostCheckpoint(Chain chain) {
+        return kept().checkpoint instanceof TreeCheckpoint own && !own.isIn(chain);
+    }
+
+    /** The checkpoint that is under way; else a new one with that mark. */
+    public TreeCheckpoint checkpoint(Chain chain, Link mark, ChainLimits limits) {
+        KeptChain of = kept();
+        if (of.checkpoint == null) {
+            of.checkpoint = new TreeCheckpoint(of.tree, chain, mark, limits.stepBytes());
+        }
+        return of.checkpoint;
+    }
+}

@@ -1,0 +1,72 @@
+package io.ringtail.engine.resident;
+
+import io.ringtail.engine.record.Chain;
+import io.ringtail.engine.record.Chain.Link;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.tree.ChainReplay;
+import io.ringtail.engine.tree.ResidentTree;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A resident tree of a cluster. It is only a cache of the tree's pages and its {@link Chain}, so it may end at any time.
+ * Guarded by the store's write lock.
+ *
+ * <p>Invariant: unless it is being replayed, it has exactly the entries that a header with its mark and its {@link #tip}
+ * names. No two changes have one version, so a command can tell from its header whether the resident is right. Nobody
+ * has to tell it that an entry was void, or that the leader has changed.
+ */
+public final class KeptChain extends Resident {
+    final ResidentTree tree;
+
+    Link mark;
+
+    /** The last link that was replayed, or is being replayed. This node's own changes may follow it. */
+    Link replayed;
+
+    @Nullable
+    ChainReplay replay;
+
+    @Nullable
+    TreeCheckpoint checkpoint;
+
+    /** Of the chain, when a command last saw it. */
+    int chainBytes;
+
+    long usedNanos;
+
+    /** When a checkpoint was asked for last; null if none was since the last one. */
+    @Nullable
+    Long wantedNanos;
+
+    KeptChain(Key key, ResidentTree tree, Link mark) {
+        super(key);
+        this.tree = tree;
+        this.mark = mark;
+        this.replayed = mark;
+    }
+
+    /** See {@link Chain#tip}. */
+    Link tip() {
+        Link head = replay != null || tree.hlc() == replayed.hlc() ? replayed : new Link(tree.hlc(), tree.actor());
+        return head.isAfter(mark) ? head : mark;
+    }
+
+    /** Only gives the memory back early. A command would find out by itself that the collection is gone. */
+    @Override
+    boolean follow(Key changed, Record written) {
+        return changed.hasSubkey()
+                || (written.isCollection() && !written.isTombstone())
+                || Long.compareUnsigned(written.maxHlc(), tree.hlc()) < 0;
+    }
+
+    @Override
+    boolean isClearedBy(long floorHlc) {
+        return Long.compareUnsigned(mark.hlc(), floorHlc) <= 0;
+    }
+
+    @Override
+    void free() {
+        tree.free();
+    }
+}

@@ -1,0 +1,85 @@
+package io.ringtail.engine.resident;
+
+import io.ringtail.engine.record.Key;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The {@link KeptChain}s that commands of this node have used under their leader's lock. This node asks for their
+ * checkpoints. A node that only reads a tree leaves that to others. Guarded by their stripe.
+ */
+final class OwnedChains {
+    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A checkpoint that is still due after so long is asked for again. */
+    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** For so long after its last use, eviction waits for the checkpoint of a tree. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final ResidentHost host;
+    private final ChainLimits limits;
+    private final WantedCheckpoints wanted;
+    private final Key key = new Key();
+
+    /** The one that was used longest ago comes first. */
+    private final SequencedSet<KeptChain> owned = new LinkedHashSet<>();
+
+    OwnedChains(ResidentHost host, ChainLimits limits, WantedCheckpoints wanted) {
+        this.host = host;
+        this.limits = limits;
+        this.wanted = wanted;
+    }
+
+    void used(KeptChain kept) {
+        owned.addLast(kept);
+        if (kept.checkpoint != null || limits.isDue(kept.chainBytes, kept.tree)) {
+            want(kept);
+        }
+    }
+
+    void forget(KeptChain kept) {
+        owned.remove(kept);
+    }
+
+    private void want(KeptChain kept) {
+        long nowNanos = host.nanos();
+        if (kept.wantedNanos == null || nowNanos - kept.wantedNanos >= REPEAT_NANOS) {
+            kept.wantedNanos = nowNanos;
+            wanted.add(kept.key(key), kept.mark.hlc());
+        }
+    }
+
+    private boolean needsCheckpoint(KeptChain kept) {
+        return kept.checkpoint != null || limits.isDueAtRest(kept.chainBytes, kept.tree);
+    }
+
+    /** Asks for the checkpoints of trees that nobody changes any more. */
+    void lookForIdle() {
+        while (!owned.isEmpty() && host.nanos() - owned.getFirst().usedNanos > IDLE_NANOS) {
+            KeptChain idle = owned.removeFirst();
+            if (needsCheckpoint(idle)) {
+                want(idle);
+            }
+        }
+    }
+
+    /**
+     * Returns whether a resident may end. If not, it lets go of what it can. Ending it would be right at any time, but
+     * the next command would replay the same chain again.
+     */
+    boolean evict(KeptChain kept) {
+        boolean isAwaited = kept.replay != null || (owned.contains(kept) && needsCheckpoint(kept));
+        if (!isAwaited || host.nanos() - kept.usedNanos > PATIENCE_NANOS) {
+            return true;
+        }
+        if (kept.checkpoint == null) {
+            kept.tree.shed();
+        }
+        if (kept.replay == null) {
+            want(kept);
+        }
+        return false;
+    }
+}

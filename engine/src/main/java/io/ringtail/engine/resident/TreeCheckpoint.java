@@ -1,0 +1,102 @@
+package io.ringtail.engine.resident;
+
+import io.ringtail.engine.record.Chain;
+import io.ringtail.engine.record.Chain.Link;
+import io.ringtail.engine.tree.PageId;
+import io.ringtail.engine.tree.ResidentTree;
+import io.ringtail.engine.tree.WriteBack;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The {@link WriteBack} of a {@link KeptChain}, cut into steps that commands commit. Each step writes some pages, and
+ * counts itself in the header. The last step writes the new root. Guarded by the store's write lock.
+ *
+ * <p>Invariant: the pages of a step are kept until a header has counted that step. A step whose entry was void is given
+ * again. So a header gets the new root only together with the last pages, or after them.
+ */
+public final class TreeCheckpoint {
+    /** A step grows with what clients have added to the chain since the last one, or it might never catch up. */
+    private static final int STEP_TIMES_MAX = 8;
+
+    private final Link mark;
+    private final int takenBytes;
+    private final int stepBytes;
+    private final WriteBack writeBack;
+    private final Map<PageId, byte[]> pages = new LinkedHashMap<>();
+    private int pageBytes;
+    private int stepCount;
+    private int chainBytes;
+    private boolean isLastStep;
+
+    TreeCheckpoint(ResidentTree tree, Chain chain, Link mark, int stepBytes) {
+        this.mark = mark;
+        this.takenBytes = chain.bytes();
+        this.chainBytes = chain.bytes();
+        this.stepBytes = stepBytes;
+        writeBack = new WriteBack(tree, mark.hlc(), (id, array, size) -> {
+            pages.put(id, Arrays.copyOf(array, size));
+            pageBytes += size;
+        });
+    }
+
+    Link mark() {
+        return mark;
+    }
+
+    /** Whether a header has seen a step of this checkpoint. */
+    public boolean isIn(Chain chain) {
+        return chain.checkpoint() instanceof Chain.Checkpoint seen
+                && seen.mark().equals(mark);
+    }
+
+    /** Whether the chain has counted the step that was made last. */
+    public boolean isCountedBy(Chain chain) {
+        return stepCount == 0 || (chain.checkpoint() instanceof Chain.Checkpoint seen && seen.stepCount() == stepCount);
+    }
+
+    /** Makes the pages of the next step. */
+    public void advance(Chain chain) {
+        long bytesMax = Math.clamp(2L * (chain.bytes() - chainBytes), stepBytes, STEP_TIMES_MAX * stepBytes);
+        chainBytes = chain.bytes();
+        pages.clear();
+        pageBytes = 0;
+        stepCount++;
+        while (!isLastStep && pageBytes < bytesMax) {
+            isLastStep = !writeBack.step();
+        }
+    }
+
+    /** Those of the step. */
+    public Map<PageId, byte[]> pages() {
+        return pages;
+    }
+
+    public boolean isLastStep() {
+        return isLastStep;
+    }
+
+    /** The chain that the header has after the step. */
+    public Chain applyTo(Chain chain) {
+        return isLastStep
+                ? chain.behind(mark, takenBytes)
+                : chain.with(new Chain.Checkpoint(mark, writeBack.pageCount(), stepCount));
+    }
+
+    /** For the last step. */
+    public ByteBuffer rootPage() {
+        return writeBack.rootPage();
+    }
+
+    /** For the last step: the pages that the old root refers to, and the new one does not. */
+    public List<PageId> freed() {
+        return writeBack.freed();
+    }
+
+    void end() {
+        writeBack.end();
+    }
+}

@@ -1,0 +1,67 @@
+package io.ringtail.engine.tree;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Collection;
+
+/**
+ * Makes the changes of some deltas in a {@link ResidentTree}, in steps. A step may end at any entry because a page has
+ * to be fetched, and the next step goes on there. Guarded by the lock of its tree, which no command has changed since
+ * its last commit.
+ */
+public final class ChainReplay {
+    private final ResidentTree tree;
+    private final ArrayDeque<ByteBuffer> deltas;
+    private final long hlc;
+    private final long[] summary;
+    private final Run changes = new Run(0, 0);
+    private final EntryBytes entry = new EntryBytes();
+    private int next;
+
+    /** @param hlc and {@code summary} are what the tree has at the end */
+    public ChainReplay(ResidentTree tree, Collection<ByteBuffer> deltas, long hlc, long[] summary) {
+        this.tree = tree;
+        this.deltas = new ArrayDeque<>(deltas);
+        this.hlc = hlc;
+        this.summary = summary.clone();
+    }
+
+    /** Makes at most so many changes. Returns whether all are made. */
+    public boolean step(int count, PageReader pages) {
+        for (int left = count; next < changes.count || !deltas.isEmpty(); left--) {
+            if (left == 0) {
+                return false;
+            }
+            if (next < changes.count) {
+                apply(next, pages);
+                next++;
+            } else {
+                ByteBuffer delta = deltas.removeFirst();
+                changes.read(delta.array(), delta.arrayOffset() + delta.position(), delta.remaining());
+                next = 0;
+            }
+        }
+        System.arraycopy(summary, 0, tree.summary, 0, summary.length);
+        tree.hlc = hlc;
+        return true;
+    }
+
+    private void apply(int change, PageReader pages) {
+        int keyOffset = changes.keyOffset(change);
+        Leaf leaf = tree.leafOf(changes.bytes, keyOffset, changes.keySize(change), pages);
+        int found = leaf.search(changes.bytes, keyOffset, changes.keySize(change));
+        if (found >= 0) {
+            tree.remove(leaf, found, found + 1);
+        }
+        if (!changes.has(change, Run.REMOVES)) {
+            changes.replaces(change, false);
+            entry.clear().add(changes.bytes, changes.size(0, change), changes.size(change, change + 1));
+            if (changes.has(change, Run.EXTERNAL)) {
+                entry.addLong(0);
+            }
+            tree.insert(leaf, found < 0 ? ~found : found, entry.array(), 0, entry.size());
+        } else if (TreeTidier.isSmall(leaf, tree.memory)) {
+            TreeTidier.tidy(tree, leaf);
+        }
+    }
+}

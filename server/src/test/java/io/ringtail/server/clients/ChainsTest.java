@@ -1,0 +1,190 @@
+package io.ringtail.server.clients;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.record.Delta;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.TreeHeader;
+import io.ringtail.server.process.Patience;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Transaction;
+import redis.clients.jedis.args.ListDirection;
+
+/** In a cluster a change of a tree is a delta, and checkpoints make pages of the deltas. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ChainsTest {
+    private static final int NODES = 3;
+    private static final int PIPELINE = 16;
+
+    private LocalCluster cluster;
+    private Jedis client;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException {
+        cluster = LocalCluster.start(
+                directory, NODES, "read-timeout 60000 write-timeout 60000 peer-timeout 60000".split(" ", -1));
+        client = connect(0);
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        client.close();
+        cluster.close();
+    }
+
+    private Jedis connect(int node) {
+        return new Jedis("127.0.0.1", cluster.port(node), Patience.MILLIS);
+    }
+
+    private void repeat(int count, BiConsumer<Pipeline, Integer> operation) {
+        try (Pipeline pipeline = client.pipelined()) {
+            for (int i = 0; i < count; i++) {
+                operation.accept(pipeline, i);
+                if (i % PIPELINE == PIPELINE - 1) {
+                    assertThat(pipeline.syncAndReturnAll()).noneMatch(reply -> reply instanceof Exception);
+                }
+            }
+        }
+    }
+
+    private long loggedBytes() {
+        return IntStream.range(0, NODES)
+                .mapToLong(node -> cluster.store(node).statistics().logBytesWritten())
+                .sum();
+    }
+
+    private static Key keyOf(String name) {
+        return new Key().set(0, name.getBytes(UTF_8));
+    }
+
+    private Record header(int node, String name) {
+        try (StoreSession session = cluster.store(node).session()) {
+            Record header = new Record();
+            var ignored = session.get(keyOf(name), header, true);
+            return header;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void checkpoint(String name) {
+        cluster.await(
+                "the end of the checkpoint",
+                () -> client.sendCommand(
+                                () -> "RT.CHECKPOINT".getBytes(UTF_8), name, "0", Long.toString(Long.MAX_VALUE))
+                        .equals(0L));
+    }
+
+    private void pushElements(String name, int count) {
+        repeat(count, (pipeline, i) -> pipeline.rpush(name, i + "-".repeat(100)));
+    }
+
+    /** Half of the operations of the mix {@code leaderboard} write, and an operation may log 700 bytes. */
+    @Test
+    void aChangeOfALargeSortedSetLogsItsOwnBytesAndItsShareOfTheCheckpoints() {
+        int members = 4096;
+        int changes = 24_000;
+        Random random = new Random(1);
+        repeat(members, (pipeline, i) -> pipeline.zadd("board", random.nextInt(1_000_000), "player:" + i));
+        checkpoint("board");
+        long before = loggedBytes();
+        repeat(
+                changes,
+                (pipeline, _) -> pipeline.zincrby("board", random.nextInt(100), "player:" + random.nextInt(members)));
+        checkpoint("board");
+        assertThat((loggedBytes() - before) / changes).isLessThan(1400);
+    }
+
+    /** Three Redis servers log 850 bytes for such a write of the mix {@code timelines}, and we may log three times that. */
+    @Test
+    void aPushToOneOfManyListsLogsItsOwnBytes() {
+        int changes = PIPELINE * 200;
+        BiConsumer<Pipeline, Integer> push = (pipeline, i) -> {
+            pipeline.lpush("feed:" + i % PIPELINE, "x".repeat(200));
+            pipeline.ltrim("feed:" + i % PIPELINE, 0, 99);
+        };
+        repeat(PIPELINE * 100, push);
+        long before = loggedBytes();
+        repeat(changes, push);
+        IntStream.range(0, PIPELINE).forEach(i -> checkpoint("feed:" + i));
+        assertThat((loggedBytes() - before) / changes).isLessThan(2550);
+    }
+
+    @Test
+    void aCheckpointIsNoChangeForWatchButADeltaAndAnExpiryAre() {
+        pushElements("watched", 48);
+        try (Jedis watcher = connect(1)) {
+            List<Runnable> changes = List.of(() -> client.rpush("watched", "x"), () -> {
+                client.expire("watched", 10_000);
+                client.persist("watched");
+            });
+            for (Runnable change : changes) {
+                watcher.watch("watched");
+                change.run();
+                assertThat(length(watcher.multi())).isNull();
+            }
+            client.rpush("watched", "y");
+            watcher.watch("watched");
+            checkpoint("watched");
+            assertThat(length(watcher.multi())).containsExactly(50L);
+        }
+    }
+
+    private static List<Object> length(Transaction transaction) {
+        transaction.llen("watched");
+        return transaction.exec();
+    }
+
+    @Test
+    void checkpointsComeByThemselvesAndTablesKeepNoDeltaThatPagesContain() throws IOException {
+        pushElements("queue", 48);
+        repeat(1600, (pipeline, _) -> pipeline.lmove("queue", "queue", ListDirection.LEFT, ListDirection.RIGHT));
+        cluster.await(
+                "a short chain", () -> TreeHeader.chain(header(0, "queue")).bytes() < 64 << 10);
+        checkpoint("queue");
+        cluster.await(
+                "the last header", () -> TreeHeader.chain(header(0, "queue")).isEmpty());
+        cluster.store(0).flush();
+        Key queue = keyOf("queue");
+        int pageCount = 0;
+        try (StoreSession session = cluster.store(0).session();
+                RecordCursor all = session.scan(queue.token(), queue.token())) {
+            while (all.next()) {
+                assertThat(Delta.isKey(all.key())).isFalse();
+                pageCount += all.key().hasSubkey() && all.record().isLive(0) ? 1 : 0;
+            }
+        }
+        assertThat(pageCount).as("pages of 6 KB of elements").isBetween(1, 8);
+    }
+
+    @Test
+    void eachNodeReadsALongChainOnItsLoopAndOnAWorker() {
+        int count = 12_000;
+        pushElements("long", count);
+        for (int node = 0; node < NODES; node++) {
+            try (Jedis other = connect(node)) {
+                assertThat(other.lindex("long", -1)).startsWith(count - 1 + "-");
+                List<String> all = other.lrange("long", 0, -1);
+                assertThat(all).hasSize(count);
+                assertThat(IntStream.range(0, count)).allMatch(i -> all.get(i).startsWith(i + "-"));
+            }
+        }
+    }
+}
