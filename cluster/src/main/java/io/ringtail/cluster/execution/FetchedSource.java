@@ -161,7 +161,8 @@ final class FetchedSource implements Source {
                     return gathering.members();
                 }
             }
-            client.fetched.gatherings.add(new MemberGathering(key, header, fromHash, wanted, toChange));
+            long nowMillis = context.section.nowMillis();
+            client.fetched.gatherings.add(new MemberGathering(key, header, fromHash, wanted, toChange, nowMillis));
         }
         throw missing(ValuePart.ALL);
     }

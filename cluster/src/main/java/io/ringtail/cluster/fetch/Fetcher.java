@@ -170,8 +170,7 @@ public final class Fetcher {
         int number = of.number();
         if (gathering != null) {
             of.verified(false);
-            long nowMillis = context.section.nowMillis();
-            gathering.begin(quorums, client.fetchLevel(), nowMillis, () -> of.number() != number, of::resume);
+            gathering.begin(quorums, client.fetchLevel(), () -> of.number() != number, of::resume);
             return false;
         }
         return switch (of.takeMissing()) {

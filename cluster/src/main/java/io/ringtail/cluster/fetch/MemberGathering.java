@@ -42,6 +42,7 @@ public final class MemberGathering {
     private final int type;
     private final long fromHash;
     private final boolean toChange;
+    private final long nowMillis;
     private final MemberCursor.Members members;
     /** The encoded records of the members, if they have values or are to be changed. */
     private final Map<ByteBuffer, byte[]> records = new HashMap<>();
@@ -52,7 +53,9 @@ public final class MemberGathering {
     private boolean isDone;
     private @Nullable String failure;
 
-    public MemberGathering(Key key, Record header, long fromHash, int wanted, boolean toChange) {
+    /** @param nowMillis the command's time. The clock of a suspended command stands still, and that of its loop goes on */
+    public MemberGathering(Key key, Record header, long fromHash, int wanted, boolean toChange, long nowMillis) {
+        this.nowMillis = nowMillis;
         this.key = new Key().setEncoded(key.bytes(), 0, key.size());
         this.header = new Record().copyOf(header);
         this.type = header.causal().type();
@@ -96,18 +99,14 @@ public final class MemberGathering {
      */
     void begin(
             Quorums quorums,
-            @Nullable ConsistencyLevel level,
-            long nowMillis,
-            BooleanSupplier isGivenUp,
-            Runnable done) {
-        ask(MemberKeys.before(key, type, fromHash), quorums, level, nowMillis, isGivenUp, done);
+            @Nullable ConsistencyLevel level, BooleanSupplier isGivenUp, Runnable done) {
+ ask(MemberKeys.before(key, type, fromHash), quorums, level, isGivenUp, done);
     }
 
     private void ask(
             byte[] after,
             Quorums quorums,
             @Nullable ConsistencyLevel level,
-            long nowMillis,
             BooleanSupplier isGivenUp,
             Runnable done) {
         ReplicaScan.Request request = new ReplicaScan.Request(
@@ -121,19 +120,19 @@ public final class MemberGathering {
             if (page == null) {
                 failure = why;
             } else {
-                next = take(page, nowMillis);
+                next = take(page);
             }
             if (next == null) {
                 isDone = true;
                 done.run();
             } else {
-                ask(next, quorums, level, nowMillis, isGivenUp, done);
+                ask(next, quorums, level, isGivenUp, done);
             }
         });
     }
 
     /** Takes the members of a page; where to go on, null when that was all. */
-    private byte @Nullable [] take(WalkPage page, long nowMillis) {
+    private byte @Nullable [] take(WalkPage page) {
         try {
             boolean isBehind = false;
             while (!isBehind && page.nextRecord()) {
