@@ -16,7 +16,7 @@ final class ChainRulesTest {
     private static final int B = 1;
     private static final int C = 2;
     private static final int COUNT = 40;
-    private static final String WEAK = "RT.CONSISTENCY READ ONE WRITE ONE; ";
+    private static final String WEAK = "RT.CONSISTENCY READ ONE WRITE ONE;";
 
     /** The story gets a list with pages and without a chain, and returns whether clients were told the truth. */
     private static boolean play(Set<Flaw> flaws, BiPredicate<Stage, String> story) {
@@ -73,8 +73,8 @@ final class ChainRulesTest {
     private static void touchLeaves(Stage stage, String list) {
         String sets = IntStream.range(0, 4)
                 .mapToObj(i -> "LSET " + list + " " + i * 13 + " e" + i * 13)
-                .collect(joining("; "));
-        String ignored = stage.ask(A, "MULTI; " + sets + "; EXEC");
+                .collect(joining(";"));
+        String ignored = stage.ask(A, "MULTI;" + sets + ";EXEC");
     }
 
     /** Whether a node that has no resident finds just these elements behind the first ones. */

@@ -66,11 +66,11 @@ public final class OpenCollection {
 
     /** @param of not to be changed as long as this is used */
     public Found open(Key of, CollectionType wanted) {
-        key = of;
         type = wanted;
         changes.begin(wanted);
         pointer.clear();
-        boolean ignored = kept.read(of);
+        key = pointer.resume(of, wanted) instanceof Key inode ? inode : of;
+        boolean ignored = kept.read(key);
         if (kept.pointsTo(wanted)) {
             key = pointer.follow(of, header);
             ignored = kept.read(key);

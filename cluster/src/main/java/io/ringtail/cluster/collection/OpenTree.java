@@ -75,7 +75,8 @@ public abstract class OpenTree {
     /** Opens what a key holds. The collection is empty unless one is found. */
     public final OpenCollection.Found open(Key of, Purpose purpose) {
         pointer.clear();
-        OpenCollection.Found found = openStored(of, purpose);
+        Key inode = purpose == Purpose.REPLACE ? null : pointer.resume(of, type);
+        OpenCollection.Found found = openStored(inode == null ? of : inode, purpose);
         if (found == OpenCollection.Found.NOTHING && purpose != Purpose.REPLACE && current.isPointer()) {
             found = openStored(pointer.follow(of, current.header()), purpose);
         }

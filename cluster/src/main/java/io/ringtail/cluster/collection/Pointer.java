@@ -9,13 +9,17 @@ import io.ringtail.engine.record.Inodes;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The name of a collection that is in an {@linkplain Inodes inode}, as one command follows, makes or moves it.
  *
- * <p>Each change of the inode writes the pointer again. So the name's record has the time of the last change, as any
- * header has, and {@code WATCH}, waiting clients, tracking and eviction need not know of inodes.
+ * <p>Each group that changes the inode writes the pointer again, as a {@link PointerWrite}. So the name's record has
+ * the time of the last change, as any header has, and {@code WATCH}, waiting clients, tracking and eviction need not know
+ * of inodes.
  *
  * <p>Reused for every command of a thread; confined to it.
  */
@@ -42,6 +46,9 @@ public final class Pointer {
     private final Record header = new Record();
     private final Context seen = new Context();
     private final ElementChanges change = new ElementChanges();
+
+    /** Those that this has made. {@code DeferredChanges} bounds how many are not free. */
+    private final List<PointerWrite> pool = new ArrayList<>();
 
     private State state = State.NONE;
     private CollectionType type = CollectionType.SET;
@@ -86,10 +93,23 @@ public final class Pointer {
 
     /** Returns the key of the inode that a live pointer names. It is valid until this is set again. */
     Key follow(Key at, Record pointer) {
+        CollectionType of = Objects.requireNonNull(pointer.collectionType());
+        return follow(at, of, Inodes.pointerOf(pointer), pointer.expireAtMillis());
+    }
+
+    /** The same if an earlier command of the group has changed the inode. Otherwise it returns null. */
+    @Nullable
+    Key resume(Key at, CollectionType of) {
+        return overlay.deferred(at) instanceof PointerWrite dirty && dirty.shows(of, data.nowMillis())
+                ? follow(at, of, dirty.pointer(), dirty.endMillis())
+                : null;
+    }
+
+    private Key follow(Key at, CollectionType of, byte[] pointer, long expireAtMillis) {
         name.setEncoded(at.bytes(), 0, at.size());
-        type = Objects.requireNonNull(pointer.collectionType());
-        bytes = Inodes.pointerOf(pointer);
-        endMillis = pointer.expireAtMillis();
+        type = of;
+        bytes = pointer;
+        endMillis = expireAtMillis;
         state = State.FOLLOWED;
         overlay.followed.set(name, bytes);
         return Inodes.target(bytes, inode);
@@ -158,6 +178,10 @@ public final class Pointer {
     /** @param replaces whether all that the name holds is void afterwards */
     private void write(boolean replaces) {
         overlay.commit().checkState(name);
+        if (!replaces && overlay.deferred(name) instanceof PointerWrite dirty) {
+            overlay.defer(dirty, true);
+            return;
+        }
         overlay.read(name, header, ValuePart.ALL);
         seen.of(header);
         Record held = overlay.commit().heldBeside(name);
@@ -167,6 +191,22 @@ public final class Pointer {
         long nowMillis = data.nowMillis();
         long hlc = CollectionWriter.tick(elements.node.clock, nowMillis, header.maxHlc());
         header.changeElements(hlc, elements.node.store.actor(), change.point(type, bytes), seen, replaces, nowMillis);
-        overlay.write(name, header, true);
+        if (replaces) {
+            overlay.write(name, header, true);
+        } else {
+            PointerWrite next = freeWrite();
+ next.begin(name, header, type, bytes, endMillis);
+            overlay.defer(next, true);
+        }
+    }
+
+    private PointerWrite freeWrite() {
+        for (int i = 0; i < pool.size(); i++) {
+            if (pool.get(i).isFree()) {
+                return pool.get(i);
+            }
+        }
+        pool.add(new PointerWrite());
+        return pool.getLast();
     }
 }

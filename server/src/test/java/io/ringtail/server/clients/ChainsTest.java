@@ -162,6 +162,7 @@ final class ChainsTest {
         cluster.await(
                 "the last header", () -> TreeHeader.chain(header(0, "queue")).isEmpty());
         cluster.store(0).flush();
+        cluster.store(0).compact();
         Key queue = keyOf("queue");
         int pageCount = 0;
         try (StoreSession session = cluster.store(0).session();
