@@ -655,7 +655,7 @@ public final class Store implements Closeable {
     private void countTreeBytes(Record record) {
         MemtableHandle active = view.active;
         long writtenBytes = active.writtenBackBytes.addAndGet(Delta.OVERHEAD_BYTES + record.size());
-        long bytesMax = Math.max(WRITTEN_BACK_BYTES_MIN, residents.bytes() / 4);
+        long bytesMax = Math.max(WRITTEN_BACK_BYTES_MIN, residents.bytes() / 2);
         if (writtenBytes > Math.max(bytesMax, active.memtable.usedBytes() / 2) && view.full.isEmpty()) {
             active.isDue = true;
         }

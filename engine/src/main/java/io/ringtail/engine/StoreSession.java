@@ -164,7 +164,7 @@ public final class StoreSession implements AutoCloseable {
      * they were made of. If the active memtable's header has in it all that older ones have, it is marked so. Then the
      * next reads need no table.
      */
-    public Lookup getToChange(Key key, Record into, ValuePart part) throws IOException {
+    public Lookup getAndMark(Key key, Record into, ValuePart part) throws IOException {
         MemtableHandle active = view().active;
         Lookup lookup = get(key, into, part, false);
         if (lookup == Lookup.FOUND && !into.hasAll() && into.isCollection()

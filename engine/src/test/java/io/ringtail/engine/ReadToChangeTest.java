@@ -50,7 +50,7 @@ class ReadToChangeTest {
             Record read = new Record();
             assertThat(session.get(key, read, true)).isEqualTo(Lookup.FOUND);
             assertThat(read.hasAll()).isFalse();
-            assertThat(session.getToChange(key, read, ValuePart.ALL)).isEqualTo(Lookup.FOUND);
+            assertThat(session.getAndMark(key, read, ValuePart.ALL)).isEqualTo(Lookup.FOUND);
 
             assertThat(session.get(key, read, true)).isEqualTo(Lookup.FOUND);
             assertThat(read.hasAll()).isEqualTo(isMadeOfTheOlder);

@@ -49,7 +49,7 @@ class BytesPerOperationTest {
             new Bounds("job-queue", 25, 2000, 657, 400),
             new Bounds("counters", 50, 2000, 46, 200),
             new Bounds("wide-hashes", 100, 200, 0, 2000),
-            new Bounds("followers", 100, 2000, 13.5, 1000),
+            new Bounds("followers", 100, 2000, 7, 1000),
             new Bounds("events", 10, 2000, 299, 600),
             new Bounds("uniques", 200, 2000, 25, 200),
             new Bounds("hot-counter", 1, 2000, 26, 200),

@@ -125,6 +125,23 @@ final class RangeReader {
         return keys;
     }
 
+    /** Whether all records of a node have one token, as those of a large collection have. It takes two seeks. */
+    boolean holdsOneToken(TreeNode node) {
+        long token;
+        try (RecordCursor all = scan(node.firstToken(), node.lastToken())) {
+            if (!all.next()) {
+                return false;
+            }
+            token = all.key().token();
+        }
+        if (token == node.lastToken()) {
+            return true;
+        }
+        try (RecordCursor behind = scan(token + 1, node.lastToken())) {
+            return !behind.next();
+        }
+    }
+
     /** Appends a page. */
     void list(Wanted wanted, MessageWriter out) {
         MessageWriter entries = new MessageWriter();

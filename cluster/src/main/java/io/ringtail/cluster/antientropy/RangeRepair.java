@@ -354,7 +354,9 @@ final class RangeRepair {
         for (Pending each : taken) {
             Group group = new Group(each.node, each.bits, new long[1 << each.bits]);
             if (each.node.depth() + each.bits > leafBits) {
-                int keys = around.reader.hashBelow(each.node, each.bits, share, group.hashes());
+                // No smaller range divides a collection, and each further level would read all of it again.
+                boolean isIndivisible = !each.isRoot && around.reader.holdsOneToken(each.node);
+                int keys = isIndivisible ? 0 : around.reader.hashBelow(each.node, each.bits, share, group.hashes());
                 if (!each.isRoot && keys <= LISTED_KEYS_MAX) {
                     few.add(each.node);
                     continue;

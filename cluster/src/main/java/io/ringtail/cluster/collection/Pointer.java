@@ -94,25 +94,27 @@ public final class Pointer {
     /** Returns the key of the inode that a live pointer names. It is valid until this is set again. */
     Key follow(Key at, Record pointer) {
         CollectionType of = Objects.requireNonNull(pointer.collectionType());
-        return follow(at, of, Inodes.pointerOf(pointer), pointer.expireAtMillis());
+        follow(at, of, Inodes.pointerOf(pointer), pointer.expireAtMillis());
+ return Inodes.target(bytes, inode);
     }
 
     /** The same if an earlier command of the group has changed the inode. Otherwise it returns null. */
     @Nullable
     Key resume(Key at, CollectionType of) {
-        return overlay.deferred(at) instanceof PointerWrite dirty && dirty.shows(of, data.nowMillis())
-                ? follow(at, of, dirty.pointer(), dirty.endMillis())
-                : null;
+        if (!(overlay.deferred(at) instanceof PointerWrite dirty) || !dirty.shows(of, data.nowMillis())) {
+            return null;
+        }
+        follow(at, of, dirty.pointer(), dirty.endMillis());
+        return inode.setEncoded(dirty.inode().bytes(), 0, dirty.inode().size());
     }
 
-    private Key follow(Key at, CollectionType of, byte[] pointer, long expireAtMillis) {
+    private void follow(Key at, CollectionType of, byte[] pointer, long expireAtMillis) {
         name.setEncoded(at.bytes(), 0, at.size());
         type = of;
         bytes = pointer;
         endMillis = expireAtMillis;
         state = State.FOLLOWED;
         overlay.followed.set(name, bytes);
-        return Inodes.target(bytes, inode);
     }
 
     /** Whether a command that takes a collection from one count to another is to move it into an inode. */
@@ -195,7 +197,7 @@ public final class Pointer {
             overlay.write(name, header, true);
         } else {
             PointerWrite next = freeWrite();
- next.begin(name, header, type, bytes, endMillis);
+ next.begin(name, inode, header, type, bytes, endMillis);
             overlay.defer(next, true);
         }
     }

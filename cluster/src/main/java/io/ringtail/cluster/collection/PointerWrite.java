@@ -18,6 +18,7 @@ final class PointerWrite extends DeferredChange {
     private final Record header = new Record();
 
     private final Key name = new Key();
+    private final Key inode = new Key();
     private CollectionType type = CollectionType.SET;
     private byte[] pointer = {};
     private long endMillis;
@@ -26,9 +27,10 @@ final class PointerWrite extends DeferredChange {
         return isIdle();
     }
 
-    void begin(Key at, Record changed, CollectionType of, byte[] bytes, long expireAtMillis) {
+    void begin(Key at, Key target, Record changed, CollectionType of, byte[] bytes, long expireAtMillis) {
  header.copyOf(changed);
         name.setEncoded(at.bytes(), 0, at.size());
+ inode.setEncoded(target.bytes(), 0, target.size());
         type = of;
         pointer = bytes;
         endMillis = expireAtMillis;
@@ -39,7 +41,11 @@ final class PointerWrite extends DeferredChange {
         return type == wanted && (endMillis == 0 || endMillis > nowMillis);
     }
 
-    byte[] pointer() {
+    Key inode() {
+ return inode;
+}
+
+byte[] pointer() {
         return pointer;
     }
 

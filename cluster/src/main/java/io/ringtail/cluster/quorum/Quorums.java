@@ -133,7 +133,7 @@ public final class Quorums {
      * @return false when it cannot be told without waiting for the disk
      */
     public boolean readHeld(Key key, Record into, ValuePart part) {
-        return data.readToChange(key, into, part);
+        return data.read(key, into, part);
     }
 
     /**

@@ -232,16 +232,7 @@ public final class ReplicaData implements AutoCloseable {
             if (MemberKeys.isDigest(key)) {
                 return readDigest(key, into);
             }
-            return read(session.get(key, into, part, false), session, key, into);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** {@link #read} for a command, which is likely to change the key; see {@link StoreSession#getToChange}. */
-    public boolean readToChange(Key key, Record into, ValuePart part) {
-        try {
-            return read(session.getToChange(key, into, part), session, key, into);
+            return read(session.getAndMark(key, into, part), session, key, into);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -9,7 +9,9 @@ import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.TokenRanges;
@@ -223,6 +225,24 @@ class AntiEntropyTest {
         assertSame(key("{tag}17"), "v");
         assertSame(key("{tag}x2999"), "v");
         assertSame(key("{tag}large19"), "v".repeat(100_000));
+    }
+
+    @Test
+    void aCollectionThatDiffersIsListedWithoutDescendingBelowItsLeaf() {
+        world(2);
+        List<AntiEntropy> all = start(ASKED);
+        for (int i = 0; i < 100; i++) {
+            byte[] name = {(byte) i};
+            Key member = MemberKeys.set(new Key(), key("large"), CollectionType.SET.id(), name, 0, 1);
+            for (int node = 1; node <= (i == 0 ? 1 : 2); node++) {
+                put(node, member, value(1, "v"));
+            }
+        }
+        int partition = (int) (key("large").token() >>> Long.SIZE - Integer.numberOfTrailingZeros(QuorumWorld.PARTITIONS));
+
+        assertThat(repair(all.getFirst(), partition).recordsSent()).isEqualTo(1);
+        // The partition, and two levels down to the leaves: three requests with their answers.
+        assertThat(world.sent).filteredOn(message -> message.contains("COMPARE")).hasSize(6);
     }
 
     @Test

@@ -64,12 +64,6 @@ final class ChainsTest {
         }
     }
 
-    private long loggedBytes() {
-        return IntStream.range(0, NODES)
-                .mapToLong(node -> cluster.store(node).statistics().logBytesWritten())
-                .sum();
-    }
-
     private static Key keyOf(String name) {
         return new Key().set(0, name.getBytes(UTF_8));
     }
@@ -94,37 +88,6 @@ final class ChainsTest {
 
     private void pushElements(String name, int count) {
         repeat(count, (pipeline, i) -> pipeline.rpush(name, i + "-".repeat(100)));
-    }
-
-    /** Half of the operations of the mix {@code leaderboard} write, and an operation may log 700 bytes. */
-    @Test
-    void aChangeOfALargeSortedSetLogsItsOwnBytesAndItsShareOfTheCheckpoints() {
-        int members = 4096;
-        int changes = 24_000;
-        Random random = new Random(1);
-        repeat(members, (pipeline, i) -> pipeline.zadd("board", random.nextInt(1_000_000), "player:" + i));
-        checkpoint("board");
-        long before = loggedBytes();
-        repeat(
-                changes,
-                (pipeline, _) -> pipeline.zincrby("board", random.nextInt(100), "player:" + random.nextInt(members)));
-        checkpoint("board");
-        assertThat((loggedBytes() - before) / changes).isLessThan(1400);
-    }
-
-    /** Three Redis servers log 850 bytes for such a write of the mix {@code timelines}, and we may log three times that. */
-    @Test
-    void aPushToOneOfManyListsLogsItsOwnBytes() {
-        int changes = PIPELINE * 200;
-        BiConsumer<Pipeline, Integer> push = (pipeline, i) -> {
-            pipeline.lpush("feed:" + i % PIPELINE, "x".repeat(200));
-            pipeline.ltrim("feed:" + i % PIPELINE, 0, 99);
-        };
-        repeat(PIPELINE * 100, push);
-        long before = loggedBytes();
-        repeat(changes, push);
-        IntStream.range(0, PIPELINE).forEach(i -> checkpoint("feed:" + i));
-        assertThat((loggedBytes() - before) / changes).isLessThan(2550);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.cluster.watch.KeySizes;
+import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.HashSlot;
@@ -16,10 +17,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -237,6 +240,38 @@ final class InodesTest {
                 assertThat(other.ask("EXEC").equals("[]")).as(command).isEqualTo(command.contains("NX"));
             }
             assertThat(other.ask("ZCARD {w}twice")).isEqualTo(":" + (COUNT - 1));
+        }
+
+        @ParameterizedTest
+        @EnumSource
+        void aTransactionWritesThePointerOnceAndReadsItsOwnChanges(Type type) throws IOException {
+            String key = "{once}:" + type;
+            fill(client, type, key);
+            Key name = new Key().set(0, key.getBytes(StandardCharsets.UTF_8));
+            Key ignored = inodeOf(cluster, key);
+            List<String> lines = new ArrayList<>(List.of("MULTI"));
+            IntStream.range(COUNT, COUNT + 20).forEach(i -> lines.add(type.adding(key, i, i + 1)));
+            lines.addAll(List.of(type.count + " " + key, "EXEC"));
+            AtomicInteger writes = new AtomicInteger();
+            cluster.store(0).addKeyListener(new KeyListener() {
+                @Override
+                public void changed(Key changed, Record written) {
+                    writes.addAndGet(changed.isSame(name) ? 1 : 0);
+                }
+
+                @Override
+                public void changedInPlace(Key changed, long hlc, long actor) {}
+
+                @Override
+                public void cleared(int database) {}
+            });
+
+            List<String> replies = client.askAll(lines.stream().map(line -> List.of(line.split(" ", -1))).toList());
+
+            assertThat(replies.getLast()).endsWith(":" + (COUNT + 20) + "]");
+            assertHolds(type, key, COUNT + 20);
+            cluster.await("the new pointer", () -> writes.get() > 0);
+            assertThat(writes.get()).as("with the last write of the fill, if that was late").isLessThanOrEqualTo(2);
         }
 
         @Test
