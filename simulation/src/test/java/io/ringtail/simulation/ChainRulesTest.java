@@ -132,6 +132,24 @@ final class ChainRulesTest {
     }
 
     @Test
+    void aNewLeaderMakesPagesOfWhatItHasReplayedWithoutReadingTheLeaves() {
+        boolean isRight = play(Set.of(), (stage, list) -> {
+            List<Integer> changed = List.of(10, 20, 30);
+            changed.forEach(i -> stage.ask(A, "LSET " + list + " " + i + " new"));
+            stage.crash(A, 3000);
+            stage.pass(2000);
+            while (stage.insist(B, "RT.CHECKPOINT " + list + " 0 " + Long.MAX_VALUE)
+                    .equals("1")) {
+                stage.pass(1);
+            }
+            stage.pass(5000);
+            return stage.insist(A, "LPOS " + list + " new COUNT 0").equals("10 20 30");
+        });
+
+        assertThat(isRight).isTrue();
+    }
+
+    @Test
     void aWriteWithoutALeaderIsMergedWithTheChainAlthoughItHasFreedPages() {
         needs(Flaw.CHAIN_NOT_MERGED, (stage, list) -> {
             push(stage, A, list, "both");

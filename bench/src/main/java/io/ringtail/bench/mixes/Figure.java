@@ -16,7 +16,8 @@ enum Figure {
     RESIDENT("resident MB"),
     ABOVE_IDLE("MB above idle"),
     DRIVER_BUSY("driver busy"),
-    SAVED("saved MB");
+    SAVED("saved MB"),
+    FAILOVER("ms until served after the kill");
 
     private final String title;
 
@@ -28,8 +29,17 @@ enum Figure {
         return title;
     }
 
+    /** Whether only some runs measure it. */
+    boolean isOptional() {
+        return this == SAVED || this == FAILOVER;
+    }
+
     /** Whether no peer has this figure. */
     boolean isOfRingtail() {
-        return this == CPU_WITHOUT_COMPILERS || this == COMPILING || this == PEER_WRITES || this == ALLOCATED;
+        return this == CPU_WITHOUT_COMPILERS
+                || this == COMPILING
+                || this == PEER_WRITES
+                || this == ALLOCATED
+                || this == FAILOVER;
     }
 }

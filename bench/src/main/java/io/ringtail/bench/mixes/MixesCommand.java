@@ -51,6 +51,9 @@ public final class MixesCommand implements Callable<Integer> {
     @Option(names = "--rounds", paramLabel = "COUNT", description = "each with new servers; figures are medians")
     private int rounds = 1;
 
+    @Option(names = "--kill", description = "in the end kill the busiest node of Ringtail, and time the failover")
+    private boolean kills;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
@@ -78,6 +81,9 @@ public final class MixesCommand implements Callable<Integer> {
             TrialOptions.requireWithin("--rounds", rounds, 1, 1000);
             TrialOptions.requireWithin("--repeats", repeats, 1, 1000);
             TrialOptions.requireWithin("--seconds", seconds, 0.01, 3600);
+            if (kills && options.nodes() < 3) {
+                throw new IllegalArgumentException("--kill needs --nodes 3 or more");
+            }
             long operationsMax = requests == null ? Long.MAX_VALUE : requests;
             TrialOptions.requireWithin("--requests", operationsMax, 1, Long.MAX_VALUE);
             plan = options.plan(pipelines, seconds, operationsMax);
@@ -117,7 +123,13 @@ public final class MixesCommand implements Callable<Integer> {
         try (SystemUnderTest system = contestant.starter().start(mix)) {
             versions.put(contestant.name(), Info.of(system.servers().getFirst()).version());
             try {
-                measured = new Trial(plan, mix, system, errors).run(repeats);
+                Trial trial = new Trial(plan, mix, system, errors);
+                measured = trial.run(repeats);
+                if (kills) {
+                    double millis = trial.failoverMillis(
+                            mix.pipelinesOf(plan.pipelines()).getLast());
+                    measured.values().forEach(figures -> figures.put(Figure.FAILOVER, millis));
+                }
             } catch (IOException e) {
                 progress("The last output of " + contestant.name() + ":" + system.lastOutput());
                 throw e;

@@ -121,7 +121,7 @@ final class Report {
     /** Each cell has the figures of all contestants, in their order; some are left out for peers. */
     String costs() {
         List<Figure> figures = Arrays.stream(Figure.values())
-                .filter(figure -> figure != Figure.RATE && (figure != Figure.SAVED || hasSaved()))
+                .filter(figure -> figure != Figure.RATE && (!figure.isOptional() || isMeasured(figure)))
                 .toList();
         StringBuilder table = head(figures.stream().map(Figure::title).toList());
         for (Row row : rows.keySet()) {
@@ -131,8 +131,8 @@ final class Report {
         return table.toString();
     }
 
-    private boolean hasSaved() {
-        return rows.keySet().stream().anyMatch(row -> !Double.isNaN(median(row, contestants.getFirst(), Figure.SAVED)));
+    private boolean isMeasured(Figure figure) {
+        return rows.keySet().stream().anyMatch(row -> !Double.isNaN(median(row, contestants.getFirst(), figure)));
     }
 
     private String cell(Row row, Figure figure) {

@@ -16,11 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /**
  * One mix on one system that has just started: fill, warm up, time each depth of pipeline, then count the bytes that an
@@ -181,6 +183,21 @@ final class Trial {
             }
         }
         return rows;
+    }
+
+    /** Kills the node that has worked most, which leads the key of a mix that has one. NaN for a peer. */
+    double failoverMillis(int pipeline) throws IOException {
+        if (!isRingtail) {
+            return Double.NaN;
+        }
+        double[] before = cpuSeconds();
+        drive(pipeline, plan.seconds);
+        double[] after = cpuSeconds();
+        int busiest = IntStream.range(0, after.length)
+                .boxed()
+                .max(Comparator.comparingDouble(i -> after[i] - before[i]))
+                .orElseThrow();
+        return Failover.millis(system, busiest, mix, draws);
     }
 
     /** A new cluster refuses writes to the partitions that have not elected a leader yet. */

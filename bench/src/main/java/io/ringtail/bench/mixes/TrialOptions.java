@@ -54,6 +54,10 @@ final class TrialOptions {
 
     private double loadAverage;
 
+    int nodes() {
+        return lineup.nodes();
+    }
+
     /** Returns the contestants, and moves this process to the driver's core. */
     List<Contestant> takePlaces(PrintWriter progress) throws IOException {
         String obstacle = CpuAffinity.obstacle();

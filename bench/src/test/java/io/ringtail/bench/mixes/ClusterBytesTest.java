@@ -85,8 +85,8 @@ final class ClusterBytesTest {
         long logged = (ofEachNode("log_written_bytes").sum() - before) / count;
 
         System.out.printf("%-15s logs %6d B on three nodes for an operation%n", bounds.mix(), logged);
-        assertThat(logged)
-                .isLessThanOrEqualTo(Math.max(LOGGED_BYTES_MAX, (long) (TIMES_REDIS_MAX * NODES * bounds.redisBytes())));
+        assertThat(logged).isLessThanOrEqualTo(Math.max(LOGGED_BYTES_MAX, (long)
+                (TIMES_REDIS_MAX * NODES * bounds.redisBytes())));
     }
 
     /** A memtable has room for 256 MiB here, and 48 MB pass through a queue of 300 KB. */

@@ -259,6 +259,9 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
             handle.drop();
             throw Restart.Reason.BUSY.restart();
         }
+        if (!handle.prepareCheckpoint(limits)) {
+            return true;
+        }
         Link version = new Link(hlc, actor);
         TreeCheckpoint checkpoint = handle.checkpoint(chain, version, limits);
         List<PageId> abandoned = checkpoint.isIn(chain) ? List.of() : abandonedPages(chain);

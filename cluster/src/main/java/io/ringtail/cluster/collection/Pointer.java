@@ -95,7 +95,7 @@ public final class Pointer {
     Key follow(Key at, Record pointer) {
         CollectionType of = Objects.requireNonNull(pointer.collectionType());
         follow(at, of, Inodes.pointerOf(pointer), pointer.expireAtMillis());
- return Inodes.target(bytes, inode);
+        return Inodes.target(bytes, inode);
     }
 
     /** The same if an earlier command of the group has changed the inode. Otherwise it returns null. */
@@ -197,7 +197,7 @@ public final class Pointer {
             overlay.write(name, header, true);
         } else {
             PointerWrite next = freeWrite();
- next.begin(name, inode, header, type, bytes, endMillis);
+            next.begin(name, inode, header, type, bytes, endMillis);
             overlay.defer(next, true);
         }
     }

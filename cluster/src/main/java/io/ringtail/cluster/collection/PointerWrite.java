@@ -28,9 +28,9 @@ final class PointerWrite extends DeferredChange {
     }
 
     void begin(Key at, Key target, Record changed, CollectionType of, byte[] bytes, long expireAtMillis) {
- header.copyOf(changed);
+        header.copyOf(changed);
         name.setEncoded(at.bytes(), 0, at.size());
- inode.setEncoded(target.bytes(), 0, target.size());
+        inode.setEncoded(target.bytes(), 0, target.size());
         type = of;
         pointer = bytes;
         endMillis = expireAtMillis;
@@ -42,10 +42,10 @@ final class PointerWrite extends DeferredChange {
     }
 
     Key inode() {
- return inode;
-}
+        return inode;
+    }
 
-byte[] pointer() {
+    byte[] pointer() {
         return pointer;
     }
 

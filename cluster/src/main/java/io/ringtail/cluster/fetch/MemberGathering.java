@@ -97,18 +97,12 @@ public final class MemberGathering {
      * @param done run when it has ended, well or not, and not from within this call; never when it is {@code isGivenUp}
      * before
      */
-    void begin(
-            Quorums quorums,
-            @Nullable ConsistencyLevel level, BooleanSupplier isGivenUp, Runnable done) {
- ask(MemberKeys.before(key, type, fromHash), quorums, level, isGivenUp, done);
+    void begin(Quorums quorums, @Nullable ConsistencyLevel level, BooleanSupplier isGivenUp, Runnable done) {
+        ask(MemberKeys.before(key, type, fromHash), quorums, level, isGivenUp, done);
     }
 
     private void ask(
-            byte[] after,
-            Quorums quorums,
-            @Nullable ConsistencyLevel level,
-            BooleanSupplier isGivenUp,
-            Runnable done) {
+            byte[] after, Quorums quorums, @Nullable ConsistencyLevel level, BooleanSupplier isGivenUp, Runnable done) {
         ReplicaScan.Request request = new ReplicaScan.Request(
                 key.database(), key.token(), key.token(), after, entries, ReplicaScan.MAX_BYTES);
         entries = Math.min(GROWTH * entries, ENTRIES_MAX);

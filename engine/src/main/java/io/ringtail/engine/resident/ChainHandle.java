@@ -199,6 +199,11 @@ public final class ChainHandle {
         return kept().checkpoint instanceof TreeCheckpoint own && !own.isIn(chain);
     }
 
+    /** Reads some of the leaves that a replay has left unread. Returns whether {@link #checkpoint} may follow. */
+    public boolean prepareCheckpoint(ChainLimits limits) {
+        return kept().checkpoint != null || kept().tree.readDeferred(2 * limits.stepBytes(), pages);
+    }
+
     /** The checkpoint that is under way; else a new one with that mark. */
     public TreeCheckpoint checkpoint(Chain chain, Link mark, ChainLimits limits) {
         KeptChain of = kept();

@@ -8,6 +8,9 @@ import java.util.Collection;
  * Makes the changes of some deltas in a {@link ResidentTree}, in steps. A step may end at any entry because a page has
  * to be fetched, and the next step goes on there. Guarded by the lock of its tree, which no command has changed since
  * its last commit.
+ *
+ * <p>Most changes of a leaf that is not in memory are only noted at its
+ * {@link Stub}, so a new leader serves a large tree long before it has read all pages.
  */
 public final class ChainReplay {
     private final ResidentTree tree;
@@ -48,7 +51,11 @@ public final class ChainReplay {
 
     private void apply(int change, PageReader pages) {
         int keyOffset = changes.keyOffset(change);
-        Leaf leaf = tree.leafOf(changes.bytes, keyOffset, changes.keySize(change), pages);
+        Node node = tree.leafOrStubOf(changes.bytes, keyOffset, changes.keySize(change), pages);
+        if (node instanceof Stub stub && tree.maybeDefer(stub, changes, change)) {
+            return;
+        }
+        Leaf leaf = node instanceof Stub stub ? tree.read(stub, pages) : (Leaf) node;
         int found = leaf.search(changes.bytes, keyOffset, changes.keySize(change));
         if (found >= 0) {
             tree.remove(leaf, found, found + 1);

@@ -23,6 +23,11 @@ public record ChainedRoot(ByteBuffer root, long markHlc, List<ByteBuffer> deltas
         EntryBytes bytes =
                 new EntryBytes(deltas.stream().mapToInt(ByteBuffer::remaining).sum());
         deltas.forEach(delta -> bytes.add(delta.array(), delta.arrayOffset() + delta.position(), delta.remaining()));
+        return lastChanges(bytes);
+    }
+
+    /** The same of entries in the order in which they were made. */
+    static Run lastChanges(EntryBytes bytes) {
         Run all = new Run(0, 0).read(bytes.array(), 0, bytes.size());
         Integer[] order = new Integer[all.count];
         Arrays.setAll(order, index -> index);

@@ -61,6 +61,9 @@ public final class ResidentTree {
     /** Those that are not carried out yet, in their order. {@link #count} still has their entries. */
     List<Removal> removals = List.of();
 
+    /** The stubs that have been given {@linkplain Stub#replayed changes}. Some have been read since. */
+    private List<Stub> deferred = List.of();
+
     @Nullable
     WriteBack writeBack;
 
@@ -123,13 +126,26 @@ public final class ResidentTree {
         Page page = PageFormat.readPage(bytes, new Run(0, bytes.remaining() / Entries.VERSION_SIZE / 2));
         PageFormat.check(page.height == stub.height(), "its height does not fit its parent");
         Run seen = page.run.under(stub.waiting, 0, stub.waiting.count, page.isLeaf());
+        if (stub.replayed != null) {
+            Run later = ChainedRoot.lastChanges(stub.replayed);
+            seen = seen.under(later, 0, later.count, true);
+        }
         PageFormat.check(
                 new Page(page.height, seen, page.children).count() == parent.counts[index],
                 "its count does not fit its parent");
         Node node = nodeOf(page, seen, parent.lows[index]);
         node.origin = stub;
         parent.set(index, node);
+        if (stub.replayed != null) {
+            forgetReplayed(stub);
+            touch(node);
+        }
         return node;
+    }
+
+    Leaf read(Stub ofLeaf, PageReader pages) {
+        Inner parent = Objects.requireNonNull(ofLeaf.parent);
+        return (Leaf) child(parent, parent.indexOf(ofLeaf), pages);
     }
 
     /** @param seen the page's run with the changes above it */
@@ -163,6 +179,18 @@ public final class ResidentTree {
             node = child(inner, inner.childOf(prefix, key, offset, size), pages);
         }
         return (Leaf) node;
+    }
+
+    /** The same, but a leaf that is not in memory stays unread. */
+    Node leafOrStubOf(byte[] key, int offset, int size, PageReader pages) {
+        long prefix = Inner.prefixOf(key, offset, size);
+        Node node = root;
+        while (node instanceof Inner inner) {
+            int index = inner.childOf(prefix, key, offset, size);
+            node = inner.height() == 1 ? inner.children[index] : child(inner, index, pages);
+            node.indexHint = index;
+        }
+        return node;
     }
 
     /** How many keys come before those of a node. */
@@ -205,7 +233,7 @@ public final class ResidentTree {
         }
     }
 
-    void addToCounts(Leaf leaf, int added) {
+    void addToCounts(Node leaf, int added) {
         for (Node at = leaf; at.parent != null; at = at.parent) {
             at.parent.counts[at.parent.indexOf(at)] += added;
         }
@@ -303,6 +331,53 @@ public final class ResidentTree {
                 : ((Leaf) root).usedBytes - Leaf.SLOT_SIZE * count <= stored.rootBytes();
     }
 
+    // ---- changes of unread leaves
+
+    /** Notes a change at the stub of its leaf. Returns false if the leaf has to be read, to be split or joined. */
+    boolean maybeDefer(Stub stub, Run changes, int index) {
+        Inner parent = Objects.requireNonNull(stub.parent);
+        int added = changes.added(index, index + 1);
+        int size = changes.size(index, index + 1);
+        if ((stub.replayed == null ? 0 : stub.replayed.size()) + size > memory.shape.leafBytes()
+                || 2 * (parent.counts[parent.indexOf(stub)] + added) <= stub.storedCount) {
+            return false;
+        }
+        if (stub.replayed == null) {
+            stub.replayed = new EntryBytes();
+            changedLeafCount++;
+            touch(parent);
+            deferred = deferred.isEmpty() ? new ArrayList<>() : deferred;
+            deferred.add(stub);
+        }
+        stub.replayed.add(changes.bytes, changes.size(0, index), size);
+        memory.heapBytes += size;
+        addToCounts(stub, added);
+        return true;
+    }
+
+    private void forgetReplayed(Stub stub) {
+        memory.heapBytes -= Objects.requireNonNull(stub.replayed).size();
+        changedLeafCount--;
+        stub.replayed = null;
+    }
+
+    /**
+     * Reads about so many bytes of the leaves whose changes were only noted. Returns whether none is left, so that a
+     * {@link WriteBack} may begin.
+     */
+    public boolean readDeferred(int bytes, PageReader pages) {
+        for (int left = bytes; !deferred.isEmpty(); deferred.removeLast()) {
+            if (deferred.getLast().replayed != null) {
+                if (left <= 0) {
+                    return false;
+                }
+                left -= read(deferred.getLast(), pages).capacity();
+            }
+        }
+        deferred = List.of();
+        return true;
+    }
+
     // ---- long removals
 
     void order(Removal removal) {
@@ -377,6 +452,8 @@ public final class ResidentTree {
         if (node instanceof Leaf leaf) {
             changedLeafCount -= leaf.origin == null ? 1 : 0;
             leaf.free(memory);
+        } else if (node instanceof Stub stub && stub.replayed != null) {
+            forgetReplayed(stub);
         } else if (node instanceof Inner inner) {
             memory.heapBytes -= inner.heapBytes();
             for (int i = 0; i < inner.childCount; i++) {

@@ -266,12 +266,15 @@ final class InodesTest {
                 public void cleared(int database) {}
             });
 
-            List<String> replies = client.askAll(lines.stream().map(line -> List.of(line.split(" ", -1))).toList());
+            List<String> replies = client.askAll(
+                    lines.stream().map(line -> List.of(line.split(" ", -1))).toList());
 
             assertThat(replies.getLast()).endsWith(":" + (COUNT + 20) + "]");
             assertHolds(type, key, COUNT + 20);
             cluster.await("the new pointer", () -> writes.get() > 0);
-            assertThat(writes.get()).as("with the last write of the fill, if that was late").isLessThanOrEqualTo(2);
+            assertThat(writes.get())
+                    .as("with the last write of the fill, if that was late")
+                    .isLessThanOrEqualTo(2);
         }
 
         @Test
