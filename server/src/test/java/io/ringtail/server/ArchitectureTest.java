@@ -459,7 +459,8 @@ class ArchitectureTest {
                 type -> resideInAPackage(ROOT + ".engine..").test(type)
                         && !resideInAPackage(ROOT + ".engine.record..").test(type)
                         && !resideInAPackage(ROOT + ".engine.tree..").test(type)
-                        && !List.of("KeyListener", "SortedElements").contains(type.getSimpleName()));
+                        && !List.of("KeyListener", "SortedElements", "WantedCheckpoints")
+                                .contains(fileOf(type).replaceFirst(".*\\.", "")));
         noClasses()
                 .that().resideInAPackage(ROOT + ".server..")
                 .and().resideOutsideOfPackages(ROOT + ".server.data..", ROOT + ".server.backup..")

@@ -61,6 +61,7 @@ public final class Simulation {
     private static final int DUPLICATES_ONE_IN = 3;
     private static final double DUPLICATES_MAX = 0.05;
     private static final int SINGLE_NODE_ONE_IN = 6;
+    private static final int WEAK_WRITERS_ONE_IN = 2;
 
     /** Families are drawn twice as often: they have the most kinds of commands. */
     private static final List<StrictWorkload.Kind> WORKLOADS = List.of(StrictWorkload.Kind.FAMILIES,
@@ -195,16 +196,23 @@ public final class Simulation {
         for (int i = 0; i < options.clients(); i++) {
             clients.addClient();
         }
+        List<StrictWorkload> all = new ArrayList<>(List.of(clients));
+        // A power cut may take the only copy of a weak write's pages, and then the key cannot be read.
+        if (nodes > 1 && syncPolicy == SyncPolicy.ALWAYS && world.seed() % WEAK_WRITERS_ONE_IN == 0) {
+            all.add(new WeakWriters(world, connections, pacing));
+            all.getLast().addClient();
+            all.getLast().addClient();
+        }
         runFor(nanos);
         cluster.heal();
         pacing.stop();
-        clients.stop();
+        all.forEach(StrictWorkload::stop);
         runUntil(() -> {
             connections.endOrphans();
-            return clients.isDone() && connections.areIdle() && NothingLeaked.check(leftovers()).isEmpty()
+            return all.stream().allMatch(StrictWorkload::isDone) && connections.areIdle() && NothingLeaked.check(leftovers()).isEmpty()
                     && OrphansAreFreed.check(InodeCensus.of(cluster)).isEmpty();
         });
-        violations.addAll(clients.check());
+        all.forEach(each -> violations.addAll(each.check()));
         violations.addAll(connections.check(hasFaults() || kind == StrictWorkload.Kind.LONG_COMMANDS));
         InodeState inodes = InodeCensus.of(cluster);
         violations.addAll(NoLiveInodeIsFreed.check(inodes));

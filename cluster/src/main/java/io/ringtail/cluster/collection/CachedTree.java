@@ -238,7 +238,7 @@ final class CachedTree extends DeferredChange {
         tree.mergeChained(chains.roots(key, values, pages, changes));
         if (changes && overlay.commit().isAtomic()) {
             abandoned = all.stream()
-                    .flatMap(chain -> ChainedTree.abandonedPages(chain).stream())
+                    .flatMap(chain -> ChainReader.abandonedPages(chain).stream())
                     .toList();
         }
     }

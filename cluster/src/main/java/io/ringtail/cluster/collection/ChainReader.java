@@ -9,8 +9,10 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.resident.ChainLimits;
 import io.ringtail.engine.tree.ChainedRoot;
+import io.ringtail.engine.tree.PageId;
 import io.ringtail.engine.tree.RootHead;
 import io.ringtail.engine.tree.VoidChanges;
+import io.ringtail.engine.tree.WriteBack;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +36,13 @@ final class ChainReader {
         this.elements = elements;
         this.source = elements.pages;
         this.limits = elements.node.store.residents().chainLimits();
+    }
+
+    /** The pages of the checkpoint that a chain names. Only a command with the lock of the leader can give it up. */
+    static List<PageId> abandonedPages(Chain chain) {
+        return chain.checkpoint() instanceof Chain.Checkpoint(Link mark, int pageCount, int _)
+                ? WriteBack.possibleIds(mark.hlc(), mark.actor(), pageCount)
+                : List.of();
     }
 
     static Chain chainOf(ByteBuffer root) {

@@ -20,7 +20,6 @@ import io.ringtail.engine.tree.PageId;
 import io.ringtail.engine.tree.PageReader;
 import io.ringtail.engine.tree.ResidentCursor;
 import io.ringtail.engine.tree.Tree;
-import io.ringtail.engine.tree.WriteBack;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -264,7 +263,7 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
         }
         Link version = new Link(hlc, actor);
         TreeCheckpoint checkpoint = handle.checkpoint(chain, version, limits);
-        List<PageId> abandoned = checkpoint.isIn(chain) ? List.of() : abandonedPages(chain);
+        List<PageId> abandoned = checkpoint.isIn(chain) ? List.of() : ChainReader.abandonedPages(chain);
         if (checkpoint.isCountedBy(chain) || rules.has(Flaw.ROOT_BEFORE_PAGES)) {
             checkpoint.advance(chain);
         }
@@ -276,12 +275,5 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
         bury(abandoned);
         bury(isLast ? checkpoint.freed() : List.of());
         return !isLast;
-    }
-
-    /** Those of the checkpoint that a chain names. Only a command with the lock of the leader can give it up. */
-    static List<PageId> abandonedPages(Chain chain) {
-        return chain.checkpoint() instanceof Chain.Checkpoint(Link mark, int pageCount, int _)
-                ? WriteBack.possibleIds(mark.hlc(), mark.actor(), pageCount)
-                : List.of();
     }
 }

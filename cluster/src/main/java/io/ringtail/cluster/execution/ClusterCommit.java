@@ -9,6 +9,7 @@ import io.ringtail.cluster.fetch.SlotOwners;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
+import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.sloppy.RecordWrites;
 import io.ringtail.cluster.strict.BlindWrites;
 import io.ringtail.cluster.strict.BorrowedLocks;
@@ -34,6 +35,9 @@ final class ClusterCommit implements Commit {
     private static final int MANY_WRITES = 1024;
 
     private static final int UNCOUNTED_BYTES_MAX = 1 << 20;
+
+    /** A millisecond apart. */
+    private static final int ENTRY_RETRIES_MAX = 200;
 
     private final RunContext context;
     private final Peers peers;
@@ -115,6 +119,12 @@ final class ClusterCommit implements Commit {
     public Record heldBeside(Key key) {
         if (!peers.isReplicaOf(context.ring(), key)) {
             return held.clear();
+        }
+        if (!isAtomic() && peers.leaders().node.unapplied.hasOwn(key.token())) {
+            // A new state claims to know all earlier ones of this node. It would hide an entry that it has not seen.
+            throw context.client().findings().retryCount() < ENTRY_RETRIES_MAX
+                    ? Restart.Reason.LATER.restart()
+                    : new QuorumException("NOREPLICAS " + UnappliedKeys.UNSETTLED + "; nothing was written");
         }
         // The fetch brings the record into memory, if it asks this node. The loop waits only when that keeps failing.
         boolean mayWait = context.client().findings().retryCount() >= CriticalSection.REPEATED_MAX;

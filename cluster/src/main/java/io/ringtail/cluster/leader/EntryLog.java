@@ -80,7 +80,7 @@ final class EntryLog {
             }
             if (id != TERMS) {
                 node.clock.restore(LogEntry.longAt(note, LogEntry.NEWEST_OFFSET));
-                hold(id, note, LogEntry.allOf(note), false);
+                hold(id, note, LogEntry.allOf(note), 0);
                 return;
             }
             MessageReader in = new MessageReader().wrap(note, 0, note.length);
@@ -166,16 +166,18 @@ final class EntryLog {
         if (id == TERMS || id == SpillNote.ID) {
             throw new MalformedMessageException("a proposal with the id " + id);
         }
-        Held accepted = hold(id, body, entries, proposerId == node.selfId);
-        accepted.proposerId = proposerId;
+        Held accepted = hold(id, body, entries, proposerId);
         notes.put(id, body, abridged);
         return accepted;
     }
 
-    private Held hold(long id, byte[] body, List<LogEntry> entries, boolean isOwn) {
+    /** @param proposerId 0 if it is not known */
+    private Held hold(long id, byte[] body, List<LogEntry> entries, long proposerId) {
+        boolean isOwn = proposerId == node.selfId;
         Held made = new Held(id, body, Long.lowestOneBit(ownStripes(id, entries)));
+        made.proposerId = proposerId;
         if (body[0] != LogEntry.APPLY) {
-            made.mark = node.unapplied.add(tokens(entries, isOwn));
+            made.mark = node.unapplied.add(tokens(entries, isOwn), isOwn || proposerId == 0);
             for (LogEntry entry : entries) {
                 made.chunkCount += entry.chunks() instanceof ChunkRecords chunks ? chunks.count : 0;
             }

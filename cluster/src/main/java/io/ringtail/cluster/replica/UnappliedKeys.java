@@ -31,10 +31,16 @@ public final class UnappliedKeys {
         /** Null for all keys. */
         private final long @Nullable [] tokens;
 
+        private final boolean mayBeOwn;
         private final Set<Wait> waits = new LinkedHashSet<>();
 
-        private Mark(long @Nullable [] tokens) {
+        private Mark(long @Nullable [] tokens, boolean mayBeOwn) {
             this.tokens = tokens;
+            this.mayBeOwn = mayBeOwn;
+        }
+
+        private boolean has(long token) {
+            return tokens == null || Arrays.stream(tokens).anyMatch(each -> each == token);
         }
     }
 
@@ -64,9 +70,12 @@ public final class UnappliedKeys {
         isIgnored = isSo;
     }
 
-    /** Null stands for all keys. */
-    public synchronized Mark add(long @Nullable [] tokens) {
-        Mark mark = new Mark(tokens);
+    /**
+     * @param tokens null stands for all keys
+     * @param mayBeOwn whether this node may have made the changes
+     */
+    public synchronized Mark add(long @Nullable [] tokens, boolean mayBeOwn) {
+        Mark mark = new Mark(tokens, mayBeOwn);
         marks.add(mark);
         count(mark, 1);
         return mark;
@@ -101,6 +110,16 @@ public final class UnappliedKeys {
         return !isEmpty && (cells.get(cell(token)) != 0 || ofAllKeys.get() != 0) && !isIgnored;
     }
 
+    /** Whether this node has made a change of a key that may still reach the stores. */
+    public boolean hasOwn(long token) {
+        if (!mayHave(token)) {
+            return false;
+        }
+        synchronized (this) {
+            return marks.stream().anyMatch(mark -> mark.mayBeOwn && mark.has(token));
+        }
+    }
+
     /**
      * Waits for the entries that have a key now, and not for later ones.
      *
@@ -109,7 +128,7 @@ public final class UnappliedKeys {
     public synchronized void await(long token, Loop loop, Consumer<Boolean> told) {
         Wait wait = new Wait(new ArrayList<>(1), () -> loop.execute(() -> told.accept(true)));
         for (Mark mark : marks) {
-            if (mark.tokens == null || Arrays.stream(mark.tokens).anyMatch(each -> each == token)) {
+            if (mark.has(token)) {
                 wait.marks.add(mark);
                 mark.waits.add(wait);
             }
