@@ -43,7 +43,7 @@ class BenchSmokeTest {
                 "--pipeline", "16", "--peers", "none", "--server-core", "-1", "--driver-core", "-1",
                 "--memory-limit", "64");
         assertThat(run.code).as(run.output).isZero();
-        assertThat(run.output).containsPattern("(?m)^\\| `sliding-window` \\| 16( \\| [0-9][0-9,.]*){9} \\|$");
+        assertThat(run.output).containsPattern("(?m)^\\| `sliding-window` \\| 16( \\| [0-9][0-9,.]*){13} \\|$");
     }
 
     @Test

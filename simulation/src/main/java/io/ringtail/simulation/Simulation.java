@@ -61,7 +61,6 @@ public final class Simulation {
     private static final int DUPLICATES_ONE_IN = 3;
     private static final double DUPLICATES_MAX = 0.05;
     private static final int SINGLE_NODE_ONE_IN = 6;
-    private static final int WEAK_WRITERS_ONE_IN = 2;
 
     /** Families are drawn twice as often: they have the most kinds of commands. */
     private static final List<StrictWorkload.Kind> WORKLOADS = List.of(StrictWorkload.Kind.FAMILIES,
@@ -197,8 +196,8 @@ public final class Simulation {
             clients.addClient();
         }
         List<StrictWorkload> all = new ArrayList<>(List.of(clients));
-        // A power cut may take the only copy of a weak write's pages, and then the key cannot be read.
-        if (nodes > 1 && syncPolicy == SyncPolicy.ALWAYS && world.seed() % WEAK_WRITERS_ONE_IN == 0) {
+        // A power cut may take the only copy of a weak write's pages. Families clear the database.
+        if (nodes > 1 && syncPolicy == SyncPolicy.ALWAYS && !(clients instanceof FamilyClients)) {
             all.add(new WeakWriters(world, connections, pacing));
             all.getLast().addClient();
             all.getLast().addClient();

@@ -135,6 +135,6 @@ class AmnesiaTest {
                 .withFlaws(Set.of(Flaw.AMNESIA_IGNORED))
                 .withFaults(Set.of(Fault.Kind.POWER_LOSS, Fault.Kind.CRASH, Fault.Kind.CUT_ONE_WAY))
                 .withWorkloads(Set.of(StrictWorkload.Kind.FAMILIES));
-        assertThat(SeedRange.findersInStrictRun(103, options)).contains("Linearizability");
+        SeedRange.assertFindsInStrictRun("Linearizability", 42, options);
     }
 }

@@ -25,17 +25,29 @@ class LeaderRulesTest {
     @CsvSource({
         "NO_LEADERS, 9002",
         "BLIND_WRITE_UNLED, 9003",
-        "END_NOT_WRITTEN, 6",
-        "MOMENT_UNCHECKED, 5",
-        "LEADER_READS_ALONE, 1",
+        "END_NOT_WRITTEN, 2",
+        "MOMENT_UNCHECKED, 1",
+        "LEADER_READS_ALONE, 3",
         "OLD_TERM_ACCEPTED, 18",
-        "STORED_BEFORE_COMMITTED, 9008",
-        "UNKNOWN_WRITE_REPEATED, 1"
+        "STORED_BEFORE_COMMITTED, 17",
+        "UNKNOWN_WRITE_REPEATED, 23"
     })
     void randomRunsFind(Flaw flaw, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(flaw))
                 .withWorkloads(Set.of(StrictWorkload.Kind.FAMILIES));
-        assertThat(SeedRange.findersInStrictRun(knownSeed, options)).contains("Linearizability");
+        SeedRange.assertFindsInStrictRun("Linearizability", knownSeed, options);
+    }
+
+    @Test
+    void anExpiryThatOnlyAnErrorHasToldOfIsWritten() {
+        play(Flaw.END_NOT_WRITTEN, "ERR no such key, then 0", "ERR no such key, then 1", (stage, keys) -> {
+            String key = keys.getFirst();
+            String ignored = stage.insist(A, "SET " + key + " v PX 500");
+            stage.pass(600);
+            String error = stage.insist(A, "RENAME " + key + " {" + key + "}other");
+            List.of(0, 1, 2).forEach(node -> stage.setClockAhead(node, -400));
+            return error + ", then " + stage.insist(B, "EXISTS " + key);
+        });
     }
 
     /** The story gets keys that A leads, and returns what clients were told. */

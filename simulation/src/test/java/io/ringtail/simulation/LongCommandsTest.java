@@ -41,13 +41,13 @@ class LongCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "STOPPED_CLOCK_UNKNOWN, 1, Linearizability, 9100",
-        "SPILL_NOT_SYNCED, 1, Linearizability, 84",
+        "STOPPED_CLOCK_UNKNOWN, 1, Linearizability, 2",
+        "SPILL_NOT_SYNCED, 1, Linearizability, 379",
         "ORPHAN_UNCHECKED, 3, NoLiveInodeIsFreed, 9102"
     })
     void aPlantedFlawIsFound(Flaw flaw, int nodes, String checker, long knownSeed) {
         SimulationOptions options = OPTIONS.withNodes(nodes).withFlaws(Set.of(flaw));
 
-        assertThat(SeedRange.findersInStrictRun(knownSeed, options)).contains(checker);
+        SeedRange.assertFindsInStrictRun(checker, knownSeed, options);
     }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,13 @@ public final class SeedRange {
      * searched then, which takes longer and prints one that can take the place of {@code knownSeed}.
      */
     public static SimulationResult finding(long knownSeed, LongFunction<SimulationResult> run) {
+        return finding(knownSeed, run, result -> !result.isGood());
+    }
+
+    private static SimulationResult finding(
+            long knownSeed, LongFunction<SimulationResult> run, Predicate<SimulationResult> finds) {
         SimulationResult known = run.apply(knownSeed);
-        SimulationResult bad = known.isGood() ? firstBad(1, FLAWED_SEEDS_MAX, run, _ -> {}) : known;
+        SimulationResult bad = finds.test(known) ? known : first(1, FLAWED_SEEDS_MAX, run, finds);
         if (bad == null) {
             throw new AssertionError("the flaw is not found in " + FLAWED_SEEDS_MAX + " runs");
         }
@@ -44,10 +50,12 @@ public final class SeedRange {
         return finding(knownSeed, seed -> new Simulation(seed, options, new RunningNodeFactory()).run());
     }
 
-    /** The names of the checkers that find a planted flaw in a strict run. */
-    public static List<String> findersInStrictRun(long knownSeed, SimulationOptions options) {
-        return finding(knownSeed, seed -> Simulation.runStrict(seed, options, new RunningNodeFactory()))
-                .violations().stream().map(Violation::checker).toList();
+    /** Fails unless a checker finds a planted flaw in some strict run. */
+    public static void assertFindsInStrictRun(String checker, long knownSeed, SimulationOptions options) {
+        SimulationResult ignored = finding(
+                knownSeed,
+                seed -> Simulation.runStrict(seed, options, new RunningNodeFactory()),
+                result -> result.violations().stream().map(Violation::checker).anyMatch(checker::equals));
     }
 
     /**
@@ -67,13 +75,20 @@ public final class SeedRange {
 
     public static @Nullable SimulationResult firstBad(
             long from, long through, LongFunction<SimulationResult> run, Consumer<SimulationResult> each) {
+        return first(from, through, run, result -> {
+            each.accept(result);
+            return !result.isGood();
+        });
+    }
+
+    private static @Nullable SimulationResult first(
+            long from, long through, LongFunction<SimulationResult> run, Predicate<SimulationResult> isBad) {
         AtomicLong next = new AtomicLong(from);
         AtomicReference<@Nullable SimulationResult> bad = new AtomicReference<>();
         Runnable work = () -> {
             for (long seed = next.getAndIncrement(); seed <= through && bad.get() == null; seed = next.getAndIncrement()) {
                 SimulationResult result = run.apply(seed);
-                each.accept(result);
-                if (!result.isGood()) {
+                if (isBad.test(result)) {
                     System.out.println("seed " + seed + " breaks " + result.violations().getFirst().checker());
                     bad.compareAndSet(null, result);
                 }

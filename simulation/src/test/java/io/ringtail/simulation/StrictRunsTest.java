@@ -55,16 +55,16 @@ class StrictRunsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 1",
+        "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 3",
         "LEADER_READS_ALONE, QUEUES, QueueOrder, 33",
         "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder, 9012",
-        "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder, 9013",
+        "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder, 1",
         "FAILED_JOB_KEPT, HOT_KEYS, SequenceOrder, 9014",
         "FAILED_JOB_KEPT, QUEUES, QueueOrder, 9015"
     })
     void aFlawOfTheLeaderIsFoundOnBusyKeys(Flaw flaw, Kind workload, String checker, long knownSeed) {
         SimulationOptions options = BRIEF.withWorkloads(Set.of(workload)).withFlaws(Set.of(flaw));
 
-        assertThat(SeedRange.findersInStrictRun(knownSeed, options)).contains(checker);
+        SeedRange.assertFindsInStrictRun(checker, knownSeed, options);
     }
 }

@@ -33,6 +33,7 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.record.WriteKind;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -229,12 +230,35 @@ public final class EntryCommit implements ChangeSink {
         }
     }
 
-    /** Has the reply of a led command wait for an empty entry, unless it has made an entry. */
+    /** Has the reply of a led command wait for an entry without its changes, unless it has made an entry. */
     public void confirm(ClientState client) {
-        if (client.placement.isLed() && client.isLocked() && !leadership.has(Flaw.UNCHANGED_UNCONFIRMED)) {
+        if (!client.placement.isLed() || !client.isLocked()) {
+            return;
+        }
+        if (!client.fetched.expired.isEmpty() && context.clock.refusal() == null) {
+            deleteExpired(client);
+        } else if (!leadership.has(Flaw.UNCHANGED_UNCONFIRMED)) {
             Ending ending = new Ending(client);
             ending.propose(ending.draft(null));
             ending.takeLocks(client.locks);
+        }
+    }
+
+    /** A command that has failed commits nothing, but its error may tell that a key has expired. */
+    private void deleteExpired(ClientState client) {
+        Ending ending = new Ending(client);
+        Draft entry = ending.draft(client.writeLevel());
+        entry.kind(WriteKind.REMOVES);
+        draft = entry;
+        context.storeCommit.noteWrite();
+        ending.group.began();
+        try {
+            Record tombstone = new Record().setTombstone(context.clock.tick(), context.store.actor());
+            client.fetched.expired.stream().distinct().forEach(key -> write(key, tombstone, false));
+            ending.propose(entry);
+            ending.takeLocks(client.locks);
+        } finally {
+            ending.group.ended();
         }
     }
 

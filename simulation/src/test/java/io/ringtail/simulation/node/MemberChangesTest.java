@@ -45,7 +45,7 @@ class MemberChangesTest {
 
     @Test
     void aReplicaThatIsDoneTooEarlyIsFound() {
-        isFound(Flaw.TRANSFER_CUT_SHORT, 9);
+        isFound(Flaw.TRANSFER_CUT_SHORT, 25);
     }
 
     private static void isFound(Flaw flaw, long knownSeed) {

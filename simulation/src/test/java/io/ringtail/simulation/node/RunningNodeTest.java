@@ -153,13 +153,13 @@ class RunningNodeTest {
 
     @Test
     void aQuorumCountedOneShortIsFound() {
-        isFound(Flaw.QUORUM_ONE_SHORT, 2, Set.of(Kind.values()));
+        isFound(Flaw.QUORUM_ONE_SHORT, 1, Set.of(Kind.values()));
     }
 
     @Test
     void readRepairLeftOutIsFound() {
         // Seen several times as often as where all kinds of faults take turns.
-        isFound(Flaw.NO_READ_REPAIR, 137, Set.of(Kind.PARTITION, Kind.FLAPPING, Kind.CRASH));
+        isFound(Flaw.NO_READ_REPAIR, 9, Set.of(Kind.PARTITION, Kind.FLAPPING, Kind.CRASH));
     }
 
     @Test
@@ -205,7 +205,7 @@ class RunningNodeTest {
                 .withNodes(5)
                 .withFaults(Set.of(Kind.PARTITION, Kind.CUT_ONE_WAY, Kind.PAUSE))
                 .withFlaws(Set.of(Flaw.LOCAL_COUNTS_REMOTE));
-        assertThat(SeedRange.finding(62, seed -> run(withLastingDatacenters(seed), options)).violations()).isNotEmpty();
+        assertThat(SeedRange.finding(478, seed -> run(withLastingDatacenters(seed), options)).violations()).isNotEmpty();
     }
 
     /** The n-th seed whose run has two data centers, each of which keeps as many members as it has replicas. */
