@@ -121,6 +121,20 @@ final class ChainRulesTest {
     }
 
     @Test
+    void aCheckpointBeginsAnewIfTwoOfItsStepsWereVoid() {
+        boolean isRight = play(Set.of(), (stage, list) -> {
+            touchLeaves(stage, list);
+            assertThat(step(stage, list)).as("more steps follow").isEqualTo("1");
+            String step = "RT.CHECKPOINT " + list + " 0 " + Long.MAX_VALUE;
+            loseEntry(stage, step + ";" + step);
+            checkpoint(stage, list);
+            return hasInStore(stage, list);
+        });
+
+        assertThat(isRight).isTrue();
+    }
+
+    @Test
     void whatIsChangedDuringACheckpointStaysInTheChain() {
         needs(Flaw.DELTA_DROPPED_EARLY, (stage, list) -> {
             touchLeaves(stage, list);

@@ -194,9 +194,9 @@ public final class ChainHandle {
 
     // ---- checkpoints
 
-    /** Whether the resident has begun a checkpoint that the header does not know. It names pages that no store has. */
+    /** Whether the resident's checkpoint cannot go on from the header. It names pages that no store has. */
     public boolean hasLostCheckpoint(Chain chain) {
-        return kept().checkpoint instanceof TreeCheckpoint own && !own.isIn(chain);
+        return kept().checkpoint instanceof TreeCheckpoint own && own.isLostIn(chain);
     }
 
     /** Reads some of the leaves that a replay has left unread. Returns whether {@link #checkpoint} may follow. */

@@ -10,13 +10,15 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The {@link WriteBack} of a {@link KeptChain}, cut into steps that commands commit. Each step writes some pages, and
  * counts itself in the header. The last step writes the new root. Guarded by the store's write lock.
  *
- * <p>Invariant: the pages of a step are kept until a header has counted that step. A step whose entry was void is given
- * again. So a header gets the new root only together with the last pages, or after them.
+ * <p>Invariant: the pages of the last step are kept. If its entry was void, the step is given again. If an
+ * earlier step was void too, the checkpoint is lost. So a header gets the new root only together with the last pages, or
+ * after them.
  */
 public final class TreeCheckpoint {
     /** A step grows with what clients have added to the chain since the last one, or it might never catch up. */
@@ -51,6 +53,11 @@ public final class TreeCheckpoint {
     public boolean isIn(Chain chain) {
         return chain.checkpoint() instanceof Chain.Checkpoint seen
                 && seen.mark().equals(mark);
+    }
+
+    /** Whether the chain lacks a step whose pages are not kept any more. A void group may have had several steps. */
+    boolean isLostIn(Chain chain) {
+        return !isIn(chain) || Objects.requireNonNull(chain.checkpoint()).stepCount() < stepCount - 1;
     }
 
     /** Whether the chain has counted the step that was made last. */
