@@ -114,7 +114,8 @@ final class WeakWriters implements StrictWorkload {
         if (last == null) {
             return List.of(new Violation("HealedClusterServes", KEY, "the last read fails", List.of()));
         }
-        List<String> members = last.stream().skip(1).filter(word -> !word.isEmpty()).toList();
+        List<String> members =
+                last.stream().skip(1).filter(word -> !word.isEmpty()).toList();
         List<Violation> violations = new ArrayList<>();
         if (Integer.parseInt(last.getFirst()) != Set.copyOf(members).size()) {
             violations.add(new Violation(CHECKER, KEY, "its count and its members are " + last, List.of()));

@@ -36,6 +36,14 @@ class StrictRunsTest {
         assertGood(750, BRIEF);
     }
 
+    /** In this run a script makes a group long whose first job is a read. That read must stay in its queue. */
+    @Test
+    void aSuspendedReadLeavesNoSuspensionToTheNextJobsOfItsSlot() {
+        SimulationResult result = run(2744, BRIEF);
+
+        assertThat(result.isGood()).as(result::report).isTrue();
+    }
+
     /** As {@code --nodes 1 --fault-seconds 2}. */
     @Test
     void aSingleNodeIsLinearizable() {

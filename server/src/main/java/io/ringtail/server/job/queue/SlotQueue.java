@@ -198,12 +198,13 @@ final class SlotQueue implements Job.Host, Followers, TurnMember, HeldTurn.Waite
         }
     }
 
-    /** Reads do not wait for a long script. */
+    /** Reads do not wait for a long script. The first batch stays, because the suspended job is its own. */
     private void sendReadsBack() {
         if (client.suspension() != null) {
             List<JobBatch> reads =
-                    batches.stream().filter(JobBatch::hasOnlyBriefReads).toList();
-            batches.removeIf(JobBatch::hasOnlyBriefReads);
+                    batches.stream().skip(1).filter(JobBatch::hasOnlyBriefReads).toList();
+            JobBatch own = batches.element();
+            batches.removeIf(batch -> batch != own && batch.hasOnlyBriefReads());
             reads.forEach(batch -> batch.handBack(JobBatch.Rest.TOO_LONG));
         }
     }
