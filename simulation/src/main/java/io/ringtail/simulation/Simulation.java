@@ -208,7 +208,8 @@ public final class Simulation {
         all.forEach(StrictWorkload::stop);
         runUntil(() -> {
             connections.endOrphans();
-            return all.stream().allMatch(StrictWorkload::isDone) && connections.areIdle() && NothingLeaked.check(leftovers()).isEmpty()
+            return all.stream().allMatch(StrictWorkload::isDone) && connections.areIdle()
+                    && NothingLeaked.check(leftovers()).isEmpty()
                     && OrphansAreFreed.check(InodeCensus.of(cluster)).isEmpty();
         });
         all.forEach(each -> violations.addAll(each.check()));

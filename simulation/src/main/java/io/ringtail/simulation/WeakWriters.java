@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that change one sorted set of a strict keyspace, now through its leader and now at the level {@code ONE}, which
- * goes past the leader. The set is in the slot of other workloads' keys. Its history is not linearizable. But the weak
- * writes must not undo what a leader has acknowledged. Confined to the world's thread.
+ * Clients that change one sorted set of a strict keyspace, now through its leader and now at the level {@code ONE},
+ * which goes past the leader. The set is in the slot of other workloads' keys. Its history is not linearizable. But the
+ * weak writes must not undo what a leader has acknowledged. Confined to the world's thread.
  */
 final class WeakWriters implements StrictWorkload {
     private static final String CHECKER = "WeakWritesUndoNothing";

@@ -16,9 +16,9 @@ import java.util.Objects;
  * The {@link WriteBack} of a {@link KeptChain}, cut into steps that commands commit. Each step writes some pages, and
  * counts itself in the header. The last step writes the new root. Guarded by the store's write lock.
  *
- * <p>Invariant: the pages of the last step are kept. If its entry was void, the step is given again. If an
- * earlier step was void too, the checkpoint is lost. So a header gets the new root only together with the last pages, or
- * after them.
+ * <p>Invariant: the pages of the latest step are kept. If its entry was void, the step is given again. If an earlier
+ * step was void too, the checkpoint is lost. So a header gets the new root only together with the last pages, or after
+ * them.
  */
 public final class TreeCheckpoint {
     /** A step grows with what clients have added to the chain since the last one, or it might never catch up. */

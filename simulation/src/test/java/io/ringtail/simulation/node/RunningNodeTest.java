@@ -205,7 +205,8 @@ class RunningNodeTest {
                 .withNodes(5)
                 .withFaults(Set.of(Kind.PARTITION, Kind.CUT_ONE_WAY, Kind.PAUSE))
                 .withFlaws(Set.of(Flaw.LOCAL_COUNTS_REMOTE));
-        assertThat(SeedRange.finding(478, seed -> run(withLastingDatacenters(seed), options)).violations()).isNotEmpty();
+        assertThat(SeedRange.finding(478, seed -> run(withLastingDatacenters(seed), options)).violations())
+                .isNotEmpty();
     }
 
     /** The n-th seed whose run has two data centers, each of which keeps as many members as it has replicas. */
