@@ -661,6 +661,11 @@ public final class Store implements Closeable {
         }
     }
 
+    /** See {@link ResidentHost#logAhead}. */
+    void logAhead(Key key, Record record) {
+        writerOf(key).log.add(key, record);
+    }
+
     /** See {@link ResidentHost#logDelta}. */
     void logDelta(Key key, long hlc, long actor, byte[] array, int offset, int size) {
         writerOf(key).log.addDelta(key, array, offset, size);

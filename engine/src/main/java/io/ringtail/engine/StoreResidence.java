@@ -64,6 +64,11 @@ final class StoreResidence implements ResidentHost {
     }
 
     @Override
+    public void logAhead(Key key, Record record) {
+        store.logAhead(key, record);
+    }
+
+    @Override
     public void logDelta(Key key, long hlc, long actor, byte[] array, int offset, int size) {
         store.logDelta(key, hlc, actor, array, offset, size);
     }

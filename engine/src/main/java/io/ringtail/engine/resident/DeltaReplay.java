@@ -167,7 +167,7 @@ public final class DeltaReplay implements AutoCloseable {
     }
 
     private static void evict(ResidentStripe residents, KeptTree kept) {
-        residents.dirty.writeBack(kept);
+        residents.dirty.writeBackAll();
         residents.lock();
         try {
             residents.remove(kept);

@@ -9,6 +9,7 @@ import io.ringtail.engine.resident.KeptTree.Writing;
 import io.ringtail.engine.tree.PageId;
 import io.ringtail.engine.tree.WriteBack;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * those bytes. But a later record would then name pages that a backup, which is older tables and the log, does not
  * have.
  *
- * <p>The pages are written in steps. The header and the tombstones of the old pages follow in one frame.
+ * <p>The pages are written in steps. The header follows, and the {@link Burial} of the old pages.
  */
 final class DirtyTrees {
     /** The oldest tree is written back when the log has grown by so many times the residents' bytes, within bounds. */
@@ -41,17 +42,21 @@ final class DirtyTrees {
     /** What is written back in one holding of the lock. */
     private static final int STEP_BYTES = 128 << 10;
 
-    /** What a header or a tombstone counts for in a step. */
-    private static final int RECORD_BYTES = 1024;
+    /** What a header counts for in a step. */
+    private static final int HEADER_BYTES = 1024;
+
+    private static final int TOMBSTONE_BYTES = 256;
 
     private final ResidentStripe residents;
     private final ResidentHost host;
     private final long budgetBytes;
+    private final int burialStepPages;
 
     /** The trees with a {@link KeptTree#since}, in that order. */
     private final SequencedSet<KeptTree> waiting = new LinkedHashSet<>();
 
     private final List<KeptTree> writing = new ArrayList<>();
+    private final ArrayDeque<Burial> burials = new ArrayDeque<>();
     private final Key key = new Key();
     private final Key pageKey = new Key();
     private final Record header = new Record();
@@ -64,6 +69,8 @@ final class DirtyTrees {
         this.residents = residents;
         this.host = residents.host;
         this.budgetBytes = budgetBytes;
+        // A tiny budget, as in the simulation, has tiny trees. Their burials take several steps too.
+        burialStepPages = Math.clamp(budgetBytes / STEP_BYTES, 1, STEP_BYTES / TOMBSTONE_BYTES);
     }
 
     /** False only if no tree is dirty. Any thread may ask. */
@@ -114,14 +121,18 @@ final class DirtyTrees {
                     ? start
                     : Math.min(start, kept.writing.since().logStart());
         }
+        for (Burial burial : burials) {
+            start = Math.min(start, burial.logStart());
+        }
         return start;
     }
 
     // ---- choosing
 
-    /** Takes the lock once. Returns whether anything was due. */
+    /** Takes the lock for one step. Returns whether anything was due. */
     boolean writeBackSome(boolean isAllDue) {
-        return step(() -> !writing.isEmpty() ? writing.getFirst() : isAllDue || isOldestDue() ? oldest() : null);
+        return buryMore()
+                || step(() -> !writing.isEmpty() ? writing.getFirst() : isAllDue || isOldestDue() ? oldest() : null);
     }
 
     private @Nullable KeptTree oldest() {
@@ -148,6 +159,9 @@ final class DirtyTrees {
             residents.unlock();
         }
         all.forEach(this::writeBack);
+        while (buryMore()) {
+            Thread.yield();
+        }
     }
 
     /** Makes records of the changes of a tree so far. Takes the lock, again and again. No command is changing it. */
@@ -192,6 +206,26 @@ final class DirtyTrees {
         return true;
     }
 
+    /** Takes the lock for one step of a burial. Returns false if there is none. */
+    private boolean buryMore() {
+        boolean isInSection = residents.isInSection();
+        residents.lock();
+        try {
+            if (burials.isEmpty()) {
+                return false;
+            }
+            if (!burials.getFirst().step(host, burialStepPages)) {
+                burials.removeFirst();
+            }
+        } finally {
+            residents.unlock();
+        }
+        if (!isInSection) {
+            host.append();
+        }
+        return true;
+    }
+
     /** Reads the header from the disk while nobody waits. */
     private void endCold(KeptTree kept) {
         host.warm(kept.key(new Key()));
@@ -229,9 +263,9 @@ final class DirtyTrees {
         if (!host.tryRead(kept.key(key), header, mayWait)) {
             return false;
         }
-        stepBytes += RECORD_BYTES;
+        stepBytes += HEADER_BYTES;
         if (kept.continues(header)) {
-            end(kept, under.pages());
+            end(kept, under);
         } else {
             // Its database has been cleared, or it has expired and compaction has dropped it.
             residents.remove(kept);
@@ -249,16 +283,17 @@ final class DirtyTrees {
         return MemberKeys.set(pageKey, kept.key(key), kept.type, id.bytes(), 0, PageId.SIZE);
     }
 
-    private void end(KeptTree kept, WriteBack pages) {
+    private void end(KeptTree kept, Writing under) {
+        WriteBack pages = under.pages();
         TreeHeader.replaceRoot(header, pages.hlc(), ByteBuffer.wrap(pages.root()));
         host.writeBack(kept.key(key), header);
         kept.storedHlc = pages.hlc();
         kept.headerHlc = header.maxHlc();
-        // A restore to a moment takes the tombstones only together with the header.
-        page.setTombstone(kept.headerHlc, kept.tree.actor());
-        for (PageId id : pages.freed()) {
-            host.writeBack(keyOf(kept, id), page);
-            stepBytes += RECORD_BYTES / 4;
+        Burial burial = new Burial(kept, pages.freed(), under.since().logStart());
+        stepBytes += (long) pages.freed().size() * TOMBSTONE_BYTES;
+        if (burial.step(host, burialStepPages)) {
+            burial.logRest(host);
+            burials.add(burial);
         }
         pages.end();
         kept.writing = null;

@@ -9,6 +9,9 @@ public interface ResidentHost extends RecordReader {
     /** Merges and logs a record that says nothing new, so no listener hears of it. */
     void writeBack(Key key, Record record);
 
+    /** Only logs a record. Its caller keeps that part of the log until it has {@linkplain #writeBack written} it. */
+    void logAhead(Key key, Record record);
+
     /** Logs the delta of a tree, and tells listeners that the key has that version now. */
     void logDelta(Key key, long hlc, long actor, byte[] array, int offset, int size);
 

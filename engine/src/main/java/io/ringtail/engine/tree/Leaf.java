@@ -24,9 +24,6 @@ final class Leaf extends Node {
     /** The index of the entry that was added last. Keys that ascend split a leaf at their place. */
     int lastAdded;
 
-    /** Whether a {@link WriteBack} has named it as a page, and has yet to write it. */
-    boolean isOwed;
-
     /** Whether some entry may have a value in a block. */
     boolean mayHaveBlocks;
     /** Whether some entry may have a value in a block or in a record. */
@@ -42,6 +39,16 @@ final class Leaf extends Node {
         region = fill(bytes, from, to, capacityMin, memory);
     }
 
+    /** A copy, outside the tree, of a leaf that has no value in a block. */
+    Leaf(Leaf original, TreeMemory memory) {
+        origin = original.origin;
+        count = original.count;
+        capacity = original.capacity;
+        block = memory.blocks.allocate(capacity);
+        region = memory.blocks.region(block);
+        region.write(base(), original.image(memory), 0, capacity);
+    }
+
     @Override
     int height() {
         return 0;
@@ -53,6 +60,13 @@ final class Leaf extends Node {
 
     private int base() {
         return BlockPool.offset(block);
+    }
+
+    /** Its bytes, until {@link TreeMemory#image} is used again. */
+    private byte[] image(TreeMemory memory) {
+        memory.image.clear().makeRoom(capacity);
+        region.read(base(), memory.image.array(), 0, capacity);
+        return memory.image.array();
     }
 
     private int offsetOf(int index) {
@@ -95,9 +109,7 @@ final class Leaf extends Node {
 
     /** Appends copies of the entries {@code [from, to)}. */
     EntryBytes copy(int from, int to, EntryBytes into, TreeMemory memory) {
-        memory.image.clear().makeRoom(capacity);
-        byte[] image = memory.image.array();
-        region.read(base(), image, 0, capacity);
+        byte[] image = image(memory);
         for (int index = from; index < to; index++) {
             int at = EntryBytes.intAt(image, SLOT_SIZE * index);
             into.add(image, at, Entries.size(Entries.head(image, at)));
@@ -150,9 +162,7 @@ final class Leaf extends Node {
      * @param taken gets the removed entries, unless it is null
      */
     void sweep(int from, ScoreRange scores, @Nullable EntryBytes taken, TreeMemory memory) {
-        memory.image.clear().makeRoom(capacity);
-        byte[] image = memory.image.array();
-        region.read(base(), image, 0, capacity);
+        byte[] image = image(memory);
         EntryBytes slots = memory.slots.clear();
         for (int index = from; index < count; index++) {
             int at = EntryBytes.intAt(image, SLOT_SIZE * index);

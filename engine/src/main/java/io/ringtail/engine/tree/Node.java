@@ -12,6 +12,9 @@ abstract sealed class Node permits Leaf, Inner, Stub {
     @Nullable
     Stub origin;
 
+    /** Whether a {@link WriteBack} has named it as a page, and has yet to take its content. */
+    boolean isOwed;
+
     /** Where it was among its parent's children when somebody looked last. */
     int indexHint;
 

@@ -88,6 +88,10 @@ final class Removal {
             return leaf.mayHaveLargeValues;
         }
         Inner inner = (Inner) node;
+        if (inner.isOwed) {
+            // Only then do its children tell what their removal costs.
+            Objects.requireNonNull(tree.writeBack).preserve(inner);
+        }
         boolean hasValues = false;
         long before = 0;
         for (int i = 0; i < inner.childCount; before += inner.counts[i++]) {

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by its owner's lock. The owner calls {@link #free}.
  *
  * <ol>
- *   <li>A node with an {@linkplain Node#origin origin} has the entries of that stub, and so have all nodes beneath it.
+ *   <li>A node with an {@linkplain Node#origin origin} has the entries of that stub. The nodes beneath it have origins
+ *       too, or get them from the write-back that is under way.
  *   <li>A node that loses its origin adds the page to those that the next write-back frees.
- *   <li>A leaf that is {@linkplain Leaf#isOwed owed} is copied before it is changed.
+ *   <li>A write-back takes the content of {@linkplain Node#isOwed owed} nodes before anything in them is changed.
  *   <li>Only {@link TreeTidier} gives a node a wider range, between two commands. So taking a change back reads
  *       nothing.
  * </ol>
@@ -206,8 +207,8 @@ public final class ResidentTree {
 
     /** Comes before any change of a node. */
     void touch(Node node) {
-        if (node instanceof Leaf leaf && leaf.isOwed) {
-            Objects.requireNonNull(writeBack).preserve(leaf);
+        if (writeBack != null) {
+            writeBack.preserve(node);
         }
         changedLeafCount += node instanceof Leaf && node.origin != null ? 1 : 0;
         for (Node at = node; at != null && at.origin != null; at = at.parent) {

@@ -1,6 +1,5 @@
 package io.ringtail.engine.tree;
 
-import io.ringtail.engine.io.BlockPool;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,8 +11,9 @@ import java.util.Set;
 
 /**
  * Makes pages and a root of a {@link ResidentTree} as it is at one moment, in steps between which the tree may change:
- * a fuzzy checkpoint. At that moment it only names the changed leaves and encodes the inner pages. A leaf is written by
- * a later step. A change that would alter it first copies it, which costs far less than writing it.
+ * a fuzzy checkpoint. At that moment it only encodes the root, and names the root's changed children. These are
+ * <i>owed</i>. Each step takes an owed node: it writes a leaf, or does with an inner node what was done with the root.
+ * A change first has the owed nodes on its path taken. Its leaf is only copied, which costs far less than writing it.
  *
  * <p>Guarded by the lock of its tree. No command may be in the midst of a change when it begins.
  */
@@ -21,20 +21,16 @@ public final class WriteBack {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record InnerPage(PageId id, byte[] bytes) {}
 
-    /** A leaf as it was, encoded in a block. */
-    private record Copy(PageId id, long block, int size) {}
-
     private final ResidentTree tree;
     private final PageSink sink;
     private final long hlc;
-    private final ArrayDeque<Leaf> owed = new ArrayDeque<>();
+    private final ArrayDeque<Node> owed = new ArrayDeque<>();
     private final ArrayDeque<InnerPage> innerPages = new ArrayDeque<>();
-    private final ArrayDeque<Copy> copies = new ArrayDeque<>();
+    private final ArrayDeque<Leaf> copies = new ArrayDeque<>();
     private final EntryBytes page = new EntryBytes();
     private final List<PageId> freed;
     private final byte[] root;
     private final int rootPageOffset;
-    private final int pageCount;
 
     public WriteBack(ResidentTree tree, PageSink sink) {
         this(tree, tree.hlc, sink);
@@ -57,7 +53,6 @@ public final class WriteBack {
         if (tree.root instanceof Inner inner) {
             nameChildren(inner);
         }
-        pageCount = tree.nextPageNumber - ResidentTree.FIRST_PAGE_NUMBER;
         tree.changedLeafCount = 0;
         PageFormat.writeRootHead(tree.writers, tree.summary, page.clear());
         rootPageOffset = page.size();
@@ -116,15 +111,8 @@ public final class WriteBack {
             boolean isPlain = child instanceof Leaf leaf && !leaf.mayHaveLargeValues;
             PageId id = new PageId(hlc, tree.writer, nextNumber() | (isPlain ? PageId.PLAIN_LEAF : 0));
             child.origin = new Stub(id, child.height(), parent.counts[i], Run.EMPTY);
-            if (child instanceof Inner inner) {
-                nameChildren(inner);
-                page.clear();
-                encode(inner);
-                innerPages.add(new InnerPage(id, page.copy()));
-            } else if (child instanceof Leaf leaf) {
-                leaf.isOwed = true;
-                owed.add(leaf);
-            }
+            child.isOwed = true;
+            owed.push(child);
         }
     }
 
@@ -158,21 +146,26 @@ public final class WriteBack {
         }
     }
 
-    /** An owed leaf is about to be changed. Its large values are written now, because the change may free them. */
-    void preserve(Leaf leaf) {
-        page.clear();
-        encode(leaf);
-        BlockPool blocks = tree.memory.blocks;
-        long block = blocks.allocate(page.size());
-        blocks.region(block).write(BlockPool.offset(block), page.array(), 0, page.size());
-        copies.add(new Copy(Objects.requireNonNull(leaf.origin).id, block, page.size()));
-        leaf.isOwed = false;
+    /** A node is about to be changed. The large values of a leaf are written now, because the change may free them. */
+    void preserve(Node node) {
+        if (node.parent != null) {
+            preserve(node.parent);
+        }
+        if (node.isOwed && node instanceof Inner inner) {
+            take(inner);
+        } else if (node.isOwed && node instanceof Leaf leaf) {
+            leaf.releaseValues(sink, tree.memory);
+            copies.add(new Leaf(leaf, tree.memory));
+            leaf.isOwed = false;
+        }
     }
 
-    private void write(Copy copy) {
-        page.clear().makeRoom(copy.size);
-        tree.memory.blocks.region(copy.block).read(BlockPool.offset(copy.block), page.array(), 0, copy.size);
-        sink.write(copy.id, page.array(), copy.size);
+    private void take(Inner inner) {
+        nameChildren(inner);
+        page.clear();
+        encode(inner);
+        innerPages.add(new InnerPage(Objects.requireNonNull(inner.origin).id, page.copy()));
+        inner.isOwed = false;
     }
 
     private void write(Leaf leaf) {
@@ -186,16 +179,19 @@ public final class WriteBack {
     public boolean step() {
         if (!copies.isEmpty()) {
             write(copies.getFirst());
-            tree.memory.blocks.free(copies.removeFirst().block);
+            copies.removeFirst().free(tree.memory);
             return true;
         }
-        while (!owed.isEmpty()) {
-            Leaf leaf = owed.getFirst();
-            if (leaf.isOwed) {
-                write(leaf);
+        while (innerPages.isEmpty() && !owed.isEmpty()) {
+            Node node = owed.getFirst();
+            if (!node.isOwed) {
+                owed.removeFirst();
+            } else if (node instanceof Inner inner) {
+                take(inner);
+            } else {
+                write((Leaf) node);
                 return true;
             }
-            owed.removeFirst();
         }
         InnerPage inner = innerPages.peek();
         if (inner != null) {
@@ -220,8 +216,9 @@ public final class WriteBack {
         return ByteBuffer.wrap(root, rootPageOffset, root.length - rootPageOffset);
     }
 
+    /** How many pages it has named so far. All that it has written are among them. */
     public int pageCount() {
-        return pageCount;
+        return tree.nextPageNumber - ResidentTree.FIRST_PAGE_NUMBER;
     }
 
     /** What the stored root refers to, and the new one does not. */
@@ -233,7 +230,7 @@ public final class WriteBack {
     void abandon() {
         tree.writeBack = null;
         while (!copies.isEmpty()) {
-            tree.memory.blocks.free(copies.removeFirst().block);
+            copies.removeFirst().free(tree.memory);
         }
     }
 
