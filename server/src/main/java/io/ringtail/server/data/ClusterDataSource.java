@@ -275,6 +275,8 @@ public final class ClusterDataSource implements DataSource {
             try {
                 node.start(settings);
                 firstChange.await(control.loop(), node, network.control());
+                Warmth.await(
+                        control.loop(), () -> node.ring().topology().members().size() == 1, process::compilersGiveWay);
                 started.complete(null);
             } catch (IOException | RuntimeException e) {
                 started.completeExceptionally(e);
