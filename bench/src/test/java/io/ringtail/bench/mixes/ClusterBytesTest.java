@@ -1,5 +1,6 @@
 package io.ringtail.bench.mixes;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,6 +35,22 @@ final class ClusterBytesTest {
 
     /** With fewer keys than a single node gets, checkpoints fall into the few operations that are measured. */
     private static final int FURTHER_DIVISOR = 20;
+
+    /** What three servers of Redis 8.8 take above their idle memory. The other mixes have next to no data. */
+    private static final Map<String, Integer> REDIS_MEGABYTES = Map.ofEntries(
+            entry("cache", 3651),
+            entry("sessions", 313),
+            entry("leaderboard", 108),
+            entry("timelines", 821),
+            entry("job-queue", 211),
+            entry("counters", 55),
+            entry("wide-hashes", 87),
+            entry("followers", 95),
+            entry("events", 76),
+            entry("blobs", 1691));
+
+    /** A node may take 100 MB beyond three times Redis' memory. Its heap and compiled code need the rest of that. */
+    private static final int FURTHER_MEGABYTES_MAX = 40;
 
     private RingtailCluster cluster;
 
@@ -67,18 +86,33 @@ final class ClusterBytesTest {
         });
     }
 
+    /** The checkpoints of other mixes must not count. Nor must their writes, which one replica may still lack. */
+    private long memoryBytesOfFill(SmallMix mix) throws IOException {
+        try (Jedis client = connect(cluster.node(0))) {
+            client.flushAll();
+        }
+        await().atMost(Duration.ofMillis(PATIENCE_MILLIS))
+                .until(() -> ofEachNode("resident_collections").sum() == 0);
+        long[] before = ofEachNode("memtable_bytes").toArray();
+        mix.fill();
+        long[] after = ofEachNode("memtable_bytes").toArray();
+        long leastGrowth = IntStream.range(0, NODES)
+                .mapToLong(node -> after[node] - before[node])
+                .min()
+                .orElseThrow();
+        return NODES * leastGrowth + ofEachNode("resident_collections_bytes").sum();
+    }
+
     static List<Bounds> mixes() {
         return BytesPerOperationTest.BOUNDS;
     }
 
     @ParameterizedTest
     @MethodSource("mixes")
-    void anOperationLogsAboutItsOwnBytes(Bounds bounds) throws IOException {
-        SmallMix mix = new SmallMix(
-                bounds.mix(),
-                FURTHER_DIVISOR * bounds.divisor(),
-                cluster.node(0).port());
-        mix.fill();
+    void operationsLogAboutTheirOwnBytesAndMemoryFollowsTheData(Bounds bounds) throws IOException {
+        int divisor = FURTHER_DIVISOR * bounds.divisor();
+        SmallMix mix = new SmallMix(bounds.mix(), divisor, cluster.node(0).port());
+        long megabytes = memoryBytesOfFill(mix) * divisor >> 20;
         int count = bounds.count();
         long before = ofEachNode("log_written_bytes").sum();
         mix.run(count);
@@ -87,6 +121,10 @@ final class ClusterBytesTest {
         System.out.printf("%-15s logs %6d B on three nodes for an operation%n", bounds.mix(), logged);
         assertThat(logged).isLessThanOrEqualTo(Math.max(LOGGED_BYTES_MAX, (long)
                 (TIMES_REDIS_MAX * NODES * bounds.redisBytes())));
+        System.out.printf("%-15s takes %5d MB on three nodes for all its keys%n", bounds.mix(), megabytes);
+        if (REDIS_MEGABYTES.get(bounds.mix()) instanceof Integer ofRedis) {
+            assertThat(megabytes).isLessThanOrEqualTo(TIMES_REDIS_MAX * ofRedis + NODES * FURTHER_MEGABYTES_MAX);
+        }
     }
 
     /** A memtable has room for 256 MiB here, and 48 MB pass through a queue of 300 KB. */

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** What the loops of a node share about leaders. Made with the node. Safe for concurrent use. */
 public final class Leadership {
 
-    private static final int CURRENT_KEYS_PER_PARTITION = 2048;
+    /** With the usual number of partitions the table takes 4 MiB. A larger one makes the old generation grow. */
+    private static final int CURRENT_KEYS_PER_PARTITION = 512;
 
     /** Bytes of the clients' memory for each place in {@link CurrentKeys}, which takes eight. */
     private static final int BUDGET_PER_CURRENT_KEY = 128;

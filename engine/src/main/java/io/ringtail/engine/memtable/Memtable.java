@@ -28,8 +28,10 @@ import java.util.Arrays;
  *   offset 0          the index' table
  *   then              nodes, branches, towers and records, in the order they were made, aligned to 8 bytes
  *
- *   record: sequence (4) · capacity (4) · size (4) · bytes
- *   from a capacity of 4 KiB on: sequence (4) · capacity (4) · size (4) · where its bytes begin (4) · header, up to its end · value · room for more of it
+ *   record: sequence (4) · shape (4) · bytes
+ *   shape:  has all (1 bit) · generation (9) · capacity in units of 8 (10) · size (12)
+ *   from a capacity of 4 KiB on: sequence (4) · 0 (4) · capacity (4) · size (4) · where its bytes begin (4)
+ *           · header, up to its end · value · room for more of it
  * </pre>
  *
  * <p>A large value always begins at the same place of its cell, whatever the size of the header before it. So a new
@@ -56,9 +58,8 @@ public final class Memtable implements AutoCloseable {
     /** Of one record. The processor fetches the rest of a longer record ahead by itself. */
     private static final int PREFETCHED_BYTES_MAX = 512;
 
-    static final int CELL_CAPACITY = 4;
-    static final int CELL_SIZE = 8;
-    static final int CELL_BYTES = 12;
+    static final int CELL_SHAPE = 4;
+    static final int CELL_BYTES = 8;
     /**
      * Beside the size of a small record: it was made of all that the store held of its key, so that no older memtable and
      * no table has more.
@@ -69,10 +70,12 @@ public final class Memtable implements AutoCloseable {
      * Beside the size of a small record, from this bit on: the generation in which just these bytes were {@linkplain
      * MemtableWriter#keepAsBase kept as a base}; 0 if they were not.
      */
-    static final int GENERATION_SHIFT = 16;
+    static final int GENERATION_SHIFT = 22;
 
-    private static final int GENERATION_MAX = 0x7FFF;
-    private static final int SMALL_SIZE_MASK = (1 << GENERATION_SHIFT) - 1;
+    private static final int GENERATION_MAX = 0x1FF;
+    private static final int UNITS_SHIFT = 12;
+    private static final int UNITS_MASK = (1 << GENERATION_SHIFT) - (1 << UNITS_SHIFT);
+    private static final int SMALL_SIZE_MASK = (1 << UNITS_SHIFT) - 1;
 
     /** From this capacity on a cell has the form for large records. */
     static final int LARGE_CAPACITY = 4096;
@@ -80,7 +83,9 @@ public final class Memtable implements AutoCloseable {
     /** The largest record that gets a small cell. */
     static final int SMALL_SIZE_MAX = LARGE_CAPACITY - 4;
 
-    static final int LARGE_START = 12;
+    static final int LARGE_ROOM = 8;
+    static final int LARGE_SIZE = 12;
+    static final int LARGE_START = 16;
     /** Where the value of a large register begins, and a large causal record: behind room for any header. */
     static final int LARGE_BODY = 64;
     /** Attempts to copy out a large record before its reader keeps writers away. */
@@ -217,7 +222,7 @@ public final class Memtable implements AutoCloseable {
         long node = lookup(key);
         long cell = node == 0 ? 0 : NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
         if (node == 0
-                || region.getInt(cell + CELL_CAPACITY) >= LARGE_CAPACITY
+                || isLarge(cell)
                 || region.getByte(cell + CELL_BYTES) == Record.KIND_REGISTER
                 || (mustBeBase && !isBase(cell))) {
             return 0;
@@ -225,12 +230,26 @@ public final class Memtable implements AutoCloseable {
         return copySmall(cell, into);
     }
 
+    /** The first word behind the sequence of a small cell. */
+    static int shape(int capacity, int size) {
+        return Math.ceilDiv(capacity, Long.BYTES) << UNITS_SHIFT | size;
+    }
+
+    boolean isLarge(long cell) {
+        return region.getInt(cell + CELL_SHAPE) == 0;
+    }
+
+    int capacity(long cell) {
+        int units = (region.getInt(cell + CELL_SHAPE) & UNITS_MASK) >>> UNITS_SHIFT;
+        return units == 0 ? region.getInt(cell + LARGE_ROOM) : Math.min(units * Long.BYTES, SMALL_SIZE_MAX);
+    }
+
     boolean isBase(long smallCell) {
-        return (region.getInt(smallCell + CELL_SIZE) & ~HAS_ALL) >>> GENERATION_SHIFT == generation;
+        return (region.getInt(smallCell + CELL_SHAPE) & ~HAS_ALL) >>> GENERATION_SHIFT == generation;
     }
 
     int copySmall(long cell, byte[] into) {
-        int size = region.getInt(cell + CELL_SIZE) & SMALL_SIZE_MASK;
+        int size = region.getInt(cell + CELL_SHAPE) & SMALL_SIZE_MASK;
         region.read(cell + CELL_BYTES, into, 0, size);
         return size;
     }
@@ -239,12 +258,12 @@ public final class Memtable implements AutoCloseable {
     public void markHasAll(Key key) {
         long node = lookup(key);
         long cell = node == 0 ? 0 : NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
-        if (node != 0 && region.getInt(cell + CELL_CAPACITY) < LARGE_CAPACITY) {
-            region.putInt(cell + CELL_SIZE, region.getInt(cell + CELL_SIZE) | HAS_ALL);
+        if (node != 0 && !isLarge(cell)) {
+            region.putInt(cell + CELL_SHAPE, region.getInt(cell + CELL_SHAPE) | HAS_ALL);
         }
     }
 
-    /** Has no header that is held now be a {@link MemtableWriter#base}. False, and nothing done, after 32,766 times. */
+    /** Has no header that is held now be a {@link MemtableWriter#base}. False, and nothing done, after 510 times. */
     public boolean forgetBases() {
         if (generation == GENERATION_MAX) {
             return false;
@@ -271,7 +290,7 @@ public final class Memtable implements AutoCloseable {
         if (node == 0) {
             return false;
         }
-        int capacity = region.getInt(NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD)) + CELL_CAPACITY);
+        int capacity = capacity(NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD)));
         return capacity >= LARGE_CAPACITY && size <= capacity - LARGE_BODY;
     }
 
@@ -355,7 +374,7 @@ public final class Memtable implements AutoCloseable {
 
     /** Where the bytes of a cell's record begin; for the writer, or for who looks at the sequence afterwards. */
     long recordAt(long cell) {
-        return region.getInt(cell + CELL_CAPACITY) < LARGE_CAPACITY ? cell + CELL_BYTES : cell + largeStart(cell);
+        return cell + (isLarge(cell) ? largeStart(cell) : CELL_BYTES);
     }
 
     /** Within bounds also while the writer changes it. */
@@ -398,8 +417,9 @@ public final class Memtable implements AutoCloseable {
         }
         scratch.touched += touched;
         if (found > 0) {
-            boolean isLarge = region.getInt(cells[0] + CELL_CAPACITY) >= LARGE_CAPACITY;
-            int size = region.getInt(cells[0] + CELL_SIZE) & (isLarge ? ~HAS_ALL : SMALL_SIZE_MASK);
+            int size = isLarge(cells[0])
+                    ? region.getInt(cells[0] + LARGE_SIZE)
+                    : region.getInt(cells[0] + CELL_SHAPE) & SMALL_SIZE_MASK;
             scratch.reachBytes = CELL_BYTES + Math.min(size, PREFETCHED_BYTES_MAX) - Integer.BYTES;
         }
     }
@@ -523,7 +543,7 @@ public final class Memtable implements AutoCloseable {
 
     /** Copies out, again if the writer was at it meanwhile. */
     void loadCell(long cell, Record into, ValuePart part) {
-        int capacity = region.getInt(cell + CELL_CAPACITY);
+        int capacity = capacity(cell);
         if (capacity >= LARGE_CAPACITY) {
             loadLarge(cell, capacity, into, part);
             return;
@@ -534,7 +554,7 @@ public final class Memtable implements AutoCloseable {
                 Thread.onSpinWait();
                 continue;
             }
-            int sizeAndFlag = region.getInt(cell + CELL_SIZE);
+            int sizeAndFlag = region.getInt(cell + CELL_SHAPE);
             int size = sizeAndFlag & SMALL_SIZE_MASK;
             if (size > capacity) {
                 continue;
@@ -578,7 +598,7 @@ public final class Memtable implements AutoCloseable {
     private boolean tryLoadLarge(long cell, int capacity, Record into, ValuePart part) {
         int sequence = region.getIntAcquire(cell);
         int start = largeStart(cell);
-        int size = region.getInt(cell + CELL_SIZE);
+        int size = region.getInt(cell + LARGE_SIZE);
         int headerSize = LARGE_BODY - start;
         if ((sequence & 1) != 0 || size < headerSize || size > capacity - start) {
             return false;

@@ -1,14 +1,15 @@
 package io.ringtail.engine.memtable;
 
 import static io.ringtail.engine.memtable.Memtable.CELL_BYTES;
-import static io.ringtail.engine.memtable.Memtable.CELL_CAPACITY;
-import static io.ringtail.engine.memtable.Memtable.CELL_SIZE;
+import static io.ringtail.engine.memtable.Memtable.CELL_SHAPE;
 import static io.ringtail.engine.memtable.Memtable.COPY_BYTES;
 import static io.ringtail.engine.memtable.Memtable.ENTRY_OVERHEAD;
 import static io.ringtail.engine.memtable.Memtable.GENERATION_SHIFT;
 import static io.ringtail.engine.memtable.Memtable.HAS_ALL;
 import static io.ringtail.engine.memtable.Memtable.LARGE_BODY;
 import static io.ringtail.engine.memtable.Memtable.LARGE_CAPACITY;
+import static io.ringtail.engine.memtable.Memtable.LARGE_ROOM;
+import static io.ringtail.engine.memtable.Memtable.LARGE_SIZE;
 import static io.ringtail.engine.memtable.Memtable.LARGE_START;
 import static io.ringtail.engine.memtable.Memtable.SMALL_SIZE_MAX;
 import static io.ringtail.engine.memtable.Memtable.nestNameOffset;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 public final class MemtableWriter {
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    /** A header that outgrows its cell after so many changes in it is likely to go on growing. */
+    private static final int GROWING_CHANGES = 4;
 
     // Other threads read these through a fence.
     long maxHlc;
@@ -124,8 +128,8 @@ public final class MemtableWriter {
      * other bytes than the header's, or has a large cell.
      */
     public void keepAsBase(Record header) {
-        if (region.getInt(writtenCell + CELL_CAPACITY) < LARGE_CAPACITY && (!wroteMerged || isExisting(header))) {
-            long at = writtenCell + CELL_SIZE;
+        if (!memtable.isLarge(writtenCell) && (!wroteMerged || isExisting(header))) {
+            long at = writtenCell + CELL_SHAPE;
             region.putInt(at, region.getInt(at) | memtable.generation << GENERATION_SHIFT);
         }
     }
@@ -169,7 +173,7 @@ public final class MemtableWriter {
             return false;
         }
         long cell = NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
-        if (region.getInt(cell + CELL_CAPACITY) < LARGE_CAPACITY) {
+        if (!memtable.isLarge(cell)) {
             return false;
         }
         memtable.loadCell(cell, existing, ValuePart.NONE);
@@ -183,7 +187,7 @@ public final class MemtableWriter {
             return false;
         }
         patch.headerInto(existing);
-        if (after <= region.getInt(cell + CELL_CAPACITY) - LARGE_BODY) {
+        if (after <= memtable.capacity(cell) - LARGE_BODY) {
             int sequence = beginChange(cell);
             writePatch(cell, patch, before, after);
             region.putIntRelease(cell, sequence + 2);
@@ -208,7 +212,7 @@ public final class MemtableWriter {
             return null;
         }
         long cell = newLargeCell(body);
-        return new Room(cell, region.getInt(cell + CELL_CAPACITY) - LARGE_BODY);
+        return new Room(cell, memtable.capacity(cell) - LARGE_BODY);
     }
 
     /**
@@ -418,7 +422,7 @@ public final class MemtableWriter {
      * when it may compare them.
      */
     private void loadToMerge(long cell, Record incoming) {
-        if (region.getInt(cell + CELL_CAPACITY) >= LARGE_CAPACITY && !incoming.isCausal()) {
+        if (memtable.isLarge(cell) && !incoming.isCausal()) {
             memtable.loadCell(cell, existing, ValuePart.NONE);
             boolean isSameVersion = incoming.hasValue()
                     && existing.hasValue()
@@ -433,17 +437,21 @@ public final class MemtableWriter {
 
     private boolean store(long node, long cell, Record record) {
         // What it had all of it still has.
-        return store(node, cell, record, region.getInt(cell + CELL_SIZE) & HAS_ALL);
+        return store(node, cell, record, region.getInt(cell + CELL_SHAPE) & HAS_ALL);
     }
 
     private boolean store(long node, long cell, Record record, int hasAll) {
         int size = record.size();
-        int capacity = region.getInt(cell + CELL_CAPACITY);
+        int capacity = memtable.capacity(cell);
         boolean isLarge = capacity >= LARGE_CAPACITY;
         boolean inPlace = isLarge ? largeBodySize(record) <= capacity - LARGE_BODY : size <= capacity;
         assert inPlace || !record.isPart();
         // Headers of collections grow again and again, by a little. So do sparse HyperLogLogs.
         int spare = !inPlace && (record.isCausal() || size - capacity <= capacity >>> 5) ? size >>> 2 : 0;
+        if (spare > 0 && record.isCollection() && region.getInt(cell) >= 2 * GROWING_CHANGES) {
+            // It has filled its cell step by step. Growing by quarters, it would leave four times its size behind.
+            spare = size;
+        }
         if (size <= SMALL_SIZE_MAX) {
             // Only a small cell can hold a base.
             spare = Math.min(spare, SMALL_SIZE_MAX - size);
@@ -460,7 +468,7 @@ public final class MemtableWriter {
             if (isLarge) {
                 writeLarge(cell, record);
             } else {
-                region.putInt(cell + CELL_SIZE, size | hasAll);
+                region.putInt(cell + CELL_SHAPE, Memtable.shape(capacity, size) | hasAll);
                 writeRecord(cell + CELL_BYTES, record);
             }
             region.putIntRelease(cell, sequence + 2);
@@ -484,16 +492,15 @@ public final class MemtableWriter {
     /** @param spare bytes that the record may grow by in its place */
     private long newCell(Record record, int size, int spare, int hasAll) {
         // What alignment would waste is capacity instead.
-        int capacity = (int) (((CELL_BYTES + (long) size + spare + 7) & ~7) - CELL_BYTES);
-        if (capacity < 0 || capacity >= LARGE_CAPACITY) {
+        int capacity = (size + spare + 7) & ~7;
+        if ((long) size + spare > SMALL_SIZE_MAX) {
             long cell = newLargeCell((long) largeBodySize(record) + spare);
             writeLarge(cell, record);
             return cell;
         }
         long cell = nodes.allocate(CELL_BYTES + capacity);
         region.putInt(cell, 0);
-        region.putInt(cell + CELL_CAPACITY, capacity);
-        region.putInt(cell + CELL_SIZE, size | hasAll);
+        region.putInt(cell + CELL_SHAPE, Memtable.shape(capacity, size) | hasAll);
         writeRecord(cell + CELL_BYTES, record);
         return cell;
     }
@@ -503,7 +510,8 @@ public final class MemtableWriter {
         int capacity = (int) Math.min(Integer.MAX_VALUE & ~7, (LARGE_BODY + bodySize + 7) & ~7L);
         long cell = nodes.allocate(capacity);
         region.putInt(cell, 0);
-        region.putInt(cell + CELL_CAPACITY, capacity);
+        region.putInt(cell + CELL_SHAPE, 0);
+        region.putInt(cell + LARGE_ROOM, capacity);
         return cell;
     }
 
@@ -515,7 +523,7 @@ public final class MemtableWriter {
     private void writeLarge(long cell, Record record) {
         if (record.isCausal()) {
             region.putInt(cell + LARGE_START, LARGE_BODY);
-            region.putInt(cell + CELL_SIZE, record.size());
+            region.putInt(cell + LARGE_SIZE, record.size());
             region.write(cell + LARGE_BODY, record.encoded(), 0, record.size());
             return;
         }
@@ -530,7 +538,7 @@ public final class MemtableWriter {
     private int writeLargeHeader(long cell, Record record, int valueSize) {
         int headerSize = record.encodeHeader(scratch, 0);
         region.putInt(cell + LARGE_START, LARGE_BODY - headerSize);
-        region.putInt(cell + CELL_SIZE, headerSize + valueSize);
+        region.putInt(cell + LARGE_SIZE, headerSize + valueSize);
         region.write(cell + LARGE_BODY - headerSize, scratch, 0, headerSize);
         return headerSize;
     }

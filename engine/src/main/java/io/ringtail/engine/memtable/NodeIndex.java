@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  *   slot    0: empty · node, the first of a chain · branch or tower, marked by the top bit: a tower where no bit of the place is left to branch by
  *   branch  slots for the next {@value #BRANCH_BITS} bits of the place (4 each)
  *   tower   next at levels 0 … {@value #MAX_HEIGHT}-1 (4 each)
- *   node    next (4) · record, or slot of a nest (4) · place (8) · size of the name behind its place (4) · height, and whether a nest (4)
+ *   node    next (4) · record, or slot of a nest (4) · place (8) · shape (4)
  *           · next at levels 1 … height-1 (4 each) · name behind its place
+ *   shape   size of the name behind its place (23 bits) · whether a nest (1) · height (8)
  * </pre>
  *
  * References are offsets in units of 8 bytes, so 31 bits reach 16 GiB.
@@ -62,9 +63,9 @@ final class NodeIndex {
     static final int MARK = 0x80000000;
     static final int NEXT = 0;
     static final int PLACE = 8;
-    static final int SIZE = 16;
-    static final int HEIGHT = 20;
-    static final int LINKS = 24;
+    static final int SHAPE = 16;
+    static final int LINKS = 20;
+    static final int SIZE_SHIFT = 9;
     private static final int HEIGHT_MASK = 0xFF;
     static final int NEST = 0x100;
 
@@ -190,12 +191,12 @@ final class NodeIndex {
     }
 
     boolean isNest(long node) {
-        return (region.getInt(node + HEIGHT) & NEST) != 0;
+        return (region.getInt(node + SHAPE) & NEST) != 0;
     }
 
     /** Bytes of a node's name behind its place; negative where the place is more than the name. */
     int size(long node) {
-        return region.getInt(node + SIZE);
+        return region.getInt(node + SHAPE) >> SIZE_SHIFT;
     }
 
     /** Copies a node's name behind its place. */
@@ -222,7 +223,7 @@ final class NodeIndex {
     }
 
     private long nameAt(long node) {
-        return node + LINKS + 4L * ((region.getInt(node + HEIGHT) & HEIGHT_MASK) - 1);
+        return node + LINKS + 4L * ((region.getInt(node + SHAPE) & HEIGHT_MASK) - 1);
     }
 
     int compare(long node, long place, byte[] bytes, int offset, int size) {

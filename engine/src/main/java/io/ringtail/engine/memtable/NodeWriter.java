@@ -2,14 +2,14 @@ package io.ringtail.engine.memtable;
 
 import static io.ringtail.engine.memtable.NodeIndex.BRANCH_BITS;
 import static io.ringtail.engine.memtable.NodeIndex.CHAIN_LIMIT;
-import static io.ringtail.engine.memtable.NodeIndex.HEIGHT;
 import static io.ringtail.engine.memtable.NodeIndex.LINKS;
 import static io.ringtail.engine.memtable.NodeIndex.MARK;
 import static io.ringtail.engine.memtable.NodeIndex.MAX_HEIGHT;
 import static io.ringtail.engine.memtable.NodeIndex.NEST;
 import static io.ringtail.engine.memtable.NodeIndex.NEXT;
 import static io.ringtail.engine.memtable.NodeIndex.PLACE;
-import static io.ringtail.engine.memtable.NodeIndex.SIZE;
+import static io.ringtail.engine.memtable.NodeIndex.SHAPE;
+import static io.ringtail.engine.memtable.NodeIndex.SIZE_SHIFT;
 import static io.ringtail.engine.memtable.NodeIndex.branchSlot;
 import static io.ringtail.engine.memtable.NodeIndex.bytes;
 import static io.ringtail.engine.memtable.NodeIndex.linkAt;
@@ -148,8 +148,8 @@ final class NodeWriter {
         heightToMake = height;
         long node = allocate(LINKS + 4 * (height - 1) + Math.max(size, 0));
         region.putLong(node + PLACE, place);
-        region.putInt(node + SIZE, size);
-        region.putInt(node + HEIGHT, isNest ? height | NEST : height);
+        assert size << SIZE_SHIFT >> SIZE_SHIFT == size;
+        region.putInt(node + SHAPE, size << SIZE_SHIFT | (isNest ? NEST : 0) | height);
         if (size > 0) {
             region.write(node + LINKS + 4L * (height - 1), bytes, offset, size);
         }

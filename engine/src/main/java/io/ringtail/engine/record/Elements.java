@@ -21,14 +21,24 @@ import org.jspecify.annotations.Nullable;
 final class Elements {
     private static final Element[] NONE = new Element[0];
     private static final int COUNT_BITS = 40;
+    private static final int SPARE_KEPT = 16;
+    private static final int SMALL_USES_MAX = 32;
 
     /** The first {@link #count} are in use, the rest are spare. */
     private Element[] all = NONE;
 
     private int count;
 
+    /** Uses in a row that have needed no more than the spare elements that are always kept. */
+    private int smallUses;
+
     void clear() {
+        smallUses = count > SPARE_KEPT ? 0 : smallUses + 1;
         truncate(0);
+        // Pools have hundreds of records. Each would keep room for the largest header that it has ever met.
+        if (smallUses == SMALL_USES_MAX && all.length > SPARE_KEPT) {
+            all = Arrays.copyOf(all, SPARE_KEPT);
+        }
     }
 
     private void truncate(int newCount) {
@@ -51,7 +61,7 @@ final class Elements {
     Element append() {
         if (count == all.length) {
             int before = all.length;
-            all = Arrays.copyOf(all, Math.max(4, 2 * before));
+            all = Arrays.copyOf(all, before + Math.clamp(before, 4, SPARE_KEPT));
             for (int i = before; i < all.length; i++) {
                 all[i] = new Element();
             }
