@@ -99,20 +99,4 @@ class FileSystemTest {
         lock.close();
         fileSystem.lock(directory).close();
     }
-
-    /** Two gigabytes times a million do not fit on any disk. */
-    @ParameterizedTest
-    @MethodSource("fileSystems")
-    void reservingMoreThanThereIsSaysThatTheDiskIsFull(FileSystem fileSystem) throws IOException {
-        fileSystem.createDirectories(directory);
-        if (fileSystem instanceof SimulatedFileSystem simulated) {
-            simulated.capacity(1 << 30);
-        }
-        try (WritableFile out = fileSystem.create(directory.resolve("large"))) {
-            long tooMuch = fileSystem.usableBytes(directory) + (8L << 30);
-            assertThatThrownBy(() -> out.reserve(tooMuch))
-                    .isInstanceOf(DiskFullException.class)
-                    .hasMessageContaining("large");
-        }
-    }
 }

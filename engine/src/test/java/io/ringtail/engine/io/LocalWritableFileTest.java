@@ -3,6 +3,7 @@ package io.ringtail.engine.io;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -38,5 +39,13 @@ class LocalWritableFileTest {
         Path piece = occupy(NativeFiles::reserve);
         assertThat(Files.size(piece)).isZero();
         assertThat(FileStatus.allocatedBytes(piece)).isGreaterThanOrEqualTo(SIZE);
+    }
+
+    /** The real disk is not asked: ext4 hands out every free block before it refuses, and other programs then fail. */
+    @Test
+    void reservationThatTheSystemRefusesSaysThatTheDiskIsFull() {
+        assertThatThrownBy(() -> occupy((_, _) -> NativeFiles.ENOSPC))
+                .isInstanceOf(DiskFullException.class)
+                .hasMessageContaining("piece");
     }
 }
