@@ -543,21 +543,29 @@ public final class Store implements Closeable {
         MemtableWriter active = active(writer);
         Memtable.Outcome outcome = active.accept(key, record);
         switch (outcome) {
-            case MERGED, REFUSED_MERGED -> {
-                if (!notes.maybeLogQuote(writer, record)) {
-                    writer.logMerged(active, key, record, false);
-                } else if (record.isCollection() && notes.isQuotedExactly(writer, key, record)) {
-                    active.keepAsBase(record);
-                }
-                noteChange(key, record);
-                if (MemberKeys.isOfTree(key)) {
-                    countTreeBytes(record);
-                }
-            }
+            case MERGED, REFUSED_MERGED -> accepted(writer, active, key, record);
             case NO_ROOM -> rotate(Memtable.capacityFor(key.size(), record.size()));
             case UNCHANGED, REFUSED -> {}
         }
         return outcome;
+    }
+
+    /** {@link #accept} of a record that has in it all that the store holds of the key. Nothing is read. */
+    void acceptWhole(Key key, Record whole) {
+        StoreWriter writer = writerOf(key);
+        accepted(writer, putIntoMemtable(writer, key, whole, true), key, whole);
+    }
+
+    private void accepted(StoreWriter writer, MemtableWriter active, Key key, Record record) {
+        if (!notes.maybeLogQuote(writer, record)) {
+            writer.logMerged(active, key, record, false);
+        } else if (record.isCollection() && notes.isQuotedExactly(writer, key, record)) {
+            active.keepAsBase(record);
+        }
+        noteChange(key, record);
+        if (MemberKeys.isOfTree(key)) {
+            countTreeBytes(record);
+        }
     }
 
     /** Tells which version has hidden the record that {@link #accept} has just refused. */

@@ -375,6 +375,15 @@ public final class StoreSession implements AutoCloseable {
         store.merge(key, whole, true);
     }
 
+    /**
+     * {@link #accept} of a record that another replica has made of just what this store holds of the key. It takes the
+     * place of that without a merge.
+     */
+    public void acceptWhole(Key key, Record whole) {
+        hasWritten = true;
+        store.acceptWhole(key, whole);
+    }
+
     private boolean hasAllHeld(Key key, Record whole) {
         View view = view();
         if (!view.active.memtable.get(key, older)) {

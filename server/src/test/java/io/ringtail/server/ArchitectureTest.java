@@ -53,7 +53,8 @@ class ArchitectureTest {
 
     /** The packages whose classes form no cycle. */
     private static final List<String> ACYCLIC = Stream.concat(
-                    ROOMS.stream(), Stream.of("cluster.fetch", "cluster.strict", "cluster.sloppy", "cluster.execution"))
+                    ROOMS.stream(), Stream.of("cluster.fetch", "cluster.strict", "cluster.sloppy", "cluster.execution", "cluster.shard",
+                            "cluster.replication", "cluster.submit", "cluster.election", "cluster.sync"))
             .toList();
 
     /** The packages that a job passes through. */
@@ -121,12 +122,18 @@ class ArchitectureTest {
                             "cluster.replica", "cluster.scan", "cluster.view")),
             Map.entry(
                     "cluster.fetch",
-                    List.of("cluster.flaw", "cluster.leader", "cluster.memory", "cluster.message", "cluster.quorum",
+                    List.of("cluster.stamp",
+                            "cluster.flaw", "cluster.leader",
+                            "cluster.lock", "cluster.replication", "cluster.shard", "cluster.submit",
+                            "cluster.memory", "cluster.message", "cluster.quorum",
                             "cluster.replica", "cluster.ring", "cluster.route", "cluster.scan", "cluster.store",
                             "cluster.topology", "cluster.transport", "cluster.view", "engine", "engine.record")),
             Map.entry(
                     "cluster.strict",
-                    List.of("cluster.fetch", "cluster.flaw", "cluster.leader", "cluster.memory", "cluster.replica",
+                    List.of("cluster.stamp",
+                            "cluster.fetch", "cluster.flaw", "cluster.leader",
+                            "cluster.lock", "cluster.replication", "cluster.shard", "cluster.submit",
+                            "cluster.memory", "cluster.replica",
                             "cluster.quorum", "cluster.ring", "cluster.route", "cluster.store", "cluster.topology",
                             "cluster.transport", "cluster.view", "engine", "engine.record")),
             Map.entry(
@@ -134,11 +141,44 @@ class ArchitectureTest {
                     List.of("cluster.fetch", "cluster.quorum", "cluster.replica", "cluster.store", "cluster.topology",
                             "cluster.transport", "cluster.view", "engine", "engine.record")),
             Map.entry(
+                    "cluster.lock",
+                    List.of("engine.record", "cluster.transport")),
+            Map.entry(
+                    "cluster.shard",
+                    List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.lock",
+                            "cluster.memory", "cluster.message", "cluster.quorum", "cluster.replica", "cluster.ring",
+                            "cluster.stamp", "cluster.topology", "cluster.transport")),
+            Map.entry(
+                    "cluster.replication",
+                    List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.lock",
+                            "cluster.memory", "cluster.message", "cluster.quorum", "cluster.replica", "cluster.ring",
+                            "cluster.stamp", "cluster.topology", "cluster.transport", "cluster.shard")),
+            Map.entry(
+                    "cluster.submit",
+                    List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.lock",
+                            "cluster.memory", "cluster.message", "cluster.quorum", "cluster.replica", "cluster.ring",
+                            "cluster.stamp", "cluster.topology", "cluster.transport", "cluster.replication",
+                            "cluster.shard")),
+            Map.entry(
+                    "cluster.election",
+                    List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.lock",
+                            "cluster.memory", "cluster.message", "cluster.quorum", "cluster.replica", "cluster.ring",
+                            "cluster.stamp", "cluster.topology", "cluster.transport", "cluster.replication",
+                            "cluster.shard", "cluster.sync")),
+            Map.entry(
                     "cluster.leader",
-                    List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.memory",
-                            "cluster.message",
-                            "cluster.quorum", "cluster.replica", "cluster.ring", "cluster.topology",
-                                    "cluster.transport")),
+                    List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.lock",
+                            "cluster.memory", "cluster.message", "cluster.quorum", "cluster.replica", "cluster.ring",
+                            "cluster.stamp", "cluster.topology", "cluster.transport", "cluster.election",
+                            "cluster.replication", "cluster.shard", "cluster.submit")),
+            Map.entry(
+                    "cluster.stamp",
+                    List.of("engine", "engine.record", "cluster.flaw", "cluster.message", "cluster.ring",
+                            "cluster.topology", "cluster.transport")),
+            Map.entry(
+                    "cluster.sync",
+                    List.of("engine.record", "cluster.antientropy", "cluster.flaw", "cluster.quorum", "cluster.ring",
+                            "cluster.shard", "cluster.stamp", "cluster.transport")),
             Map.entry(
                     "cluster.gossip",
                     List.of("cluster.clock", "cluster.message", "cluster.topology", "cluster.transport")),
@@ -254,7 +294,9 @@ class ArchitectureTest {
                             "server.session")),
             Map.entry(
                     "server.job.queue",
-                    List.of("cluster.execution", "cluster.fetch", "cluster.flaw", "cluster.leader", "cluster.message",
+                    List.of("cluster.execution", "cluster.fetch", "cluster.flaw", "cluster.leader",
+                            "cluster.lock", "cluster.replication", "cluster.shard", "cluster.submit",
+                            "cluster.message",
                             "cluster.node", "cluster.quorum", "cluster.replica", "cluster.strict", "cluster.topology",
                             "cluster.transport", "cluster.view", "engine.record", "protocol", "server.command",
                             "server.command.service", "server.job", "server.job.dispatch", "server.job.pipeline",

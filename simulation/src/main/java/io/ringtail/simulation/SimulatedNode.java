@@ -79,6 +79,15 @@ public interface SimulatedNode {
     /** What has to be none when nobody asks for anything: calls pending, locks held, sessions. */
     Map<String, Long> leftovers();
 
+    /** For each name of {@link #contents} that has a stamp, the position of that stamp. */
+    Map<String, Integer> stampPositions();
+
+    /** How many keys it has looked up to confirm the reads of other nodes. */
+    long confirmationLookups();
+
+    /** Null if the node is out of sync there. */
+    @Nullable Object stamp(int position);
+
     /** Everything its store holds of clients' keys, tombstones too. */
     Map<String, Held> contents();
 

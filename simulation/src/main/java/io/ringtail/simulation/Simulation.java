@@ -12,6 +12,7 @@ import io.ringtail.simulation.check.Held;
 import io.ringtail.simulation.check.HintsDrained;
 import io.ringtail.simulation.check.HintsReachAllReplicas;
 import io.ringtail.simulation.check.History;
+import io.ringtail.simulation.check.InSyncMeansEqual;
 import io.ringtail.simulation.check.InodeState;
 import io.ringtail.simulation.check.NoIncrementIsLost;
 import io.ringtail.simulation.check.NoLiveInodeIsFreed;
@@ -55,6 +56,7 @@ public final class Simulation {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SKEW_MAX_MILLIS = 240_000;
+    private static final int STEPS_BETWEEN_STAMP_CHECKS = 8;
     private static final int LAST_READ_ATTEMPTS = 20;
     private static final int FORMS_IN_TROUBLE_ONE_IN = 3;
     private static final long FORMING_NANOS = 3 * SECOND;
@@ -94,6 +96,8 @@ public final class Simulation {
     private @Nullable FinalState stateBeforeReads;
     private @Nullable List<String> walked;
     private int strictCommands;
+    private int steps;
+    private boolean hasUnequalStamps;
 
     public Simulation(long seed, SimulationOptions options, NodeFactory factory) {
         this(seed, options, factory, SyncPolicy.ALWAYS);
@@ -455,6 +459,20 @@ public final class Simulation {
                 bounds.observe(i, node.gauges());
             }
         }
+        if (++steps % STEPS_BETWEEN_STAMP_CHECKS == 0 && !hasUnequalStamps) {
+            hasUnequalStamps = violations.addAll(InSyncMeansEqual.check(stampedReplicas()));
+        }
+    }
+
+    private List<InSyncMeansEqual.Replica> stampedReplicas() {
+        List<InSyncMeansEqual.Replica> replicas = new ArrayList<>();
+        for (int i = 0; i < cluster.size(); i++) {
+            SimulatedNode node = cluster.node(i);
+            if (node != null && node.isReady() && nodes > 1) {
+                replicas.add(new InSyncMeansEqual.Replica(i, node.stampPositions(), node::stamp, contents(node)));
+            }
+        }
+        return replicas;
     }
 
     // ---- verdicts

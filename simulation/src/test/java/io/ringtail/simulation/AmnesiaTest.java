@@ -109,7 +109,7 @@ class AmnesiaTest {
     @Test
     void anElectionSettlesForgottenEntriesBeforeTheComparison() {
         assertThat(afterForgottenEntry(Set.of())).isEqualTo("1 1");
-        assertThat(afterForgottenEntry(Set.of(Flaw.CAUGHT_UP_UNELECTED))).isEqualTo("1 nil");
+        assertThat(afterForgottenEntry(Set.of(Flaw.CAUGHT_UP_UNELECTED))).isEqualTo("nil nil");
     }
 
     @Test
@@ -135,6 +135,6 @@ class AmnesiaTest {
                 .withFlaws(Set.of(Flaw.AMNESIA_IGNORED))
                 .withFaults(Set.of(Fault.Kind.POWER_LOSS, Fault.Kind.CRASH, Fault.Kind.CUT_ONE_WAY))
                 .withWorkloads(Set.of(StrictWorkload.Kind.FAMILIES));
-        SeedRange.assertFindsInStrictRun("Linearizability", 42, options);
+        SeedRange.assertFindsInStrictRun("Linearizability", 262, options);
     }
 }

@@ -24,6 +24,7 @@ final class ChainRulesTest {
             String list = stage.keysLedBy(A).getFirst();
             IntStream.range(0, COUNT).forEach(i -> push(stage, A, list, "e" + i));
             stage.pass(500);
+            stage.awaitSync();
             checkpoint(stage, list);
             return story.test(stage, list);
         }

@@ -26,11 +26,11 @@ class LeaderRulesTest {
         "NO_LEADERS, 9002",
         "BLIND_WRITE_UNLED, 9003",
         "END_NOT_WRITTEN, 2",
-        "MOMENT_UNCHECKED, 1",
-        "LEADER_READS_ALONE, 3",
-        "OLD_TERM_ACCEPTED, 18",
-        "STORED_BEFORE_COMMITTED, 17",
-        "UNKNOWN_WRITE_REPEATED, 23"
+        "MOMENT_UNCHECKED, 6",
+        "LEADER_READS_ALONE, 12",
+        "OLD_TERM_ACCEPTED, 12",
+        "STORED_BEFORE_COMMITTED, 19",
+        "UNKNOWN_WRITE_REPEATED, 24"
     })
     void randomRunsFind(Flaw flaw, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(flaw))
@@ -103,11 +103,13 @@ class LeaderRulesTest {
     @EnumSource(names = {"ENTRIES_NOT_ADOPTED", "APPLIED_ENTRY_NOT_KEPT"})
     void theNextLeaderFinishesWhatOneReplicaHasStored(Flaw flaw) {
         play(flaw, "1 1", "1 nil", (stage, keys) -> {
+            stage.holdUpComparisons(true);
             commitAtB(stage, keys);
             killA(stage);
             String first = stage.ask(B, "GET " + keys.get(0));
-            stage.pass(3000);
+            // B is gone before A is back, or A would fetch the entry's keys from it.
             stage.crash(B, 60_000);
+            stage.pass(3000);
             return first + " " + stage.insist(C, "GET " + keys.get(1));
         });
     }
@@ -133,6 +135,7 @@ class LeaderRulesTest {
     @Test
     void theNextLeaderWritesAboveAClockThatWasAhead() {
         play(Flaw.CLOCK_NOT_TOLD, "[2 ]+", ".*1.*", (stage, keys) -> {
+            stage.holdUpComparisons(true);
             // One clock alone would be overruled by the others.
             setAllClocksAhead(stage, 300_000);
             stage.cut(A, C, true);

@@ -41,9 +41,9 @@ class LongCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "STOPPED_CLOCK_UNKNOWN, 1, Linearizability, 2",
+        "STOPPED_CLOCK_UNKNOWN, 1, Linearizability, 8",
         "SPILL_NOT_SYNCED, 1, Linearizability, 379",
-        "ORPHAN_UNCHECKED, 3, NoLiveInodeIsFreed, 9102"
+        "ORPHAN_UNCHECKED, 3, NoLiveInodeIsFreed, 8"
     })
     void aPlantedFlawIsFound(Flaw flaw, int nodes, String checker, long knownSeed) {
         SimulationOptions options = OPTIONS.withNodes(nodes).withFlaws(Set.of(flaw));

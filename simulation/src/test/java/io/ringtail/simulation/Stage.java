@@ -11,6 +11,7 @@ import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import io.ringtail.simulation.world.SimulatedWorld;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -71,6 +72,21 @@ final class Stage implements AutoCloseable {
     /** Of all messages between nodes so far. */
     long sentBytes() {
         return world.network().bytes();
+    }
+
+    /** Until all slots are in sync at the nodes that run, and their leaders have learnt that. */
+    void awaitSync() {
+        for (int i = 0; !isInSync(); i++) {
+            assertThat(i).as("tenths of a second until all slots are in sync").isLessThan(600);
+            pass(100);
+        }
+        pass(300);
+    }
+
+    private boolean isInSync() {
+        return IntStream.range(0, memberIds.size())
+                .filter(index -> cluster.node(index) != null)
+                .allMatch(index -> ask(index, "INFO cluster").contains("cluster_slots_out_of_sync:0"));
     }
 
     /** Keys of different slots. */
@@ -181,6 +197,21 @@ final class Stage implements AutoCloseable {
         world.network().lose(type -> type == MessageType.PROPOSE.code() && count[0]++ == index);
     }
 
+    /** Decides about each request as it arrives. */
+    interface Loss {
+        boolean takes(int from, int to, MessageType type);
+    }
+
+    void lose(Loss loss) {
+        world.network().lose((from, to, code) -> Arrays.stream(MessageType.values())
+                .anyMatch(type -> type.code() == code && loss.takes(from.index(), to.index(), type)));
+    }
+
+    /** Each request of a type arrives once more within two seconds, also one that is lost at first. */
+    void repeat(MessageType ofType, boolean isSo) {
+        world.network().duplicate(isSo ? 1 : 0, type -> type == ofType.code());
+    }
+
     /** Only so many more requests of elections arrive. */
     void breakOffElections(int requests) {
         int[] left = {requests};
@@ -189,7 +220,7 @@ final class Stage implements AutoCloseable {
 
     /** Each status arrives once more within two seconds, as one from a connection that has been replaced. */
     void repeatStatuses(boolean isSo) {
-        world.network().duplicate(isSo ? 1 : 0, type -> type == MessageType.LEAD.code());
+        repeat(MessageType.LEAD, isSo);
     }
 
     void setClockAhead(int node, long millis) {

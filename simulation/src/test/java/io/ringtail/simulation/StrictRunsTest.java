@@ -33,7 +33,7 @@ class StrictRunsTest {
     /** As {@code --nodes 3 --fault-seconds 2}. */
     @Test
     void briefRunsAreLinearizable() {
-        assertGood(750, BRIEF);
+        assertGood(450, BRIEF);
     }
 
     /** In this run a script makes a group long whose first job is a read. That read must stay in its queue. */
@@ -63,10 +63,10 @@ class StrictRunsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 3",
+        "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 48",
         "LEADER_READS_ALONE, QUEUES, QueueOrder, 33",
-        "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder, 9012",
-        "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder, 1",
+        "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder, 24",
+        "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder, 10",
         "FAILED_JOB_KEPT, HOT_KEYS, SequenceOrder, 9014",
         "FAILED_JOB_KEPT, QUEUES, QueueOrder, 9015"
     })

@@ -20,9 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
-/** What three nodes log for one operation of each mix, and what they keep in memory. These are counts. */
+/** What three nodes log for one operation of each mix, how often they write to each other, and what they keep. These are counts. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ClusterBytesTest {
     private static final int NODES = 3;
@@ -51,6 +52,10 @@ final class ClusterBytesTest {
 
     /** A node may take 100 MB beyond three times Redis' memory. Its heap and compiled code need the rest of that. */
     private static final int FURTHER_MEGABYTES_MAX = 40;
+
+    private static final int CLIENTS = 50;
+    private static final int OPERATIONS = 16_000;
+    private static final double SOCKET_WRITES_MAX = 0.35;
 
     private RingtailCluster cluster;
 
@@ -125,6 +130,20 @@ final class ClusterBytesTest {
         if (REDIS_MEGABYTES.get(bounds.mix()) instanceof Integer ofRedis) {
             assertThat(megabytes).isLessThanOrEqualTo(TIMES_REDIS_MAX * ofRedis + NODES * FURTHER_MEGABYTES_MAX);
         }
+    }
+
+    /** A turn writes once to each peer. The count falls as turns grow, so a busy machine does not raise it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"cache", "sessions", "counters", "hot-counter"})
+    void fiftyClientsShareTheSocketWritesBetweenNodes(String name) throws IOException {
+        SmallMix mix = new SmallMix(name, 100, cluster.node(0).port());
+        long before = ofEachNode("peer_socket_writes").sum();
+
+        mix.runAt(cluster.nodes().stream().mapToInt(Ringtail::port).toArray(), CLIENTS, OPERATIONS);
+
+        double writes = (double) (ofEachNode("peer_socket_writes").sum() - before) / OPERATIONS;
+        System.out.printf("%-15s takes %.3f socket writes for an operation%n", name, writes);
+        assertThat(writes).isLessThanOrEqualTo(SOCKET_WRITES_MAX);
     }
 
     /** A memtable has room for 256 MiB here, and 48 MB pass through a queue of 300 KB. */

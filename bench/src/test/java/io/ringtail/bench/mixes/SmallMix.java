@@ -57,12 +57,21 @@ final class SmallMix {
         send(mix.operations(), count, draws);
     }
 
+    /** Many clients send the operations, in whatever order. */
+    void runAt(int[] ports, int clients, int count) throws IOException {
+        send(ports, clients, mix.operations(), count, draws);
+    }
+
     private void send(List<Operation> operations, int count, Draws from) throws IOException {
+        send(new int[] {port}, 1, operations, count, from);
+    }
+
+    private void send(int[] ports, int clients, List<Operation> operations, int count, Draws from) throws IOException {
         int pipeline = Math.min(PIPELINE, mix.pipelineMax());
         new LoadGenerator()
                 .run(
-                        new int[] {port},
-                        new Extent(1, pipeline, count, Double.MAX_VALUE),
+                        ports,
+                        new Extent(clients, pipeline, count, Double.MAX_VALUE),
                         _ -> new MixClient(operations, pipeline, Waiting.NEVER, from, errors));
         if (errors.count() > 0) {
             throw new IOException(errors.summary());

@@ -13,6 +13,7 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -49,6 +50,9 @@ public final class AntiEntropy {
     private static final long IDLE_MILLIS = 1_000;
     /** No node that was started waits longer for its first cycle, whatever the interval. */
     private static final long FIRST_MILLIS_MAX = 10_000;
+    /** So often slots that are in sync are compared too. That finds damaged files, and bugs. */
+    private static final int CYCLES_BETWEEN_WHOLE = 60;
+
     /** What of the rate is not used within so long is forgone. */
     private static final long BURST_MILLIS = 200;
 
@@ -72,6 +76,8 @@ public final class AntiEntropy {
     private final AtomicInteger asked = new AtomicInteger();
     private volatile RepairOptions options;
     private volatile boolean stopped;
+    private volatile EqualSlots equalSlots = EqualSlots.NONE;
+    private int cycles;
     private volatile @Nullable Started started;
     /** By how many intervals there have been cycles; only those by the last go on. Confined to the loop. */
     private int intervals;
@@ -146,6 +152,11 @@ public final class AntiEntropy {
     public void catchUp(CatchUp catchUp, IntPredicate isReelected) {
         Started begun = Objects.requireNonNull(started);
         catchUp.start(begun.around, begun.isReachable, isReelected);
+    }
+
+    /** Has most cycles leave out what is known to be equal. */
+    public void skip(EqualSlots known) {
+        equalSlots = known;
     }
 
     /** Ends it all: what is under way ends unheard. */
@@ -238,6 +249,7 @@ public final class AntiEntropy {
                     long tookMillis = (begun.loop.nanoTime() - beganNanos) / 1_000_000;
                     begun.loop.schedule(() -> cycle(begun, around, interval), Math.max(pauseMillis, interval - tookMillis));
                 })
+                .skipping(++cycles % CYCLES_BETWEEN_WHOLE == 0 ? EqualSlots.NONE : equalSlots)
                 .next();
     }
 
@@ -350,6 +362,18 @@ public final class AntiEntropy {
                 }
             }
         });
+    }
+
+    /**
+     * Makes what this node and another replica share of some slots the same. On the loop.
+     *
+     * @param told whether that has been done for all of them; not from within this call
+     */
+    public void repairSlots(long memberId, Ring ring, BitSet slots, Consumer<Boolean> told) {
+        Started begun = Objects.requireNonNull(started);
+        List<RepairJobs.Job> jobs = RepairJobs.ofSlots(ring, selfId, memberId, slots);
+        RepairListener listener = report -> told.accept(!jobs.isEmpty() && report.isWhole());
+        begun.loop.execute(new RepairRound(begun.around, begun.isReachable, ring, jobs, 0, listener)::next);
     }
 
     private void syncThenTell(RepairReport report, RepairListener listener) {

@@ -10,8 +10,8 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ReplyStatus;
-import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.replica.ReplicaClock;
+import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
@@ -56,6 +56,7 @@ final class RangeRepair {
     private static final int STALLED_MILLIS = 30_000;
     private static final long RETRY_MILLIS = 50;
     private static final long BUSY_MILLIS = 100;
+    private static final int UNHASHED_MAX = 20;
 
     /**
      * What all conversations of a node share. {@code isBusy} says that clients are to be let ahead, {@code isStopped}
@@ -107,6 +108,8 @@ final class RangeRepair {
     private List<Key> toFetch = new ArrayList<>();
     private List<Key> toSend = new ArrayList<>();
 
+    private int groupsMax = CompareMessage.MAX_GROUPS;
+    private int unhashedInRow;
     private long progressNanos;
     private boolean ended;
     private long leavesDiffering;
@@ -324,10 +327,10 @@ final class RangeRepair {
 
     private void prepareCompare() {
         // They stay where they are until they have been answered: whatever comes in between is tried again.
-        List<Pending> taken = pending.stream().limit(CompareMessage.MAX_GROUPS).toList();
+        List<Pending> taken = pending.stream().limit(groupsMax).toList();
         offload(() -> question(taken), question -> {
             if (!question.isReady) {
-                retryLater("this node has not hashed what it holds yet");
+                awaitHashes("this node has not hashed what it holds yet");
             } else if (question.groups.isEmpty()) {
                 compared(taken, question);
                 proceed();
@@ -337,8 +340,30 @@ final class RangeRepair {
         });
     }
 
+    /**
+     * Large leaves that are written all the time may use up each piece of hashing, so that the others of a question are
+     * never reached. Then less is asked at once, down to one leaf, which is always hashed whole.
+     */
+    private void awaitHashes(String why) {
+        Pending next = pending.element();
+        int bits = Math.min(CompareMessage.MAX_BITS, around.leaves.leafBits() - next.node.depth());
+        if (++unhashedInRow >= UNHASHED_MAX && mends && (groupsMax > 1 || bits > 0)) {
+            if (groupsMax == 1) {
+                pending.pop();
+                for (int i = (1 << bits) - 1; i >= 0; i--) {
+                    pending.push(new Pending(next.node.child(i, bits), 0, false));
+                }
+            }
+            groupsMax = 1;
+            unhashedInRow = 0;
+        }
+        retryLater(why);
+    }
+
     /** What was taken has been dealt with, but for what is found to differ. */
     private void compared(List<Pending> taken, Question question) {
+        unhashedInRow = 0;
+        groupsMax = CompareMessage.MAX_GROUPS;
         taken.forEach(unused -> pending.pop());
         question.few.forEach(ranges::push);
     }
@@ -378,7 +403,7 @@ final class RangeRepair {
             List<Floor> floors = CompareMessage.readFloors(body);
             if (!body.readBoolean()) {
                 body.finish();
-                retryLater("the member has not hashed what it holds yet");
+                awaitHashes("the member has not hashed what it holds yet");
                 return;
             }
             List<Difference> differences = CompareMessage.readDifferences(body, asked);
@@ -555,7 +580,7 @@ final class RangeRepair {
         for (int i = 0; i < refused; i++) {
             int index = body.readVarint(batch.records() - 1);
             long hlc = body.readLong();
-            if (body.readLong() == StoreSession.FLOOR_ACTOR && hlc != Replica.REFUSED_FOR_CLOCK) {
+            if (body.readLong() == StoreSession.FLOOR_ACTOR && hlc != ReplicaFormat.REFUSED_FOR_CLOCK) {
                 superseded.add(batch.items.get(index));
             }
         }

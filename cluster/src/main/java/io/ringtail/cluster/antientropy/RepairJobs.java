@@ -4,10 +4,13 @@ import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Replication;
+import io.ringtail.engine.record.HashSlot;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * With whom a member shares what, by one ring: for each partition and each other member that keys of it have for a
@@ -20,10 +23,41 @@ import java.util.TreeMap;
 final class RepairJobs {
     static final int PARTITIONS_MAX = 16;
 
-    /** @param share which keys are shared, as {@link KeyClasses} says */
-    record Job(long memberId, int share, List<Integer> partitions) {
+    /**
+     * @param share which keys are shared, as {@link KeyClasses} says
+     * @param slots the only ones of the partitions that are compared; null for all
+     */
+    record Job(long memberId, int share, List<Integer> partitions, @Nullable BitSet slots) {
+        Job(long memberId, int share, List<Integer> partitions) {
+            this(memberId, share, partitions, null);
+        }
+
+        BitSet allSlots(Ring ring) {
+            BitSet all = new BitSet();
+            partitions.forEach(each ->
+                    all.set(HashSlot.ofToken(ring.firstToken(each)), HashSlot.ofToken(ring.lastToken(each)) + 1));
+            return all;
+        }
+
+        Job only(BitSet some) {
+            return new Job(memberId, share, partitions, some);
+        }
+
         List<TreeNode> nodes(Ring ring) {
-            return partitions.stream().map(partition -> TreeNode.ofPartition(ring, partition)).toList();
+            if (slots == null) {
+                return partitions.stream().map(partition -> TreeNode.ofPartition(ring, partition)).toList();
+            }
+            List<TreeNode> nodes = new ArrayList<>();
+            for (int partition : partitions) {
+                int end = HashSlot.ofToken(ring.lastToken(partition)) + 1;
+                int from = slots.nextSetBit(HashSlot.ofToken(ring.firstToken(partition)));
+                while (from >= 0 && from < end) {
+                    int to = Math.min(end, slots.nextClearBit(from));
+                    nodes.addAll(TreeNode.covering(HashSlot.firstToken(from), HashSlot.lastToken(to - 1)));
+                    from = slots.nextSetBit(to);
+                }
+            }
+            return nodes;
         }
     }
 
@@ -38,6 +72,19 @@ final class RepairJobs {
             jobs.addAll(of(ring, selfId, partition));
         }
         return joined(jobs);
+    }
+
+    /** The jobs for some slots with one member; none if the two share nothing of one of the slots. */
+    static List<Job> ofSlots(Ring ring, long selfId, long memberId, BitSet slots) {
+        List<Job> jobs = new ArrayList<>();
+        for (int slot = slots.nextSetBit(0); slot >= 0; ) {
+            int partition = ring.topology().partitionOf(HashSlot.firstToken(slot));
+            if (!jobs.addAll(of(ring, selfId, partition).stream().filter(job -> job.memberId == memberId).toList())) {
+                return List.of();
+            }
+            slot = slots.nextSetBit(HashSlot.ofToken(ring.lastToken(partition)) + 1);
+        }
+        return joined(jobs).stream().map(job -> job.only(slots)).toList();
     }
 
     /** As few jobs as do the same, ordered by member. */

@@ -3,6 +3,7 @@ package io.ringtail.cluster.antientropy;
 import io.ringtail.cluster.antientropy.RepairJobs.Job;
 import io.ringtail.cluster.ring.Ring;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -18,6 +19,7 @@ final class RepairRound {
     private final Deque<Job> jobs;
     private final long pauseMillis;
     private final RepairListener listener;
+    private EqualSlots equalSlots = EqualSlots.NONE;
     private RepairReport report = RepairReport.NONE;
 
     /**
@@ -39,6 +41,12 @@ final class RepairRound {
         this.listener = listener;
     }
 
+    /** Leaves out what is known to be equal. */
+    RepairRound skipping(EqualSlots known) {
+        equalSlots = known;
+        return this;
+    }
+
     /** Goes on with the next job. */
     void next() {
         if (around.isStopped().getAsBoolean()) {
@@ -57,6 +65,15 @@ final class RepairRound {
             listener.ended(report);
             return;
         }
+        Job whole = job;
+        BitSet slots = job.allSlots(ring);
+        equalSlots.find(job.memberId(), slots, equal -> {
+            slots.andNot(equal);
+            compare(equal.isEmpty() ? whole : whole.only(slots));
+        });
+    }
+
+    private void compare(Job job) {
         RepairReport before = report;
         new RangeRepair(around, job.memberId(), job.nodes(ring), job.share(), true, new RepairListener() {
                     @Override

@@ -7,8 +7,8 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ReplyStatus;
-import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.replica.ReplicaClock;
+import io.ringtail.cluster.replica.ReplicaReplies;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
@@ -144,7 +144,7 @@ public final class RepairServer {
 
     private void serve(ReplyPath from, MessageType type, long id, long epoch, long hlc, Work work) {
         counters.served.increment();
-        ReplyStatus refusal = Replica.refusalOfEpoch(ringView, from, epoch);
+        ReplyStatus refusal = ReplicaReplies.refusalOfEpoch(ringView, from, epoch);
         if (refusal != null) {
             refuse(from, type, id, refusal, "");
             return;

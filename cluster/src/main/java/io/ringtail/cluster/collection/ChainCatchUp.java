@@ -2,7 +2,7 @@ package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.view.Overlay;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.engine.record.Chain;
 import io.ringtail.engine.record.Delta;
 import io.ringtail.engine.record.Key;
@@ -99,7 +99,7 @@ final class ChainCatchUp {
         }
         if (!handle.replay(limits.replayedCount())) {
             // Other clients of the loop have their turn before the next step.
-            throw Restart.Reason.BUSY.restart();
+            throw Pause.BUSY.restart();
         }
     }
 }

@@ -4,7 +4,7 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.Overlay;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.engine.record.Chain;
 import io.ringtail.engine.record.Chain.Link;
 import io.ringtail.engine.record.CollectionType;
@@ -256,7 +256,7 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
         }
         if (handle.hasLostCheckpoint(chain)) {
             handle.drop();
-            throw Restart.Reason.BUSY.restart();
+            throw Pause.BUSY.restart();
         }
         if (!handle.prepareCheckpoint(limits)) {
             return true;

@@ -260,13 +260,22 @@ public final class CollectionView implements ElementTracker {
     public void change(Key key, @Nullable Record read, ElementChanges changes, boolean begins) {
         boolean mayHold = overlay.commit().mayHoldElements(changes.type());
         overlay.commit().checkState(key);
-        mayLeaveHeader = overlay.isAlone() || (!begins && growth.moveOut(key, place));
-        knownHeader = overlay.isAlone() && overlay.isUnchanged() ? read : null;
+        knownHeader = null;
+        mayLeaveHeader = overlay.isAlone() || (!begins && growth.moveOut(key, read, place));
+        knownHeader = isAsHeld(key) ? read : null;
         writer.change(section.nowMillis(), key, changes, begins, mayHold, place);
         if (overlay.isAlone()) {
             // Should the change be dropped, no header has the new version, and what is known counts for nothing.
             known.changed(key, writer.headerBeforeHlc(), writer.headerHlc(), changes, begins);
         }
+    }
+
+    /** Whether what the command has read of a key is all that this node holds of it. */
+    private boolean isAsHeld(Key key) {
+        if (overlay.isAlone()) {
+            return overlay.isUnchanged();
+        }
+        return overlay.commit().holdsOnlyWhatWasRead(key) && !overlay.changes().touch(key);
     }
 
     @Override
@@ -323,7 +332,10 @@ public final class CollectionView implements ElementTracker {
         @Override
         public void write(Key key, Record record, boolean isWhole) {
             // Only then is the store still as it was read, and need not merge.
-            overlay.write(key, record, isWhole && overlay.commitsAtOnce());
+            boolean isAsRead = overlay.isAlone()
+                    ? overlay.commitsAtOnce()
+                    : overlay.commit().isAtomic() && !overlay.changes().touch(key);
+            overlay.write(key, record, isWhole && isAsRead);
         }
 
         @Override
@@ -337,13 +349,17 @@ public final class CollectionView implements ElementTracker {
         }
 
         @Override
-        public boolean put(Key key, Record element) {
+        public void put(Key key, Record element) {
             if (overlay.commitsAtOnce()) {
                 write(key, element, false);
             } else if (overlay.isAlone()) {
                 overlay.read(key, probe, ValuePart.ALL);
                 write(key, probe.merge(element), false);
             }
+        }
+
+        @Override
+        public boolean takesHeld() {
             return mayLeaveHeader;
         }
     }

@@ -72,13 +72,11 @@ public final class CollectionWriter {
         /** Writes a header that was made of the state that {@link #readHeader} has found. */
         void writeHeader(Key key, Record whole);
 
-        /**
-         * Sees to it that an element has a record of its own.
-         *
-         * @return whether whoever reads the collection from now on finds it there, whatever becomes of what is written
-         *     now
-         */
-        boolean put(Key key, Record element);
+        /** Sees to it that an element has a record of its own. */
+        void put(Key key, Record element);
+
+        /** Whether later readers find the elements that are {@link #put} now, whatever becomes of this change. */
+        boolean takesHeld();
     }
 
     /**
@@ -133,7 +131,10 @@ public final class CollectionWriter {
                 || seenOfHeader.members().indexOf(actor) >= 0
                         && header.isCausal()
                         && header.causal().counts(actor);
-        boolean keepsHeld = heldBefore > 0 && !moveOut(key, place);
+        boolean keepsHeld = heldBefore > 0 && !place.takesHeld();
+        if (heldBefore > 0 && !keepsHeld) {
+            moveOut(key, place);
+        }
         if (heldBefore > 0) {
             held.copyOf(header);
         } else {
@@ -172,8 +173,8 @@ public final class CollectionWriter {
                 if (changes.count() > 1 || heldBefore > 0) {
                     place.read(elementKey, seenOfElement, element);
                 }
-                isWhole = !element.hasCounts();
-                Record ignored = header.withoutVoidCounts(element);
+                int incrementers = element.incrementerCount();
+                isWhole = header.withoutVoidCounts(element).incrementerCount() == incrementers;
                 header.withoutVoidCounts(seenOfElement);
             } else {
                 element.clear();
@@ -213,19 +214,13 @@ public final class CollectionWriter {
         return end;
     }
 
-    /**
-     * Gives the elements that the header holds records of their own.
-     *
-     * @return whether these are where they will be found; else the header has to go on holding them
-     */
-    private boolean moveOut(Key key, Place place) {
-        boolean areThere = true;
+    /** Gives the elements that the header holds records of their own. */
+    private void moveOut(Key key, Place place) {
         for (int i = 0; i < header.causal().elementCount(); i++) {
             if (element.ofElement(header, i)) {
-                areThere &= place.put(header.causal().keyOfElement(i, elementKey, key), element);
+                place.put(header.causal().keyOfElement(i, elementKey, key), element);
             }
         }
-        return areThere;
     }
 
     /** The earlier of two ends, of which 0 is never. */

@@ -2,13 +2,14 @@ package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.Overlay;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
 import io.ringtail.engine.record.ValuePart;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the elements of a collection that has become large out of its header, in a cluster. It takes three changes of
@@ -46,15 +47,21 @@ final class Growth {
         this.overlay = overlay;
     }
 
-    /** Takes the second step if it is due, before a change of the collection. Returns whether the third one is due. */
-    boolean moveOut(Key key, CollectionWriter.Place place) {
-        if (overlay.changes().touch(key)) {
+    private boolean isGrowing(Record read) {
+        return read.hasElementsOutside() && shown.of(read, section.nowMillis()).next();
+    }
+
+    /**
+     * Takes the second step if it is due, before a change of the collection. Returns whether the third one is due.
+     *
+     * @param read the header, if the command has it at hand
+     */
+    boolean moveOut(Key key, @Nullable Record read, CollectionWriter.Place place) {
+        if ((read != null && !isGrowing(read)) || overlay.changes().touch(key)) {
             return false;
         }
         overlay.read(key, header, ValuePart.ALL);
-        boolean isGrowing = header.hasElementsOutside()
-                && shown.of(header, section.nowMillis()).next();
-        if (!isGrowing || !overlay.commit().allAgree(key)) {
+        if (!isGrowing(header) || !overlay.commit().allAgree(key)) {
             return false;
         }
         place.read(key, seen, header);
@@ -62,7 +69,7 @@ final class Growth {
             return false;
         }
         if (!ofAllHeld(key, () -> overlay.expect(element))) {
-            throw Restart.Reason.FETCH.restart();
+            throw Reroute.FETCH.restart();
         }
         return ofAllHeld(key, () -> ensureCopy(place));
     }

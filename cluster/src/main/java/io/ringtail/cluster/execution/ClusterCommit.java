@@ -2,6 +2,7 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.fetch.Fetched;
 import io.ringtail.cluster.fetch.FetchedRecord;
+import io.ringtail.cluster.fetch.Fetcher;
 import io.ringtail.cluster.fetch.HeldLocks;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
@@ -18,7 +19,8 @@ import io.ringtail.cluster.view.Commit;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.Overlay;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -43,13 +45,21 @@ final class ClusterCommit implements Commit {
     private final Peers peers;
     private final Quorums quorums;
     private final SlotOwners owners;
+    private final Fetcher fetcher;
     private final BorrowedLocks borrowed;
     private final EntryCommit entries;
     private final BlindWrites blind;
     private final RecordWrites records;
     private final Record held = new Record();
 
-    ClusterCommit(RunContext context, Peers peers, SlotOwners owners, BorrowedLocks borrowed, EntryCommit entries) {
+    ClusterCommit(
+            RunContext context,
+            Peers peers,
+            SlotOwners owners,
+            Fetcher fetcher,
+            BorrowedLocks borrowed,
+            EntryCommit entries) {
+        this.fetcher = fetcher;
         this.context = context;
         this.peers = peers;
         this.quorums = peers.quorums();
@@ -63,7 +73,7 @@ final class ClusterCommit implements Commit {
     /** Commits the staged changes, or restarts the job. */
     void commitStaged() {
         Overlay overlay = context.overlay;
-        if (context.client().placement.isLed()) {
+        if (context.client().isLed()) {
             entries.commit(overlay);
         } else if (blind.needLeader(overlay.changes())) {
             blind.commit(overlay);
@@ -89,8 +99,8 @@ final class ClusterCommit implements Commit {
         }
         if (key != null) {
             quorums.checkWritable(key, context.client().writeLevel());
-            if (context.client().placement.isLed() && !borrowed.covers(key)) {
-                throw Restart.Reason.FETCH.restart();
+            if (context.client().isLed() && !borrowed.covers(key)) {
+                throw Reroute.FETCH.restart();
             }
         }
     }
@@ -99,13 +109,13 @@ final class ClusterCommit implements Commit {
     public void checkState(Key key) {
         HeldLocks locks = context.client().locks;
         context.overlay.guardRead(key);
-        if (context.client().placement.isLed()) {
+        if (context.client().isLed()) {
             // Its quorum read has shown all earlier entries, so any node may make the next state.
             check(key);
             return;
         }
         if (!locks.holds(key.slot())) {
-            throw (locks.hasAny() ? Restart.Reason.PARTS : Restart.Reason.LOCK).restart();
+            throw (locks.hasAny() ? Reroute.PARTS : Reroute.LOCK).restart();
         }
         check(key);
         context.storeCommit.checkStore(context.client().writeKind());
@@ -116,20 +126,28 @@ final class ClusterCommit implements Commit {
     }
 
     @Override
-    public Record heldBeside(Key key) {
+    public boolean holdsOnlyWhatWasRead(Key key) {
+        return isAtomic() && fetcher.isCurrent(context.client(), key);
+    }
+
+    @Override
+    public @Nullable Record heldBeside(Key key) {
+        if (holdsOnlyWhatWasRead(key)) {
+            return null;
+        }
         if (!peers.isReplicaOf(context.ring(), key)) {
             return held.clear();
         }
         if (!isAtomic() && peers.leaders().node.unapplied.hasOwn(key.token())) {
             // A new state claims to know all earlier ones of this node. It would hide an entry that it has not seen.
             throw context.client().findings().retryCount() < ENTRY_RETRIES_MAX
-                    ? Restart.Reason.LATER.restart()
+                    ? Pause.LATER.restart()
                     : new QuorumException("NOREPLICAS " + UnappliedKeys.UNSETTLED + "; nothing was written");
         }
         // The fetch brings the record into memory, if it asks this node. The loop waits only when that keeps failing.
         boolean mayWait = context.client().findings().retryCount() >= CriticalSection.REPEATED_MAX;
         if (!context.reader.tryRead(key, held, ValuePart.ALL, mayWait)) {
-            throw Restart.Reason.LATER.restart();
+            throw Pause.LATER.restart();
         }
         return held;
     }
@@ -154,6 +172,9 @@ final class ClusterCommit implements Commit {
     public boolean allAgree(Key key) {
         Fetched fetched = context.client().fetched;
         FetchedRecord entry = fetched.add(key);
+        if (entry.isAwaited() && !fetcher.readAtLeader(context.client(), entry)) {
+            throw Reroute.FETCH.restart();
+        }
         if (entry.agreement() == FetchedRecord.Agreement.UNASKED) {
             throw fetched.miss(new Fetched.Missing.Comparison(entry));
         }
@@ -163,8 +184,9 @@ final class ClusterCommit implements Commit {
     @Override
     public boolean preparePatch(Key key, Record read, int start, int end) {
         Fetched fetched = context.client().fetched;
-        FetchedRecord entry = context.client().isLocked() ? fetched.find(key) : null;
-        if (entry == null || !read.hasValue() || start > read.wholeValueSize()) {
+        boolean isRead =
+                context.client().isLocked() && (fetched.find(key) != null || fetcher.isCurrent(context.client(), key));
+        if (!isRead || !read.hasValue() || start > read.wholeValueSize()) {
             return false;
         }
         if (fetched.copyCount() < CriticalSection.REPEATED_MAX && quorums.copiesFirst(key, read, end)) {
@@ -176,13 +198,13 @@ final class ClusterCommit implements Commit {
     /** A led command is committed as one entry. */
     @Override
     public boolean isAtomic() {
-        return context.client().placement.isLed();
+        return context.client().isLed();
     }
 
     /** The queue of a slot hands such a job back. A single read runs elsewhere then; any other job comes again. */
     @Override
     public boolean mayRunOnWorker() {
-        return !context.client().staysOnLoop() || !context.client().placement.writes();
+        return !context.client().staysOnLoop() || !context.client().intent.writes();
     }
 
     @Override

@@ -22,7 +22,7 @@ import io.ringtail.cluster.view.Commit;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.Overlay;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Source;
 import io.ringtail.cluster.view.Suspension;
@@ -115,7 +115,7 @@ public final class Execution implements AutoCloseable {
         made.borrowed = new BorrowedLocks(context, peers, made.fetcher, made.owners);
         made.snapshot = new SnapshotCheck(context, peers.leaders().node);
         made.entries = new EntryCommit(context, peers);
-        made.loopCommit = new ClusterCommit(context, peers, made.owners, made.borrowed, made.entries);
+        made.loopCommit = new ClusterCommit(context, peers, made.owners, made.fetcher, made.borrowed, made.entries);
         made.clusterSource = new FetchedSource(context, peers.quorums(), made.fetcher, made.borrowed, made.snapshot);
         made.clusterCommit = made.loopCommit;
         return made;
@@ -247,7 +247,7 @@ public final class Execution implements AutoCloseable {
             throw new IllegalStateException("a command is to write outside of the exclusive section");
         }
         if (peers != null && (peers.ringView().isFrozen() || !context.isOn(peers.ringView().ring()))) {
-            throw Restart.Reason.LATER.restart();
+            throw Pause.LATER.restart();
         }
         if (!node.claims().isEmpty() && !overlay.isGuarded() && !isDistributed) {
             overlay.guard(node.claims());
@@ -372,6 +372,11 @@ public final class Execution implements AutoCloseable {
 
     // ---- leaders
 
+    /** Lets the jobs of another slot join a led group, if that needs no wait. See {@link Fetcher#moveTo}. */
+    public boolean moveGroupTo(int slot) {
+        return entries().endSlot(overlay) && fetcher().moveTo(client(), slot);
+    }
+
     /** Whether a disk may be full, so that writes which add data must not share their fate with other writes. */
     public boolean mayLackRoom() {
         return node.store().refusal() != null || (peers != null && peers.leaders().node.mayLackRoom());
@@ -413,7 +418,7 @@ public final class Execution implements AutoCloseable {
     /** Goes on with the changes of a suspended command, until {@link #exit} or {@link #detach}. */
     public void attach(Suspension suspension) {
         if (suspension.isDistributed() != isDistributed) {
-            throw Restart.Reason.LATER.restart();
+            throw Pause.LATER.restart();
         }
         overlay.attach(suspension);
         overlay.guard(isDistributed && borrowed != null ? borrowed : suspension);

@@ -5,7 +5,6 @@ import io.ringtail.cluster.fetch.DeltaGathering;
 import io.ringtail.cluster.fetch.Fetched;
 import io.ringtail.cluster.fetch.FetchedRecord;
 import io.ringtail.cluster.fetch.Fetcher;
-import io.ringtail.cluster.fetch.JobPlacement;
 import io.ringtail.cluster.fetch.MemberGathering;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.quorum.Quorums;
@@ -14,6 +13,8 @@ import io.ringtail.cluster.scan.NameCursor;
 import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.cluster.strict.BorrowedLocks;
 import io.ringtail.cluster.strict.SnapshotCheck;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Source;
 import io.ringtail.engine.record.Delta;
@@ -41,6 +42,7 @@ final class FetchedSource implements Source {
     private final Fetcher fetcher;
     private final BorrowedLocks borrowed;
     private final SnapshotCheck snapshot;
+    
     private final Key digestKey = new Key();
     private final Record digest = new Record();
 
@@ -51,46 +53,44 @@ final class FetchedSource implements Source {
         this.snapshot = snapshot;
         this.context = context;
         this.quorums = quorums;
+        
     }
 
     @Override
     public void read(Key key, Record into, ValuePart part) {
         ClientState client = context.client();
-        JobPlacement placement = client.placement;
-        FetchedRecord entry = placement.isPlaced() || !placement.writes() ? client.fetched.find(key) : null;
+        FetchedRecord entry = client.isPlaced() || !client.intent.writes() ? client.fetched.find(key) : null;
+        entry = entry != null && entry.isSkipped() && !client.isPlaced() ? null : entry;
         if (entry != null) {
             read(entry, into, part);
-        } else if (placement.isPlaced()) {
+        } else if (client.isPlaced()) {
             if (!readGathered(client.fetched, key, into)) {
-                if (placement.isLed()) {
+                if (client.isLed()) {
                     borrowed.reads(key);
                 }
-                entry = client.fetched.add(key);
-                if (!fetcher.readAtLeader(client, entry)) {
+                if (!fetcher.readCurrent(client, key, into, part)) {
+                    FetchedRecord ignored = client.fetched.add(key);
                     throw missing(part);
                 }
-                read(entry, into, part);
+                snapshot.read(key, into, null);
             }
-        } else if (!placement.showsReads()
+        } else if (!client.reply.mayBeShown()
                 || client.pending.mayLackWrite(key)
                 || !quorums.readHere(
-                        key, client.fetchLevel(), into, part, client.pending.reads(), placement.replyIndex())) {
+                        key, client.fetchLevel(), into, part, client.pending.reads(), client.reply.index())) {
             throw missing(part);
         }
-        if (entry != null || !placement.isPlaced()) {
+        if (entry != null || !client.isPlaced()) {
             snapshot.read(key, into, entry);
         }
     }
 
     private Restart missing(ValuePart part) {
-        context.client().placement.want(part == ValuePart.ALL || part == ValuePart.NONE ? part : ValuePart.WARM);
-        return Restart.Reason.FETCH.restart();
+        context.client().fetched.want(part == ValuePart.ALL || part == ValuePart.NONE ? part : ValuePart.WARM);
+        return Reroute.FETCH.restart();
     }
 
     private void read(FetchedRecord entry, Record into, ValuePart part) {
-        if (entry.isSkipped() && !context.client().placement.isPlaced()) {
-            throw missing(part);
-        }
         entry.checkRead();
         if (entry.isAwaited()) {
             throw missing(part);
@@ -102,7 +102,7 @@ final class FetchedSource implements Source {
             into.clear().merge(entry.record());
         } else if (!quorums.readHeld(entry.key, into, part) || !haveSameVersions(into, entry.record())) {
             // Only the versions were fetched, and this node does not have that value in memory.
-            throw context.client().placement.isPlaced() ? Restart.Reason.LATER.restart() : missing(part);
+            throw context.client().isPlaced() ? Pause.LATER.restart() : missing(part);
         }
     }
 
@@ -128,10 +128,11 @@ final class FetchedSource implements Source {
     @Override
     public boolean expect(Key key) {
         ClientState client = context.client();
-        if (client.placement.isLed() && !borrowed.covers(key)) {
+        if (client.isLed() && !borrowed.covers(key)) {
             return false;
         }
-        FetchedRecord entry = client.placement.isPlaced() ? client.fetched.add(key) : null;
+        boolean fetches = client.isPlaced() && !fetcher.seemsCurrent(client, key);
+        FetchedRecord entry = fetches ? client.fetched.add(key) : null;
         return entry == null || !entry.isAwaited() || fetcher.readAtLeader(client, entry);
     }
 
@@ -151,10 +152,10 @@ final class FetchedSource implements Source {
 
     private List<byte[]> gatherOutside(Key key, Record header, long fromHash, int wanted, boolean toChange) {
         ClientState client = context.client();
-        if (wanted > GATHERED_UNLOCKED_MAX && !client.placement.writes() && !client.staysOnLoop()) {
-            throw Restart.Reason.WORKER.restart();
+        if (wanted > GATHERED_UNLOCKED_MAX && !client.intent.writes() && !client.staysOnLoop()) {
+            throw Pause.WORKER.restart();
         }
-        if (client.placement.isPlaced()) {
+        if (client.isPlaced()) {
             for (MemberGathering gathering : client.fetched.gatherings) {
                 if (gathering.isDone() && gathering.isOf(key, wanted, toChange)) {
                     snapshot.walked();
@@ -167,13 +168,19 @@ final class FetchedSource implements Source {
         throw missing(ValuePart.ALL);
     }
 
-    /** This node's own elements, while other replicas confirm that they have the same digest. */
+    /** This node's own elements, if it is their leader, or while other replicas confirm their stamp or their digest. */
     @Override
     public @Nullable SortedElements packed(Key key, Record header) {
         ClientState client = context.client();
-        JobPlacement placement = client.placement;
-        if (placement.isPlaced()
-                || !placement.showsReads()
+        if (client.isLed()) {
+            SortedElements own = fetcher.isCurrent(client, key)
+                    ? context.overlay.residents().packed(key, header, context.section.nowMillis())
+                    : null;
+            // A stray may have come while they were copied.
+            return fetcher.isCurrent(client, key) ? own : null;
+        }
+        if (client.isPlaced()
+                || !client.reply.mayBeShown()
                 || client.fetched.find(key) != null
                 || client.pending.mayLackWrite(key)) {
             return null;
@@ -198,7 +205,7 @@ final class FetchedSource implements Source {
     @Override
     public List<Delta> deltas(DeltaRange range) {
         ClientState client = context.client();
-        if (!client.placement.isPlaced()) {
+        if (!client.isPlaced()) {
             throw missing(ValuePart.ALL);
         }
         for (DeltaGathering gathered : client.fetched.chains) {
@@ -221,6 +228,6 @@ final class FetchedSource implements Source {
 
     @Override
     public PausingCursor scan(int database, long fromToken, long throughToken) {
-        throw Restart.Reason.WORKER.restart();
+        throw Pause.WORKER.restart();
     }
 }

@@ -2,13 +2,13 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.collection.ChainRules;
 import io.ringtail.cluster.fetch.ClientState;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.message.ProtocolVersion;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Key;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +38,13 @@ final class KeyspaceChainRules implements ChainRules {
 
     @Override
     public boolean needsPages() {
-        return context.client().findings().has(Need.PAGES);
+        return context.client().findings().needsPages();
     }
 
     @Override
     public RuntimeException restartWithPages() {
-        context.client().findings().add(Need.PAGES);
-        return Restart.Reason.LATER.restart();
+        context.client().findings().needPages();
+        return Pause.LATER.restart();
     }
 
     @Override
@@ -55,9 +55,9 @@ final class KeyspaceChainRules implements ChainRules {
     @Override
     public void maybeTakeLock(Key key, boolean awaitsLeader) {
         ClientState client = context.client();
-        if (!client.placement.writes() && !client.findings().isOvertaken() && mayGetLock(key, awaitsLeader)) {
-            client.findings().add(Need.LOCKED_READS);
-            throw Restart.Reason.LOCK.restart();
+        if (!client.intent.writes() && !client.findings().isOvertaken() && mayGetLock(key, awaitsLeader)) {
+            client.findings().lockReads();
+            throw Reroute.LOCK.restart();
         }
     }
 

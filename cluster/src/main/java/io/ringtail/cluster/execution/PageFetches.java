@@ -1,13 +1,14 @@
 package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.collection.PageSource;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.JobFindings;
-import io.ringtail.cluster.fetch.JobPlacement;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.Overlay;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -42,7 +43,7 @@ final class PageFetches implements PageSource {
     public void read(Key collection, Key page, Record into) {
         Overlay overlay = context.overlay;
         JobFindings findings = context.client().findings();
-        JobPlacement placement = context.client().placement;
+        ClientState client = context.client();
         CriticalSection section = context.section;
         if (overlay.changes().touch(page) || overlay.bulk.find(page) != null) {
             overlay.read(page, into, ValuePart.ALL);
@@ -55,15 +56,15 @@ final class PageFetches implements PageSource {
             overlay.read(page, into, ValuePart.ALL);
         } else if (!readHere(page, into, section.mayBlock())) {
             boolean isScan = section.mayBlock() || findings.fetchedPages() > FETCHED_SINGLY_MAX;
-            boolean hasLocks = placement.writes() || findings.isOvertaken() || overlay.bulk.isInBackground();
+            boolean hasLocks = client.intent.writes() || findings.isOvertaken() || overlay.bulk.isInBackground();
             if (isScan && !hasLocks && !isReplica.test(collection)) {
                 findings.lacksPages();
-                throw Restart.Reason.LATER.restart();
+                throw Pause.LATER.restart();
             }
-            if (!section.mayBlock() && !(placement.isPlaced() && overlay.expect(page))) {
+            if (!section.mayBlock() && !(client.isPlaced() && overlay.expect(page))) {
                 findings.countFetchedPage();
-                placement.want(ValuePart.ALL);
-                throw Restart.Reason.FETCH.restart();
+                client.fetched.want(ValuePart.ALL);
+                throw Reroute.FETCH.restart();
             }
             overlay.read(page, into, ValuePart.ALL);
         }
@@ -90,7 +91,7 @@ final class PageFetches implements PageSource {
 
     @Override
     public void readsMuch() {
-        if (!context.client().placement.writes() && !context.client().staysOnLoop() && !context.section.isHeld()) {
+        if (!context.client().intent.writes() && !context.client().staysOnLoop() && !context.section.isHeld()) {
             context.section.checkMayWait();
         }
     }
@@ -100,7 +101,7 @@ final class PageFetches implements PageSource {
         context.client().findings().countMissedPage();
         if (context.client().findings().missedPages() < MISSED_MAX
                 && !(context.overlay.isAlone() && context.section.isHeld())) {
-            return Restart.Reason.LATER.restart();
+            return Pause.LATER.restart();
         }
         return new QuorumException(
                 context.overlay.isAlone()

@@ -3,10 +3,9 @@ package io.ringtail.cluster.execution;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.HeldLocks;
 import io.ringtail.cluster.fetch.JobFindings;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.view.Overlay;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Key;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -52,16 +51,16 @@ public final class Publication implements HeldLocks.Publisher {
      */
     public void order(boolean mayLock) {
         JobFindings findings = client.findings();
-        boolean lacksLocks = mayLock && !findings.has(Need.LOCKS) && overlay.hasChanges() && !client.isLocked();
+        boolean lacksLocks = mayLock && !findings.needsLocks() && overlay.hasChanges() && !client.isLocked();
         if (lacksLocks) {
-            findings.add(Need.LOCKS);
-            if (!client.placement.isPlaced()) {
-                findings.add(Need.NO_RECORDS);
+            findings.needLocks();
+            if (!client.isPlaced()) {
+                findings.noteBlind();
             }
         }
         if (lacksLocks || !client.pending.mayPublish()) {
-            findings.add(Need.EARLIER_WRITES);
-            throw Restart.Reason.ORDER.restart();
+            findings.followEarlierWrites();
+            throw Reroute.ORDER.restart();
         }
         isOrdered = true;
         client.locks.publishes(this);
@@ -89,7 +88,7 @@ public final class Publication implements HeldLocks.Publisher {
      */
     public void whenWritten(Consumer<WriteGroup> send) {
         WriteGroup group = client.group();
-        if (isOrdered && (client.placement.isLed() || client.isLocked())) {
+        if (isOrdered && (client.isLed() || client.isLocked())) {
             keepsLocks = true;
             client.locks.keepUntilWritten();
             client.pending.raiseBarrier(group);

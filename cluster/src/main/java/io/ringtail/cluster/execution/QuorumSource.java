@@ -12,6 +12,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.SortedElements;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ final class QuorumSource implements Source {
     private final LocalCoordinator node;
     private final Peers peers;
     private final long timeoutMillis;
+    private final SyncedElements synced;
     private final ExpectedReads expected = new ExpectedReads(this::readTogether);
 
     QuorumSource(RunContext context, LocalCoordinator node, Peers peers, long timeoutMillis) {
@@ -35,6 +37,7 @@ final class QuorumSource implements Source {
         this.context = context;
         this.peers = peers;
         this.timeoutMillis = timeoutMillis;
+        synced = new SyncedElements(context, peers, timeoutMillis);
     }
 
     @Override
@@ -85,7 +88,15 @@ final class QuorumSource implements Source {
     }
 
     @Override
+    public @Nullable SortedElements packed(Key key, Record header) {
+        return synced.packed(key, header);
+    }
+
+    @Override
     public MemberCursor members(Key key, Record header, long fromHash) {
+        if (synced.areHeld(key, header)) {
+            return context.reader.members(key, header, fromHash);
+        }
         byte[] behind = MemberKeys.before(key, header.causal().type(), fromHash);
         ClusterWalk records = scan(key.database(), key.token(), key.token()).ofMembers(behind);
         return new MemberCursor(records, key, header, fromHash, context.section.nowMillis());

@@ -1,13 +1,13 @@
 package io.ringtail.cluster.fetch;
 
-import io.ringtail.cluster.leader.Claim;
 import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.leader.Shard;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.route.Places;
+import io.ringtail.cluster.shard.Claim;
+import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.record.Key;

@@ -1,11 +1,11 @@
 package io.ringtail.cluster.fetch;
 
-import io.ringtail.cluster.leader.Submission;
 import io.ringtail.cluster.quorum.AcceptanceListener;
 import io.ringtail.cluster.quorum.Acceptances;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.ring.TokenRanges;
+import io.ringtail.cluster.submit.Submission;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.view.Claims;
 import io.ringtail.cluster.view.Suspension;
@@ -24,13 +24,15 @@ public final class ClientState {
     private static final int MISSED_UNTIL_QUORUM = 3;
     private static final int MISSED_UNTIL_ALL = 5;
 
-    public final JobPlacement placement = new JobPlacement();
+    public final ReplyPlace reply = new ReplyPlace();
+    public final WriteIntent intent = new WriteIntent();
     public final PendingOperations pending = new PendingOperations();
     public final Fetched fetched = new Fetched();
     public final HeldLocks locks = new HeldLocks();
 
     private final JobFindings noJob = new JobFindings();
     private JobFindings findings = noJob;
+    private Placement placement = Placement.UNPLACED;
     private WrittenCopies copies = new WrittenCopies();
     private KnownSynced synced = new KnownSynced();
     private long writtenHlc;
@@ -67,7 +69,41 @@ public final class ClientState {
 
     /** What the current command reads at. */
     public @Nullable ConsistencyLevel fetchLevel() {
-        return placement.readLevel() != null ? placement.readLevel() : readLevel;
+        return ledReadLevel() instanceof ConsistencyLevel level ? level : readLevel;
+    }
+
+    @Nullable
+    ConsistencyLevel ledReadLevel() {
+        return placement instanceof Placement.Led led ? led.readLevel() : null;
+    }
+
+    /** @param level to read at; null is the client's */
+    public void lead(boolean locksAllSlots, @Nullable ConsistencyLevel level) {
+        placement = placement.led(locksAllSlots, level);
+    }
+
+    void place() {
+        placement = placement.fetching();
+    }
+
+    void unplace() {
+        placement = Placement.UNPLACED;
+        intent.groupSize(1);
+    }
+
+    /** Whether it is settled that the job runs here. */
+    public boolean isPlaced() {
+        return !(placement instanceof Placement.Unplaced);
+    }
+
+    /** Whether the job runs under locks that leaders have granted, and ends with an entry. */
+    public boolean isLed() {
+        return placement instanceof Placement.Led;
+    }
+
+    /** Whether the job is led, and has the locks of all slots. */
+    public boolean clears() {
+        return placement instanceof Placement.Led led && led.clears();
     }
 
     /** The level at which the job fetches whole records now. */
@@ -147,7 +183,7 @@ public final class ClientState {
         made.readLevel = readLevel;
         made.answeredTokens = answeredTokens;
         if (findings.isOvertaken()) {
-            made.noJob.add(Need.LOCKED_READS);
+            made.noJob.lockReads();
         }
         return made;
     }
@@ -272,7 +308,7 @@ public final class ClientState {
 
     /** What the job does to the size of the stores, with all that its scripts have called. */
     public WriteKind writeKind() {
-        return findings.withScripts(placement.kind());
+        return findings.withScripts(intent.kind());
     }
 
     /** The writes of this turn. */

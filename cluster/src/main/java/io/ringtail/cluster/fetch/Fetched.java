@@ -1,8 +1,9 @@
 package io.ringtail.cluster.fetch;
 
-import io.ringtail.cluster.quorum.ReadGroup;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.ValuePart;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,11 +54,21 @@ public final class Fetched {
     private int ahead;
     private int copyCount;
     private boolean isVerified;
+    private boolean hasMetColdRead;
     private @Nullable Missing missing;
-    private @Nullable ReadGroup assumed;
+    private ValuePart wanted = ValuePart.ALL;
 
     /** Null while there are few entries. */
     private @Nullable Map<ByteBuffer, FetchedRecord> index;
+
+    /** Says how much of large values has to be fetched: all, none, or none if this node has them in memory. */
+    public void want(ValuePart part) {
+        wanted = part;
+    }
+
+    ValuePart wanted() {
+        return wanted;
+    }
 
     /** @param then called whenever what the job waits for has come */
     void resumeBy(Runnable then) {
@@ -128,10 +139,19 @@ public final class Fetched {
         }
     }
 
+    /** A job of the client is going to write a slot, so later reads must not see what was read ahead of it. */
+    public void skipSlot(int slot) {
+        for (int i = 0; i < count; i++) {
+            if (entries[i].key.slot() == slot) {
+                entries[i].skipped();
+            }
+        }
+    }
+
     /** Notes what the run has missed, and returns its restart. */
     public Restart miss(Missing what) {
         missing = what;
-        return Restart.Reason.FETCH.restart();
+        return Reroute.FETCH.restart();
     }
 
     @Nullable
@@ -150,21 +170,21 @@ public final class Fetched {
         isVerified = isSo;
     }
 
+    /** The leader's store has not had a record at hand. So the job's other keys are fetched together. */
+    void noteColdRead() {
+        hasMetColdRead = true;
+    }
+
+    boolean hasMetColdRead() {
+        return hasMetColdRead;
+    }
+
     public int copyCount() {
         return copyCount;
     }
 
     void countCopies(int made) {
         copyCount += made;
-    }
-
-    /** Records that the leader has taken from its own store, and that others have to confirm before the entry. */
-    public @Nullable ReadGroup assumed() {
-        return assumed;
-    }
-
-    void assume(ReadGroup reads) {
-        assumed = reads;
     }
 
     /** The entry of a key, a new one if it has none. */
@@ -227,7 +247,7 @@ public final class Fetched {
         memoryLooks = 0;
         ahead = 0;
         copyCount = 0;
-        assumed = null;
+        hasMetColdRead = false;
         number++;
     }
 }

@@ -70,7 +70,7 @@ public final class FetchedRecord {
         isSkipped = true;
     }
 
-    /** Whether it was fetched ahead and was too large to keep. Its job fetches it again. */
+    /** Whether it was fetched ahead, and was too large to keep or is out of date. Its job reads it again. */
     public boolean isSkipped() {
         return isSkipped;
     }

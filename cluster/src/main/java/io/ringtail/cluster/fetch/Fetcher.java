@@ -2,8 +2,7 @@ package io.ringtail.cluster.fetch;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.leader.Shard;
-import io.ringtail.cluster.leader.SlotLocks;
+import io.ringtail.cluster.lock.SlotLocks;
 import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
@@ -12,6 +11,9 @@ import io.ringtail.cluster.quorum.ReadListener;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.shard.Shards;
+import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.view.CriticalSection;
@@ -24,7 +26,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,8 @@ public final class Fetcher {
     /** Smaller values are fetched even if the command looks at a part of them only. */
     private static final int LEFT_BYTES_MIN = 4096;
 
+    private static final int UNCOUNTED_BYTES_MAX = 256 << 10;
+
     /** Writes whose slot was let go of before they had their quorums, the oldest first. */
     private final ArrayDeque<WriteGroup> releasedEarly = new ArrayDeque<>();
 
@@ -50,8 +53,10 @@ public final class Fetcher {
     private final SlotLocks locks;
     private final Leadership leadership;
     private final ValuePart small = new ValuePart().bytes(0, LEFT_BYTES_MIN - 1);
+    private final ValuePart uncounted = new ValuePart().bytes(0, UNCOUNTED_BYTES_MAX - 1);
     private final Loop loop;
     private final FetchedMemory memory;
+    private final SyncedFetches synced;
     private final Record probe = new Record();
     private final Key[] prefetched = new Key[ReplicaData.PREFETCH_MAX];
 
@@ -65,6 +70,7 @@ public final class Fetcher {
         this.leadership = peers.leaders().node;
         this.loop = peers.loop();
         this.memory = new FetchedMemory(quorums.memory());
+        this.synced = new SyncedFetches(peers);
     }
 
     /** Whether the collection at a key may have elements with records of their own, by what this node holds. */
@@ -81,15 +87,33 @@ public final class Fetcher {
      * @throws QuorumException when there is no memory for so many keys, or too many commands wait for the lock
      */
     public boolean fetch(ClientState client, Key[] keys, int count, int slot, Runnable resume) {
-        place(client, keys, count, true, resume);
-        client.locks.reset(client.placement.isLed() ? leadership.shards().of(keys[0]) : null);
-        return (slot < 0 || lock(client, slot)) && askLocked(client);
+        place(client, count, resume);
+        client.locks.reset(client.isLed() ? leadership.shards().of(keys[0]) : null);
+        boolean hasLock = slot < 0 || lock(client, slot);
+        if (hasLock) {
+            client.locks.beginTerm(leadership.shards());
+        }
+        // A leader that trusts its store reads each key when the job comes to it.
+        if (hasLock && client.trace() == null && areCurrent(client, keys, count)) {
+            return true;
+        }
+        add(client.fetched, keys, count);
+        return hasLock && (client.locks.isLacking() || ask(client));
+    }
+
+    private boolean areCurrent(ClientState client, Key[] keys, int count) {
+        boolean areSo = count > 0 && !client.locks.isLacking();
+        for (int i = 0; areSo && i < count; i++) {
+            areSo = isCurrent(client, keys[i]);
+        }
+        return areSo;
     }
 
     /** {@link #fetch} for a job that borrows its locks. Returns the step that reads its keys when it has the locks. */
     public Runnable fetchLater(ClientState client, Key[] keys, int count, Runnable resume) {
-        boolean reads = !client.findings().has(Need.NO_RECORDS) || client.placement.readLevel() != null;
-        place(client, keys, count, reads, resume);
+        boolean reads = !client.findings().isBlind() || client.ledReadLevel() != null;
+        place(client, count, resume);
+        add(client.fetched, keys, reads ? count : 0);
         client.locks.reset(null);
         return () -> {
             if (askLocked(client)) {
@@ -98,13 +122,16 @@ public final class Fetcher {
         };
     }
 
-    private void place(ClientState client, Key[] keys, int count, boolean reads, Runnable resume) {
+    private void place(ClientState client, int count, Runnable resume) {
         Fetched of = client.fetched;
         of.clear();
         memory.addKeys(of, count);
-        client.placement.place();
+        client.place();
         of.resumeBy(resume);
-        for (int i = 0; i < count && reads; i++) {
+    }
+
+    private static void add(Fetched of, Key[] keys, int count) {
+        for (int i = 0; i < count; i++) {
             of.add(keys[i]);
         }
     }
@@ -152,7 +179,12 @@ public final class Fetcher {
     /** While the client {@linkplain ClientState#isFetching is fetching}, reads keys for its next commands too. */
     public void fetchAhead(ClientState client, Key[] keys, int count, int commands) {
         client.fetched.keepFor(commands);
+        // A job that waits only because this node is no replica says nothing against reading the other keys here.
+        boolean readsOwnHere = client.hasFetched() && !peers.isReplicaOf(context.ring(), client.fetched.entry(0).key);
         for (int i = 0; i < count; i++) {
+            if (readsOwnHere && peers.isReplicaOf(context.ring(), keys[i])) {
+                continue;
+            }
             // No replica shows a write that is on its way to its leader. An unconfirmed read may be repeated later,
             // and would then show newer data than the read that follows it.
             boolean isBusy = client.pending.hasWrite(keys[i]) || client.pending.hasRead(keys[i]);
@@ -239,58 +271,92 @@ public final class Fetcher {
     }
 
     private boolean askLocked(ClientState client) {
-        client.locks.beginTerm();
+        client.locks.beginTerm(leadership.shards());
         return client.locks.isLacking() || ask(client);
     }
 
-    /** Whether this node leads a key for the command, and nothing but its entries can have changed the key. */
-    private boolean leads(ClientState client, Key key) {
+    /** Whether this node leads a key for the command, and its store has every entry of the key's slot. */
+    public boolean isCurrent(ClientState client, Key key) {
         Shard shard = client.locks.shard();
+        Shards shards = leadership.shards();
         return shard != null
                 && client.locks.slot() == key.slot()
                 && client.findings().missedPages() == 0
-                && leadership.shards().of(key) == shard
-                && leadership.shards().isPlain(key, client.fetchLevel(), false);
+                && shards.of(key) == shard
+                && shards.isPlain(key, client.fetchLevel(), false)
+                && shards.stamps.of(key) instanceof SlotStamp stamp
+                && (stamp.isStill(client.locks.currentBase()) || leadership.has(Flaw.LEADER_READS_ALONE));
     }
 
     /**
-     * Takes a record from the store of the key's leader, so that the job need not wait. If the record is not known to
-     * be the latest, other replicas confirm it before the job's entry is proposed.
+     * Lets a group go on with the jobs of another slot, if that needs no wait: this node leads the slot with the same
+     * replicas, trusts its store, and nobody has the lock.
      */
-    public boolean readAtLeader(ClientState client, FetchedRecord entry) {
-        long term = client.locks.term();
+    public boolean moveTo(ClientState client, int slot) {
+        HeldLocks held = client.locks;
+        Shard before = held.shard();
+        Shards shards = leadership.shards();
+        Shard shard = before == null || held.slot() < 0 || held.borrowed() != null ? null : shards.beside(before, slot);
+        // The tombstones of expired keys are staged last, so they have to be of the group's last slot.
+        if (shard == null || !client.fetched.expired.isEmpty() || !locks.tryAcquire(slot)) {
+            return false;
+        }
+        long term = shard.term();
+        long base = shards.stamp(shard.id, slot) instanceof SlotStamp stamp ? stamp.currentBase(term) : 0;
+        if (base == 0) {
+            locks.release(slot);
+            return false;
+        }
+        held.moveTo(new HeldLocks.Led(slot, shard, term, base));
+        return true;
+    }
+
+    /** No job of the slot that the group has moved to has run after all. */
+    public void moveBack(ClientState client) {
+        locks.release(client.locks.slot());
+        client.locks.moveBack();
+        client.fetched.expired.clear();
+    }
+
+    /**
+     * Reads a record as a single node does, if this node leads the key and trusts its store. Returns false if the
+     * record has to be fetched: it is on disk, or large enough to be counted toward the clients' memory.
+     */
+    public boolean readCurrent(ClientState client, Key key, Record into, ValuePart part) {
+        if (!isCurrent(client, key)) {
+            return false;
+        }
         try {
-            if (!leads(client, entry.key) || !quorums.readHeld(entry.key, probe, small) || probe.isPart()) {
-                return false;
+            boolean isWhole = part == ValuePart.ALL;
+            if (quorums.readInSync(key, into, isWhole ? uncounted : part) && !(isWhole && into.isPart())) {
+                return true;
             }
-            if (leadership.currentKeys().has(entry.key, term, probe) || leadership.has(Flaw.LEADER_READS_ALONE)) {
-                client.note(selfId, "read here", "the leader knows that it has the latest version");
-            } else if (!assume(client, entry.key)) {
+        } catch (UncheckedIOException e) {
+            // The quorum read meets the damage too, and asks another replica.
+        }
+        client.fetched.noteColdRead();
+        return false;
+    }
+
+    /** Whether a key is likely to be {@linkplain #readCurrent read} without a fetch. */
+    public boolean seemsCurrent(ClientState client, Key key) {
+        return !client.fetched.hasMetColdRead() && isCurrent(client, key);
+    }
+
+    /** Takes a record from the store of the key's leader, so that the job need not wait. */
+    public boolean readAtLeader(ClientState client, FetchedRecord entry) {
+        try {
+            if (!isCurrent(client, entry.key) || !quorums.readInSync(entry.key, probe, small) || probe.isPart()) {
                 return false;
             }
         } catch (UncheckedIOException e) {
             // The quorum read meets the damage too, and asks another replica.
             return false;
         }
+        client.note(selfId, "read here", "the leader is in sync with a majority");
         entry.keepCopy(probe);
         entry.answered(null);
         return true;
-    }
-
-    private boolean assume(ClientState client, Key key) {
-        Fetched of = client.fetched;
-        // A trace is to show the replicas, and a page that this node lacks has to come from them.
-        if (client.findings().has(Need.QUORUM_READS) || client.trace() != null || MemberKeys.isOfTree(key)) {
-            return false;
-        }
-        ReadGroup group = Objects.requireNonNullElseGet(of.assumed(), ReadGroup::new);
-        if (!quorums.readHere(key, client.fetchLevel(), probe, small, group, 0)) {
-            return false;
-        }
-        of.assume(group);
-        // Whoever lets go of the lock without a confirmation takes this back.
-        leadership.currentKeys().add(key, client.locks.term(), probe);
-        return !probe.isPart();
     }
 
     /** Reads the versions of all entries again; whether nothing is left to wait for. */
@@ -320,11 +386,9 @@ public final class Fetcher {
         Fetched of = client.fetched;
         int first = of.askAll();
         // A command that had to start again gets whole values, and so do the keys that follow the first ones.
-        ValuePart wanted =
-                first == 0 && client.findings().retryCount() == 0 ? client.placement.wanted() : ValuePart.ALL;
+        ValuePart wanted = first == 0 && client.findings().retryCount() == 0 ? client.fetched.wanted() : ValuePart.ALL;
         boolean isOfSeveral = of.count() > 1 || client.locks.shard() == null;
-        boolean versionsOnly =
-                wanted == ValuePart.NONE && (!client.isLocked() || (client.placement.isLed() && isOfSeveral));
+        boolean versionsOnly = wanted == ValuePart.NONE && (!client.isLocked() || (client.isLed() && isOfSeveral));
         boolean mayLeave = versionsOnly || (client.isLocked() && wanted != ValuePart.ALL && of.count() == 1);
         long nowNanos = loop.nanoTime();
         // One more than there are, so that none of the answers that come at once is taken for the last.
@@ -336,7 +400,9 @@ public final class Fetcher {
             FetchedRecord entry = of.entry(i);
             if (entry.isAwaited() && !readAtLeader(client, entry)) {
                 of.await();
-                if (!mayLeave || !confirmHeld(client, entry, wanted, versionsOnly)) {
+                boolean isAskedHere =
+                        mayLeave ? confirmHeld(client, entry, wanted, versionsOnly) : readSynced(client, entry);
+                if (!isAskedHere) {
                     read(client, entry, versionsOnly, nowNanos);
                 }
             }
@@ -350,6 +416,17 @@ public final class Fetcher {
             prefetched[i] = of.entry(first + i).key;
         }
         store.prefetch(prefetched, count, true);
+    }
+
+    private boolean readSynced(ClientState client, FetchedRecord entry) {
+        int number = client.fetched.number();
+        return synced.begin(client, entry.key, record -> {
+            if (client.fetched.number() == number && record == null) {
+                read(client, entry, false, loop.nanoTime());
+            } else if (client.fetched.number() == number && record != null) {
+                answered(client, entry, record, null);
+            }
+        });
     }
 
     private void read(ClientState client, FetchedRecord entry, boolean versionsOnly, long nowNanos) {
@@ -415,9 +492,6 @@ public final class Fetcher {
     private void answered(ClientState client, FetchedRecord entry, Record record, @Nullable String readFailure) {
         Fetched of = client.fetched;
         String failure = readFailure;
-        if (failure == null && leads(client, entry.key)) {
-            leadership.currentKeys().add(entry.key, client.locks.term(), record);
-        }
         if (failure != null || record.isEmpty()) {
             entry.record().clear();
         } else if (record.size() <= ReadListener.KEPT_BYTES) {
@@ -458,7 +532,7 @@ public final class Fetcher {
 
     /** A read has ended. Its records stay for the commands that they were read ahead for. */
     public void leave(ClientState client) {
-        client.placement.end();
+        client.unplace();
         client.fetched.gatherings.clear();
         client.fetched.chains.clear();
     }
@@ -467,11 +541,8 @@ public final class Fetcher {
     public void release(ClientState client) {
         Fetched of = client.fetched;
         int slot = client.locks.slot();
-        if (slot >= 0 && of.assumed() != null) {
-            leadership.currentKeys().forget(slot);
-        }
         // The locks of a led command that has written are with its entry.
-        WriteGroup writes = client.placement.isLed() ? null : client.pending.writesInTurn();
+        WriteGroup writes = client.isLed() ? null : client.pending.writesInTurn();
         if (slot >= 0 && (client.locks.passesAtOnce() || writes == null || writes.isDone())) {
             if (writes != null && releasedEarly.peekLast() != writes) {
                 releasedEarly.add(writes);
@@ -481,19 +552,22 @@ public final class Fetcher {
         } else if (slot >= 0 && writes != null) {
             writes.whenDone(() -> locks.release(slot));
         }
+        for (HeldLocks.Led passed : client.locks.passed()) {
+            locks.release(passed.slot());
+        }
         LockGrants borrowed = client.locks.borrowed();
         client.locks.handOver();
         if (borrowed != null && writes != null && !writes.isDone()) {
             // The next holder may be on another node.
-            writes.whenDone(() -> borrowed.end(true));
+            writes.whenDone(() -> borrowed.end(LockGrant.Outcome.UNUSED));
         } else if (borrowed != null) {
-            borrowed.end(true);
+            borrowed.end(LockGrant.Outcome.UNUSED);
         }
         client.endSuspension();
         if (client.locks.isLacking()) {
-            client.findings().add(Need.AWAITED_LOCKS);
+            client.findings().awaitLocks();
         }
-        client.placement.end();
+        client.unplace();
         client.locks.reset(null);
         of.clear();
     }

@@ -1,9 +1,17 @@
 package io.ringtail.cluster.fetch;
 
-import io.ringtail.cluster.leader.Shard;
+import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.shard.Shards;
+import io.ringtail.cluster.stamp.SlotStamp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The locks of a client's current job: one slot of this node, and those that it borrows. Confined to the loop. */
+/**
+ * The locks of a client's current job: one slot of this node, and those that it borrows. A group of jobs also keeps the
+ * locks of the slots that it has passed. Confined to the loop.
+ */
 public final class HeldLocks {
     /** The messages of a job, as far as its entry has to know them. */
     public interface Publisher {
@@ -14,9 +22,18 @@ public final class HeldLocks {
         void voided();
     }
 
+    /**
+     * The lock of a slot that this node leads.
+     *
+     * @param currentBase see {@link #currentBase}
+     */
+    public record Led(int slot, Shard shard, long term, long currentBase) {}
+
+    private List<Led> passed = List.of();
     private int slot = -1;
     private @Nullable Shard shard;
     private long term;
+    private long currentBase;
     private @Nullable LockGrants borrowed;
     private @Nullable Publisher publisher;
     private boolean isLacking;
@@ -25,6 +42,7 @@ public final class HeldLocks {
     /** @param ofSlot that is about to be locked; null for a job that needs no leader */
     void reset(@Nullable Shard ofSlot) {
         shard = ofSlot;
+        currentBase = 0;
         publisher = null;
         isLacking = false;
         passesAtOnce = true;
@@ -35,9 +53,11 @@ public final class HeldLocks {
     }
 
     /** All locks have come. They are worth nothing unless this node leads the slot now. */
-    void beginTerm() {
+    void beginTerm(Shards shards) {
         if (shard != null) {
             term = shard.term();
+            currentBase =
+                    slot >= 0 && shards.stamp(shard.id, slot) instanceof SlotStamp stamp ? stamp.currentBase(term) : 0;
             isLacking = term == 0;
         }
     }
@@ -50,6 +70,41 @@ public final class HeldLocks {
     public void handOver() {
         slot = -1;
         borrowed = null;
+        passed = List.of();
+    }
+
+    /** The jobs of the present slot are done, and those of another follow. */
+    void moveTo(Led next) {
+        passed = passed.isEmpty() ? new ArrayList<>() : passed;
+        passed.add(led());
+        use(next);
+    }
+
+    /** Takes back the last {@link #moveTo}. */
+    void moveBack() {
+        use(passed.removeLast());
+    }
+
+    private void use(Led lock) {
+        slot = lock.slot;
+        shard = lock.shard;
+        term = lock.term;
+        currentBase = lock.currentBase;
+    }
+
+    /** Only for a led job that has the lock of a slot of this node. */
+    public Led led() {
+        return new Led(slot, Objects.requireNonNull(shard), term, currentBase);
+    }
+
+    /** The base of the slot's stamp if the store had every entry of the slot when the lock came; otherwise 0. */
+    public long currentBase() {
+        return currentBase;
+    }
+
+    /** In the order in which their jobs have run. No job may use them any more. */
+    public List<Led> passed() {
+        return passed;
     }
 
     /** The next holder has to wait for the job's writes: this node's store does not show all that it has to follow. */
@@ -77,7 +132,8 @@ public final class HeldLocks {
     }
 
     public boolean holds(LockGrant.Request lock) {
-        return (slot == lock.slot() && shard == lock.shard()) || (borrowed != null && borrowed.granted.contains(lock));
+        return (slot == lock.slot() && shard == lock.shard())
+                || (borrowed != null && borrowed.granted.containsKey(lock));
     }
 
     /** Whether a lock was refused, or is worth nothing: the job has to be placed anew. */

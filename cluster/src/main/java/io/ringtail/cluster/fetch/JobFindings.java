@@ -10,10 +10,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the runs of one job have found out: its {@link Need}s, and how often it has started again. The job owns it and
+ * What the runs of one job have found out: what it needs, and how often it has started again. The job owns it and
  * takes it along from queue to queue. Confined to the thread that runs the job.
  *
- * <p>Invariant: needs and counts only grow until the job ends. So no job can go round in a circle.
+ * <p>Invariant: each finding is a step that is never taken back, and counts only grow. So no job can go round in a circle.
  */
 public final class JobFindings {
     /** A millisecond apart. */
@@ -25,8 +25,23 @@ public final class JobFindings {
 
     private static final int MISSED_UNTIL_LOCKED = 2;
 
-    /** One bit for each need. */
-    private int needs;
+    /** How a read keeps writers out. Each step is taken only when the one before has not been enough. */
+    private enum Isolation {
+        UNLOCKED,
+        LOCKED,
+        LOCKED_ON_SCRIPT_THREAD
+    }
+
+    private Isolation isolation = Isolation.UNLOCKED;
+    private boolean needsReplica;
+    private boolean needsLocks;
+    private boolean awaitsLocks;
+    private boolean needsParts;
+    private boolean isBlind;
+    private boolean followsEarlierWrites;
+    private boolean isInBackground;
+    private boolean needsAllStripes;
+    private boolean needsPages;
 
     private int missedPages;
     private int fetchedPages;
@@ -41,7 +56,16 @@ public final class JobFindings {
 
     /** The job's object stands for the next job from now on. */
     public void clear() {
-        needs = 0;
+        isolation = Isolation.UNLOCKED;
+        needsReplica = false;
+        needsLocks = false;
+        awaitsLocks = false;
+        needsParts = false;
+        isBlind = false;
+        followsEarlierWrites = false;
+        isInBackground = false;
+        needsAllStripes = false;
+        needsPages = false;
         missedPages = 0;
         fetchedPages = 0;
         retries = 0;
@@ -52,17 +76,104 @@ public final class JobFindings {
         claimant = null;
     }
 
-    public void add(Need need) {
-        needs |= 1 << need.ordinal();
+    /** Only a replica may run the job, under its slot's lock. */
+    public void needReplica() {
+        needsReplica = true;
     }
 
-    public boolean has(Need need) {
-        return (needs & 1 << need.ordinal()) != 0;
+    public boolean needsReplica() {
+        return needsReplica;
+    }
+
+    /** The job takes the locks of its keys whatever it does: it queues for a slot, or its events need an order. */
+    public void needLocks() {
+        needsLocks = true;
+    }
+
+    public boolean needsLocks() {
+        return needsLocks;
+    }
+
+    /** The job has tried for locks in vain, and waits for them from now on. */
+    public void awaitLocks() {
+        awaitsLocks = true;
+    }
+
+    public boolean awaitsLocks() {
+        return awaitsLocks;
+    }
+
+    /** An owner has handed the job back, because it has to run in parts. */
+    public void needParts() {
+        needsParts = true;
+    }
+
+    public boolean needsParts() {
+        return needsParts;
+    }
+
+    /** The handler has made all its changes without a read, so no records are fetched ahead. */
+    public void noteBlind() {
+        isBlind = true;
+    }
+
+    public boolean isBlind() {
+        return isBlind;
+    }
+
+    /** Somebody hears the job's messages, so the job waits for the earlier writes of its client. */
+    public void followEarlierWrites() {
+        followsEarlierWrites = true;
+    }
+
+    public boolean followsEarlierWrites() {
+        return followsEarlierWrites;
+    }
+
+    /** A command of the job takes long. It keeps writers from its keys, and runs on a script thread. */
+    public void goToBackground() {
+        isInBackground = true;
+    }
+
+    public boolean isInBackground() {
+        return isInBackground;
+    }
+
+    /** The stripes of the keys that the job names are not enough. */
+    public void needAllStripes() {
+        needsAllStripes = true;
+    }
+
+    public boolean needsAllStripes() {
+        return needsAllStripes;
+    }
+
+    /** A change of a tree is too large for a delta, so the job uses no resident trees, and writes pages. */
+    public void needPages() {
+        needsPages = true;
+    }
+
+    public boolean needsPages() {
+        return needsPages;
+    }
+
+    /** A read runs under locks: it has not found its records at one moment, or a key has expired. */
+    public void lockReads() {
+        isolation = isolation == Isolation.UNLOCKED ? Isolation.LOCKED : isolation;
+    }
+
+    /** A writer has torn a read that is too long for an event loop. It locks its keys, and runs on a script thread. */
+    public void lockWalk() {
+        isolation = Isolation.LOCKED_ON_SCRIPT_THREAD;
+    }
+
+    public boolean walksUnderLocks() {
+        return isolation == Isolation.LOCKED_ON_SCRIPT_THREAD;
     }
 
     /** Whether writers keep changing what the job reads, so that it has to keep them out. */
     public boolean isOvertaken() {
-        return has(Need.LOCKED_READS) || has(Need.LOCKED_WALK) || missedPages >= MISSED_UNTIL_LOCKED;
+        return isolation != Isolation.UNLOCKED || missedPages >= MISSED_UNTIL_LOCKED;
     }
 
     /** How often a page was not there that its root refers to. */
@@ -155,7 +266,7 @@ public final class JobFindings {
 
     /** Whether the job runs with a suspension. */
     public boolean isLong() {
-        return has(Need.LOCKED_WALK) || has(Need.BACKGROUND) || (scripts != null && scripts.isLong());
+        return walksUnderLocks() || isInBackground || (scripts != null && scripts.isLong());
     }
 
     public Collection<Key> undeclaredKeys() {

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.fetch;
 
-import io.ringtail.cluster.leader.Shard;
+import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.stamp.Stamp;
 import org.jspecify.annotations.Nullable;
 
 /** Slot locks that a command borrows from one member, which may be this node. Confined to the command's loop. */
@@ -16,10 +17,21 @@ public interface LockGrant {
     /** The term in which a request was granted. */
     long term(int request);
 
-    /**
-     * Gives the locks back, or stops waiting for them. Called once in any case.
-     *
-     * @param isSettled whether all that was done under them is stored, or void
-     */
-    void end(boolean isSettled);
+    /** The stamp for the entry, if it changes the slot of a request. Asking says that it does. */
+    Stamp takeStamp(int request);
+
+    /** What was done under the locks. */
+    enum Outcome {
+        /** No entry has changed anything. */
+        UNUSED,
+        /** A majority has stored an entry with the stamps that were taken. */
+        STAMPED,
+        /** A majority has stored changes without stamps. */
+        UNSTAMPED,
+        /** The next leader has to finish the changes, or make them void. */
+        IN_DOUBT
+    }
+
+    /** Gives the locks back, or stops waiting for them. Called once in any case. */
+    void end(Outcome outcome);
 }

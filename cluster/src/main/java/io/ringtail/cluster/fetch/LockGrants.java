@@ -1,18 +1,20 @@
 package io.ringtail.cluster.fetch;
 
-import io.ringtail.cluster.leader.Draft;
-import io.ringtail.cluster.leader.Shard;
+import io.ringtail.cluster.replication.Draft;
+import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.stamp.Stamp;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** The locks that one placement of a job has borrowed, from any number of members. Confined to the job's loop. */
 public final class LockGrants {
+
+    record Granted(LockGrant grant, int request) {}
     /** Keys that the last run has come upon without their locks. */
     public final List<Key> toTry = new ArrayList<>();
 
@@ -20,7 +22,7 @@ public final class LockGrants {
     public final List<LockGrant> asked = new ArrayList<>();
 
     final BitSet slots = new BitSet();
-    final Set<LockGrant.Request> granted = new HashSet<>();
+    final Map<LockGrant.Request, Granted> granted = new HashMap<>();
 
     private final Map<Shard, Long> terms = new LinkedHashMap<>();
     private int awaited;
@@ -38,7 +40,7 @@ public final class LockGrants {
         for (int i = 0; i < requests.size(); i++) {
             LockGrant.Request request = requests.get(i);
             slots.set(request.slot());
-            granted.add(request);
+            granted.put(request, new Granted(grant, i));
             if (request.shard() != null) {
                 terms.merge(request.shard(), grant.term(i), Math::min);
             }
@@ -58,12 +60,18 @@ public final class LockGrants {
                 .toList();
     }
 
+    /** See {@link LockGrant#takeStamp}. None if the lock is not among these. */
+    public Stamp takeStamp(LockGrant.Request lock) {
+        Granted found = granted.get(lock);
+        return found == null ? Stamp.NONE : found.grant.takeStamp(found.request);
+    }
+
     public void fence(Draft entry) {
         terms.forEach(entry::fence);
     }
 
     /** See {@link LockGrant#end}. */
-    public void end(boolean isSettled) {
-        asked.forEach(grant -> grant.end(isSettled));
+    public void end(LockGrant.Outcome outcome) {
+        asked.forEach(grant -> grant.end(outcome));
     }
 }

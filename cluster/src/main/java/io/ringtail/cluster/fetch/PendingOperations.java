@@ -151,7 +151,7 @@ public final class PendingOperations {
     public ReadGroup reads() {
         ReadGroup known = reads;
         if (known == null) {
-            known = new ReadGroup();
+            known = ReadGroup.ofClient();
             reads = known;
         }
         return known;

@@ -3,7 +3,7 @@ package io.ringtail.cluster.fetch;
 import io.ringtail.cluster.quorum.MemberSet;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.transport.Loop;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -68,7 +68,7 @@ public final class ReplicaWait {
             return held;
         }
         whenReached(wanted, this::resumeWait);
-        throw Restart.Reason.CALLBACK.restart();
+        throw Pause.CALLBACK.restart();
     }
 
     /** Has {@code listener} called by the loop, and not from within what counts the acceptances. */
@@ -97,7 +97,7 @@ public final class ReplicaWait {
                 ask();
             }
         });
-        throw Restart.Reason.CALLBACK.restart();
+        throw Pause.CALLBACK.restart();
     }
 
     private void beginWait(long timeoutMillis, boolean syncs, Runnable then) {

@@ -1,12 +1,12 @@
 package io.ringtail.cluster.fetch;
 
 import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.leader.Shard;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.VersionGate.Verdict;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.route.Places;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public final class SlotOwners {
      * @throws QuorumException when too few of the key's replicas can be reached
      */
     public long place(ClientState client, Key key) {
-        return place(client, key, client.placement.isLed());
+        return place(client, key, client.isLed());
     }
 
     /** The leader of a shard, as {@link Places#leader} tells it. */
@@ -44,7 +44,7 @@ public final class SlotOwners {
         Places places = placesOf(client);
         return isLed && peers.leaders().node.isActive()
                 ? places.leader(key)
-                : places.primary(key, client.findings().has(Need.REPLICA));
+                : places.primary(key, client.findings().needsReplica());
     }
 
     public boolean isLed(Key key) {
@@ -79,7 +79,7 @@ public final class SlotOwners {
         grants.add(peers.requests().borrow(lender == 0 ? peers.selfId() : lender, List.of(request), true, isGranted -> {
             // A grant whose answer could not be read is told twice.
             if (!grants.isEmpty()) {
-                grants.removeLast().end(true);
+                grants.removeLast().end(LockGrant.Outcome.UNUSED);
                 then.accept(isGranted);
             }
         }));
@@ -113,7 +113,7 @@ public final class SlotOwners {
      */
     public long primary(ClientState client, Key key) {
         return new ClientPlaces(peers, client)
-                .firstInReach(key, client.findings().has(Need.REPLICA));
+                .firstInReach(key, client.findings().needsReplica());
     }
 
     /** Throws if a client's write of a key would be refused now. */
@@ -144,7 +144,7 @@ public final class SlotOwners {
             case Verdict.TooOld(String reason) -> throw new QuorumException("ERR " + refusal + ": " + reason);
             case Verdict.Unknown(String reason) ->
                 throw isPatient(client)
-                        ? Restart.Reason.LATER.restart()
+                        ? Pause.LATER.restart()
                         : new QuorumException("CLUSTERDOWN " + refusal + ": " + reason);
         }
     }

@@ -147,5 +147,35 @@ public enum Flaw {
     DELTA_DROPPED_EARLY,
 
     /** Roots that were written at the same time are merged without their chains. */
-    CHAIN_NOT_MERGED
+    CHAIN_NOT_MERGED,
+
+    /** A replica's count passes proposals that it has not stored. */
+    GAP_IGNORED,
+
+    /** A replica confirms a stamp although it has stored later proposals. */
+    STAMP_UNCONFIRMED,
+
+    /** A new leader goes on counting from its own stamp, which no majority has confirmed. */
+    BASE_CONTINUED_UNTRUSTED,
+
+    /** A leader reads its own store although that lacks the entry of a borrower. */
+    LOAN_KEEPS_TRUST,
+
+    /** A record that comes in no proposal leaves its slot in sync. */
+    STRAY_KEEPS_SYNC,
+
+    /** A follower takes its leader's stamp without comparing the records. */
+    SYNC_UNCOMPARED,
+
+    /** A follower comes into sync without the proposals that were made during its comparison. */
+    SYNC_WITHOUT_TAIL,
+
+    /** A replica forgets a proposal that it has not stored, without a read of its keys. */
+    DROPPED_UNFETCHED,
+
+    /** A replica puts a whole record in the place of its own, although it has stored other proposals than the leader. */
+    REPLACED_OUT_OF_ORDER,
+
+    /** A follower passes on the answers that came with a proposal, although it has not accepted the proposal. */
+    REPLY_BEFORE_ACCEPTANCE
 }

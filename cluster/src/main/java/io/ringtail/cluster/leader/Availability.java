@@ -1,8 +1,12 @@
 package io.ringtail.cluster.leader;
 
+import io.ringtail.cluster.election.Campaign;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.shard.LocalShards;
+import io.ringtail.cluster.shard.Routes;
+import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
@@ -79,7 +83,7 @@ public record Availability(int unreadable, int unwritable, List<Gap> gaps) {
     private static final class Look {
         final Ring ring;
 
-        private final Leadership node;
+        private final LocalShards node;
         private final boolean isMember;
         private final boolean doubtsClock;
         private final Routes routes;
@@ -90,12 +94,13 @@ public record Availability(int unreadable, int unwritable, List<Gap> gaps) {
 
         private final BitSet writing = new BitSet();
 
-        Look(Leadership node, boolean isMember, LongPredicate isUp, LongPredicate refusesWrites) {
-            this.node = node;
+        Look(Leadership leadership, boolean isMember, LongPredicate isUp, LongPredicate refusesWrites) {
+            this.node = leadership.local;
             this.isMember = isMember;
             doubtsClock = node.clock.refusal() != null;
-            routes = node.routes;
-            Campaign campaign = node.isActive && !node.ringView.ring().hasOnly(node.selfId) ? node.campaign : null;
+            routes = node.routes();
+            Campaign campaign =
+                    node.isActive() && !node.ringView.ring().hasOnly(node.selfId) ? leadership.campaign : null;
             leaderless = campaign != null && campaign.missesLeadersForLong() ? node.shards() : null;
             Set<Long> linked = campaign == null ? null : campaign.lastReached();
             ring = leaderless == null ? node.ringView.ring() : leaderless.ring;

@@ -2,8 +2,8 @@
  * Leaders of partitions, which make commands in strict keyspaces linearizable. {@code docs/leaders.md} has the protocol
  * and the reason for each of its rules.
  *
- * <p>Uses {@code quorum} and {@code replica} to read and to store, and knows nothing of commands. Start reading at
- * {@link io.ringtail.cluster.leader.Proposal}, then {@link io.ringtail.cluster.leader.Election}.
+ * <p>This package wires {@code shard}, {@code lock}, {@code replication}, {@code election}, {@code submit} and {@code
+ * sync}. None of them knows commands.
  */
 @NullMarked
 package io.ringtail.cluster.leader;

@@ -160,6 +160,22 @@ public final class MessageReader {
         }
     }
 
+    /** {@link #readRecord} of bytes that this process has written. The elements of a header are not decoded. */
+    public Record readOwnRecord(Record into) {
+        int count = readVarint(Integer.MAX_VALUE);
+        int from = take(count);
+        if (count == 0) {
+            return into.clear();
+        }
+        if (bytes[from] != Record.KIND_ELEMENTS) {
+            return into.wrapOwn(bytes, from, count);
+        }
+        // Elements stay packed only at the start of an array.
+        byte[] own = into.ownArray(count);
+        System.arraycopy(bytes, from, own, 0, count);
+        return into.wrapOwn(own, 0, count);
+    }
+
     /** A register of whose value there is no more than the beginning, as {@link #readRecord}. */
     public Record readHeader(Record into) {
         int valueSize = readVarint(ValuePatch.MAX_VALUE_SIZE);

@@ -102,7 +102,15 @@ public enum MessageType {
     SUBMIT_REPLY(71),
     /** Jobs of one client, for the queue of one slot. */
     JOBS(72),
-    JOBS_REPLY(73);
+    JOBS_REPLY(73),
+
+    /** A proposal is committed: its holders store it. */
+    COMMIT(74),
+    COMMIT_REPLY(75),
+
+    /** What a replica holds of some slots, by name. */
+    STAMPS(76),
+    STAMPS_REPLY(77);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[128];
 

@@ -94,6 +94,12 @@ public final class ProtocolVersion {
     /** From which on a tree may have a chain of deltas. */
     public static final int CHAINS = 13;
 
+    /** From which on slots have stamps, and replicas store every proposal from their own copies. */
+    public static final int STAMPS = 13;
+
+    /** From which on answers may come over the answering loop's own link, also inside a proposal. */
+    public static final int PAIRED_LINKS = 13;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

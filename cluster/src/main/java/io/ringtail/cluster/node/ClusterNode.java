@@ -35,6 +35,8 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.settle.SettledTimes;
 import io.ringtail.cluster.settle.Settlement;
+import io.ringtail.cluster.sync.EqualStamps;
+import io.ringtail.cluster.sync.SlotSync;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
@@ -59,6 +61,7 @@ import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TokenRanges;
 import io.ringtail.engine.resident.WantedCheckpoints;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -146,6 +149,7 @@ public final class ClusterNode implements RingView {
     private final Settlement settlement;
     private final AntiEntropy antiEntropy;
     private final CatchUp catchUp;
+    private @Nullable SlotSync slotSync;
     private final Transfers transfers;
     private final Cleanup cleanup;
     private final Rebalancer rebalancer;
@@ -249,7 +253,7 @@ public final class ClusterNode implements RingView {
                 options.flaws(),
                 () -> place.hints().count(),
                 place.storeListener());
-        cleanup = new Cleanup(selfId, store, place.hints(), place.loop(), ranges -> antiEntropy().discarded(ranges), place.storeListener());
+        cleanup = new Cleanup(selfId, store, place.hints(), place.loop(), this::discarded, place.storeListener());
         rebalancer = new Rebalancer(selfId, new RebalancedCluster(), calls, place.loop(), transfers);
     }
 
@@ -314,6 +318,13 @@ public final class ClusterNode implements RingView {
         @Override
         public void propose(UnaryOperator<Topology> change, Consumer<ChangeOutcome> answer) {
             membership().propose(change, true, answer);
+        }
+    }
+
+    private void discarded(TokenRanges ranges) {
+        antiEntropy.discarded(ranges);
+        for (int i = 0; i < ranges.count(); i++) {
+            leadership.stamps.discarded(ranges.first(i), ranges.last(i));
         }
     }
 
@@ -460,6 +471,10 @@ public final class ClusterNode implements RingView {
         }
         leadership.start(this::isMember);
         antiEntropy.catchUp(catchUp, leadership::isReelected);
+        DataLoop first = dataLoops().getFirst();
+        slotSync = new SlotSync(selfId, first.leaders().at, first.loop(), first.calls(), this, antiEntropy);
+        slotSync.start();
+        antiEntropy.skip(new EqualStamps(leadership.stamps, first.calls(), first.loop()));
         started = true;
         compareClocks();
     }
@@ -518,6 +533,9 @@ public final class ClusterNode implements RingView {
         cleanup.stop();
         rebalancer.stop();
         leadership.stop();
+        if (slotSync != null) {
+            slotSync.stop();
+        }
     }
 
     /**
@@ -635,6 +653,11 @@ public final class ClusterNode implements RingView {
     /** How many of its partitions this node may have forgotten writes of. */
     public int partitionsCatchingUp() {
         return catchUp.partitionsBehind(ring());
+    }
+
+    /** How many of its slots take the slower way through quorum reads. */
+    public long slotsOutOfSync() {
+        return leadership.stamps.layout().outOfSyncCount();
     }
 
     /** Whether this node is a member of a cluster, including a cluster of one. */

@@ -93,7 +93,8 @@ public final class DataLoop implements TransportListener, PeerRequests {
         SlotCounts counts = (database, firstSlot, endSlot, taker) ->
                 node.local().census().countEach(database, firstSlot, endSlot, taker::slot);
         ReplicaData data = new ReplicaData(
-                node.store(), node.settledTimes(), node.leadership().unapplied, counts, node.options().flaws());
+                node.store(), node.settledTimes(), node.leadership().unapplied, node.leadership().stamps, counts,
+                node.options().flaws());
         quorums = new Quorums(
                 node.selfId(), calls, loop, node, reachability, data, node.clock(), hints, options, beginTurn);
         replica = new Replica(data, node, node.clock(), hints, options.memory(), loop, beginTurn);
@@ -203,13 +204,18 @@ public final class DataLoop implements TransportListener, PeerRequests {
         return true;
     }
 
+    /** See {@link Replica#confirmationLookups}. */
+    public long confirmationLookups() {
+        return replica.confirmationLookups();
+    }
+
     public int pendingCalls() {
         return calls.pendingCount();
     }
 
     /** Answers to others that wait for the log's sync. */
     public int heldReplies() {
-        return replica.heldCount();
+        return replica.replies.heldCount();
     }
 
     // ---- links
@@ -266,12 +272,12 @@ public final class DataLoop implements TransportListener, PeerRequests {
         long position = 0;
         String failure = null;
         try {
-            position = node.hints().endTurn(quorums.awaitsHints() || replica.awaitsHints());
+            position = node.hints().endTurn(quorums.awaitsHints() || replica.replies.awaitsHints());
         } catch (IOException e) {
             node.hintsFailed(e);
             failure = "MISCONF the log of hints takes none: " + e.getMessage();
         }
-        replica.hintsLogged(position, failure);
+        replica.replies.hintsLogged(position, failure);
         quorums.hintsLogged(position, failure);
     }
 
@@ -282,32 +288,37 @@ public final class DataLoop implements TransportListener, PeerRequests {
      * @param failure why the log did not take what was written in this turn; null when it did
      */
     public void endTurn(long position, @Nullable String failure) {
-        replica.endTurn(position, failure);
+        replica.replies.endTurn(position, failure);
         quorums.logged(position, failure);
         leaders.awaitedLog.logged(position, failure);
     }
 
+    /** Whether {@link #endTurn} will send something, so that the requests had better go in the same writes. */
+    public boolean sendsAtTurnEnd() {
+        return leaders.awaitedLog.isAwaited() || replica.replies.hasRepliesInTurn();
+    }
+
     public void durable(long position) {
-        replica.durable(position);
+        replica.replies.durable(position);
         quorums.durable(position);
         leaders.awaitedLog.durable(position);
     }
 
     public void durableNoMore(String failure) {
-        replica.durableNoMore(failure);
+        replica.replies.durableNoMore(failure);
         quorums.durableNoMore(failure);
         leaders.awaitedLog.durableNoMore(failure);
     }
 
     /** The log of the hints is durable up to {@code position}. */
     public void hintsDurable(long position) {
-        replica.hintsDurable(position);
+        replica.replies.hintsDurable(position);
         quorums.hintsDurable(position);
     }
 
     /** The log of the hints will not become durable any more. */
     public void hintsDurableNoMore(String failure) {
-        replica.hintsDurableNoMore(failure);
+        replica.replies.hintsDurableNoMore(failure);
         quorums.hintsDurableNoMore(failure);
     }
 

@@ -2,29 +2,34 @@ package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.fetch.Fetcher;
 import io.ringtail.cluster.fetch.LockGrant;
+import io.ringtail.cluster.fetch.LockGrant.Outcome;
 import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.leader.Shard;
-import io.ringtail.cluster.leader.SlotLocks;
-import io.ringtail.cluster.leader.SlotLocks.Grant;
+import io.ringtail.cluster.lock.SlotLocks;
+import io.ringtail.cluster.lock.SlotLocks.Grant;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.stamp.SlotStamp;
+import io.ringtail.cluster.stamp.Stamp;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.record.HashSlot;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Slot locks that commands borrow from leaders and primaries, this node included: both sides of LOCK. A leader lends
- * its term with them, and the borrower proposes its entry in that term.
+ * its term and the next stamps with them, and the borrower proposes its entry with these.
  *
  * <p>A grant ends when the borrower says so. If the borrower is lost, the terms end before the locks are free. One for
  * each event loop; confined to it.
@@ -35,6 +40,7 @@ final class LentLocks {
     private static final int WAIT = 1;
     private static final int END = 2;
     private static final int END_IN_DOUBT = 3;
+    private static final int END_STAMPED = 4;
     private static final int GRANTS_MAX = 1 << 18;
     private static final int LOOK_MILLIS = 50;
 
@@ -84,12 +90,15 @@ final class LentLocks {
         private final long number = ++borrowed;
         private final long memberId;
         private final long[] terms;
+        private final Stamp[] stamps;
+        private final BitSet used = new BitSet();
         private final Consumer<Boolean> told;
         private boolean isSent;
 
         Borrowed(long memberId, int requests, Consumer<Boolean> told) {
             this.memberId = memberId;
             this.terms = new long[requests];
+            this.stamps = new Stamp[requests];
             this.told = told;
         }
 
@@ -102,6 +111,7 @@ final class LentLocks {
         public void replied(long member, MessageType type, MessageReader body) {
             boolean isGranted = followsClock(body.readLong()) && body.readBoolean();
             Arrays.setAll(terms, _ -> isGranted ? body.readLong() : 0);
+            Arrays.setAll(stamps, _ -> isGranted && body.remaining() > 0 ? Stamp.read(body) : Stamp.NONE);
             told.accept(isGranted);
         }
 
@@ -120,13 +130,33 @@ final class LentLocks {
             return terms[request];
         }
 
+        @Override
+        public Stamp takeStamp(int request) {
+            used.set(request);
+            return stamps[request];
+        }
+
         /** The link's queue may be full. */
         @Override
-        public void end(boolean isSettled) {
-            if (isSent && !links.calls().tell(memberId, begin(isSettled ? END : END_IN_DOUBT))
+        public void end(Outcome outcome) {
+            if (isSent && !links.calls().tell(memberId, endMessage(outcome))
                     && node.ring().topology().indexOf(memberId) >= 0) {
-                links.loop().schedule(() -> end(isSettled), LOOK_MILLIS);
+                links.loop().schedule(() -> end(outcome), LOOK_MILLIS);
             }
+        }
+
+        private MessageWriter endMessage(Outcome outcome) {
+            if (outcome == Outcome.IN_DOUBT) {
+                return begin(END_IN_DOUBT);
+            }
+            if (outcome == Outcome.UNSTAMPED || links.calls().version(memberId) < ProtocolVersion.STAMPS) {
+                return begin(END);
+            }
+            MessageWriter out = begin(END_STAMPED);
+            if (outcome == Outcome.STAMPED) {
+                used.stream().forEach(out::writeVarint);
+            }
+            return out;
         }
     }
 
@@ -139,11 +169,16 @@ final class LentLocks {
     // ---- the lender
 
     private void request(ReplyPath from, long id, MessageReader in) {
-        int operation = in.readVarint(END_IN_DOUBT);
+        int operation = in.readVarint(END_STAMPED);
         Name name = new Name(from, in.readLong());
         boolean isSound = followsClock(in.readLong());
         if (operation >= END) {
-            end(name, operation == END && isSound);
+            Lent ended = grants.get(name);
+            while (operation == END_STAMPED && ended != null && in.remaining() > 0) {
+                ended.used.set(in.readVarint(ended.terms.length - 1));
+            }
+            Outcome told = operation == END ? Outcome.UNSTAMPED : Outcome.STAMPED;
+            end(name, isSound && operation != END_IN_DOUBT ? told : Outcome.IN_DOUBT);
             return;
         }
         List<LockGrant.Request> requests = new ArrayList<>();
@@ -169,6 +204,9 @@ final class LentLocks {
     private void answer(ReplyPath to, long id, Lent grant, boolean isGranted) {
         Calls.beginReply(message, MessageType.LOCK_REPLY, id).writeLong(node.clock().nowHlc()).writeBoolean(isGranted);
         Arrays.stream(grant.terms).forEach(message::writeLong);
+        if (to.version() >= ProtocolVersion.STAMPS) {
+            Arrays.stream(grant.stamps).forEach(stamp -> stamp.write(message));
+        }
         to.send(message.bytes(), 0, message.size());
     }
 
@@ -186,6 +224,8 @@ final class LentLocks {
     private final class Lent implements LockGrant {
         private final List<Request> requests;
         private final long[] terms;
+        private final Stamp[] stamps;
+        private final BitSet used = new BitSet();
         private final boolean waits;
         private final BiConsumer<Lent, Boolean> told;
 
@@ -198,6 +238,8 @@ final class LentLocks {
         Lent(List<Request> requests, boolean waits, BiConsumer<Lent, Boolean> told) {
             this.requests = requests;
             this.terms = new long[requests.size()];
+            this.stamps = new Stamp[requests.size()];
+            Arrays.fill(stamps, Stamp.NONE);
             this.waits = waits;
             this.told = told;
         }
@@ -219,7 +261,7 @@ final class LentLocks {
                 }
                 Grant grant = waits ? locks.acquire(slot, links.loop(), () -> granted(slot)) : Grant.REFUSED;
                 if (grant == Grant.REFUSED) {
-                    end(true);
+                    end(Outcome.UNUSED);
                 }
                 if (grant != Grant.NOW) {
                     return;
@@ -229,12 +271,26 @@ final class LentLocks {
                 Shard shard = requests.get(i).shard();
                 terms[i] = shard == null ? 0 : shard.term();
                 if (shard != null && terms[i] == 0) {
-                    end(true);
+                    end(Outcome.UNUSED);
                     return;
                 }
             }
+            for (int i = 0; i < stamps.length; i++) {
+                stamps[i] = stampOf(i) instanceof SlotStamp slot ? slot.next(terms[i]) : Stamp.NONE;
+            }
             isTold = true;
             told.accept(this, true);
+        }
+
+        private @Nullable SlotStamp stampOf(int request) {
+            Shard shard = requests.get(request).shard();
+            return shard == null ? null : leadership.shards().stamp(shard.id, requests.get(request).slot());
+        }
+
+        @Override
+        public Stamp takeStamp(int request) {
+            used.set(request);
+            return stamps[request];
         }
 
         private void granted(int slot) {
@@ -252,13 +308,13 @@ final class LentLocks {
         }
 
         @Override
-        public void end(boolean isSettled) {
+        public void end(Outcome outcome) {
             isEnded = true;
             while (taken > 0) {
                 Request request = requests.get(--taken);
                 if (request.shard() != null) {
-                    leadership.currentKeys().forget(request.slot());
-                    leadership.doubt(request.shard(), isSettled ? 0 : terms[taken]);
+                    count(taken, outcome);
+                    leadership.doubt(request.shard(), outcome == Outcome.IN_DOUBT ? terms[taken] : 0);
                 }
                 if (!repeatsSlot(taken)) {
                     leadership.locks.release(request.slot());
@@ -269,12 +325,21 @@ final class LentLocks {
                 told.accept(this, false);
             }
         }
+
+        private void count(int request, Outcome outcome) {
+            SlotStamp slot = isTold ? stampOf(request) : null;
+            if (slot != null && outcome == Outcome.STAMPED && used.get(request)) {
+                slot.committed(stamps[request]);
+            } else if (slot != null && (outcome == Outcome.UNSTAMPED || outcome == Outcome.IN_DOUBT)) {
+                slot.lose();
+            }
+        }
     }
 
-    private void end(Name name, boolean isSettled) {
+    private void end(Name name, Outcome outcome) {
         Lent lent = grants.remove(name);
         if (lent != null) {
-            lent.end(isSettled);
+            lent.end(outcome);
         }
     }
 
@@ -289,7 +354,7 @@ final class LentLocks {
     private void endOrphans() {
         new LinkedHashMap<>(grants).forEach((name, lent) -> {
             if (!name.link.isOpen() || (lent.isLed() && !links.reaches(name.link.memberId()))) {
-                end(name, false);
+                end(name, Outcome.IN_DOUBT);
             }
         });
         looksSoon = false;

@@ -6,8 +6,8 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ReplyStatus;
-import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.replica.ReplicaClock;
+import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.cluster.transfer.RecordCarrier;
 import io.ringtail.cluster.transfer.TransferPage;
 import io.ringtail.cluster.transport.Calls;
@@ -161,7 +161,7 @@ final class TransferMessages implements RecordCarrier {
             int refused = body.readInt();
             for (int i = 0; i < refused; i++) {
                 int index = body.readVarint(TransferPage.MAX_RECORDS - 1);
-                if (body.readLong() == Replica.REFUSED_FOR_CLOCK) {
+                if (body.readLong() == ReplicaFormat.REFUSED_FOR_CLOCK) {
                     tooFarAhead = index;
                     return false;
                 }

@@ -34,7 +34,7 @@ public final class AwaitedLog {
     }
 
     /** Whether this turn has put anything into the log that is waited for. */
-    boolean isAwaited() {
+    public boolean isAwaited() {
         return !inTurn.isEmpty();
     }
 

@@ -94,12 +94,21 @@ final class AwaitingReads {
         return Math.max(0, end - before);
     }
 
+    /** Of the key of the next read to be told. */
+    long nextToken() {
+        return groups[run].token(firstReads[run] + told - start(run));
+    }
+
     /** Tells the next one that it is doubtful. */
-    void doubt() {
+    void doubt(boolean isAnswered) {
         ReadGroup group = groups[run];
         int read = firstReads[run] + told - start(run);
         moveTo(told + 1);
-        group.doubted(read);
+        if (isAnswered) {
+            group.doubted(read);
+        } else {
+            group.unanswered(read);
+        }
     }
 
     private void moveTo(int next) {

@@ -6,11 +6,15 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.replica.Confirmer;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -26,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  * hold. If they name none, the reply goes out. So no key, record or {@link ReadOperation} has to be kept, and no
  * command runs twice.
  *
- * <p>In any other case {@link Reads} repeats the read: versions differ, a replica would have to read its disk, is slow,
+ * <p>If the slot is in sync, its {@link SlotStamp} goes in place of the versions, and nobody looks up the key again.
+ *
+ * <p>In any other case the read is repeated, at last by {@link Reads}: versions differ, a replica would have to read its disk, is slow,
  * cannot be reached, or is in another epoch.
  *
  * <p>If {@code needed} replicas hold equal versions, {@link Reads} would come to the same answer: no replica is behind,
@@ -36,12 +42,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Confirmations {
     private static final int MAX_ASKED = Ring.MAX_PREFERENCE;
+    /** An entry that stays open longer may be waiting for an election. The quorum read waits for that. */
+    private static final long SETTLING_MILLIS = 100;
 
     private final QuorumContext node;
     private final WriteSender writes;
     private final Hedges hedges;
     private final Neighbours neighbours;
     private final Digest digest = new Digest();
+    private final LaggingMembers lagging;
     /** By the replica set's index. */
     private @Nullable Plan[] plans = new Plan[0];
 
@@ -55,6 +64,7 @@ final class Confirmations {
         this.writes = writes;
         this.hedges = hedges;
         this.neighbours = neighbours;
+        lagging = new LaggingMembers(node.loop());
     }
 
     /**
@@ -75,7 +85,17 @@ final class Confirmations {
         Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
         ReplicaSet replicaSet = ring.replicas(keyspace, key.token());
         Plan plan = plan(ring, keyspace, replicaSet, level == null ? keyspace.readLevel() : level);
-        if (!plan.possible || (plan.count > 0 && !mayCount(key.token())) || !node.data().read(key, into, part)) {
+        if (!plan.possible || (plan.count > 0 && node.hasAmnesia(key.token(), key.token()))) {
+            return false;
+        }
+        if (plan.count > 0 && node.data().unapplied().mayHave(key.token())) {
+            return group.isOfClient() && node.data().read(key, into, part) && doubtWhenSettled(key, group, replyIndex);
+        }
+        SlotStamp stamp = plan.takesStamps ? node.data().stamps().layout(ring).of(key) : null;
+        long base = stamp == null ? 0 : stamp.base();
+        int count = stamp == null || stamp.isDoubted() ? SlotStamp.NOT_IN_SYNC : stamp.readableCount();
+        boolean isInSync = count != SlotStamp.NOT_IN_SYNC;
+        if (!(isInSync ? node.data().readInSync(key, into, part) : node.data().read(key, into, part))) {
             return false;
         }
         long newest = into.maxHlc();
@@ -85,17 +105,42 @@ final class Confirmations {
         }
         if (plan.count > 0) {
             int read = group.add(replyIndex, key.token(), plan.count);
-            digest.set(into);
+            boolean isStamped = stamp != null && isStill(stamp, base, count, key);
             for (int i = 0; i < plan.count; i++) {
-                post(neighbours.outbox(plan.asked[i]), ring.epoch(), key, group, read);
+                Outbox outbox = neighbours.outbox(plan.asked[i]);
+                MessageWriter message = add(outbox, ring.epoch(), group, read);
+                if (stamp != null && isStamped) {
+                    message.writeByte(Confirmer.OF_STAMP).writeLong(key.token());
+                    message.writeVarint(stamp.position / HashSlot.COUNT).writeLong(base).writeVarint(count);
+                } else {
+                    (i == 0 ? digest.set(into) : digest).write(message.writeKey(key));
+                    group.askedByVersions();
+                }
+                maybeSend(outbox);
             }
         }
         return true;
     }
 
-    /** Whether this node's store may be one of a majority without more ado. */
-    private boolean mayCount(long token) {
-        return !node.data().unapplied().mayHave(token) && !node.hasAmnesia(token, token);
+    /** Whether the record that has just been read is that of the stamp that was taken before. */
+    private boolean isStill(SlotStamp stamp, long base, int count, Key key) {
+        return count != SlotStamp.NOT_IN_SYNC && !node.data().isBeingWritten(key.token())
+                && stamp.readableCount() == count && stamp.base() == base;
+    }
+
+    /** The reply is of no use while an entry of its key is open. But the client's next commands need not wait. */
+    private boolean doubtWhenSettled(Key key, ReadGroup group, int replyIndex) {
+        int read = group.add(replyIndex, key.token(), 1);
+        doubted++;
+        node.data().unapplied().await(key.token(), key.token(), SETTLING_MILLIS, node.loop(), isSettled -> {
+            node.outboxes().beginTurn();
+            if (isSettled) {
+                group.doubted(read);
+            } else {
+                group.unanswered(read);
+            }
+        });
+        return true;
     }
 
     /**
@@ -107,6 +152,7 @@ final class Confirmations {
         private @Nullable ConsistencyLevel level;
         private boolean sloppy;
         private boolean possible;
+        private boolean takesStamps;
         /** Members by their indexes in the ring's topology, the nearest first; the first {@link #count}. */
         private final int[] asked = new int[MAX_ASKED];
 
@@ -127,6 +173,11 @@ final class Confirmations {
             plan.level = level;
             plan.sloppy = keyspace.sloppy();
             plan.possible = workOut(plan, ring, replicaSet, level);
+            plan.takesStamps = plan.possible && plan.count > 0;
+            for (int i = 0; plan.takesStamps && i < plan.count; i++) {
+                long memberId = ring.topology().members().get(plan.asked[i]).id();
+                plan.takesStamps = node.calls().version(memberId) >= ProtocolVersion.STAMPS && !lagging.has(memberId);
+            }
         }
         return plan;
     }
@@ -164,15 +215,16 @@ final class Confirmations {
         return isHere && others >= plan.count;
     }
 
-    private void post(Outbox outbox, long epoch, Key key, ReadGroup group, int read) {
+    private MessageWriter add(Outbox outbox, long epoch, ReadGroup group, int read) {
         if (outbox.confirmationsEpoch != epoch) {
             writes.send(outbox);
             send(outbox);
             outbox.confirmationsEpoch = epoch;
         }
-        MessageWriter message = outbox.addConfirmation(group, read);
-        message.writeKey(key);
-        digest.write(message);
+        return outbox.addConfirmation(group, read);
+    }
+
+    private void maybeSend(Outbox outbox) {
         if (outbox.confirmationsAreMany()) {
             // On an ordered link a read finds what was written before it.
             writes.send(outbox);
@@ -229,8 +281,16 @@ final class Confirmations {
                     throw new MalformedMessageException("a version that differs is named out of order");
                 }
                 confirmBefore(at);
-                doubt();
+                // A slot that other clients keep writing fares better by its keys, until the doubt is cleared.
+                node.data().stamps().layout().forEachOf(HashSlot.ofToken(reads.nextToken()), SlotStamp::doubt);
+                doubt(true);
             }
+            // The count of unknown bases is left out if it is 0.
+            int unknownBases = body.remaining() > 0 ? body.readVarint(differing) : -1;
+            if (unknownBases == 0) {
+                throw new MalformedMessageException("a count of 0 unknown bases");
+            }
+            lagging.count(memberId, reads.count(), Math.max(0, unknownBases));
             body.finish();
             confirmBefore(reads.count());
         }
@@ -239,14 +299,14 @@ final class Confirmations {
             confirmed += reads.confirmBefore(end);
         }
 
-        private void doubt() {
+        private void doubt(boolean isAnswered) {
             doubted++;
-            reads.doubt();
+            reads.doubt(isAnswered);
         }
 
         private void doubtRest() {
             while (!reads.allTold()) {
-                doubt();
+                doubt(false);
             }
         }
 

@@ -7,7 +7,6 @@ package io.ringtail.cluster.quorum;
 public sealed interface Failure {
 
     Failure MOVED = new Moved();
-    Failure UNCONFIRMED = new Unconfirmed();
     Failure NO_MEMORY = new NoMemory();
     Failure NO_LEADER = new Refused("this key has no leader that can be reached");
     Failure LEADER_LOST = new Unknown("its leader was lost");
@@ -17,9 +16,6 @@ public sealed interface Failure {
 
     /** The write has met the end of a term, and will never take effect. Its job goes to the next leader. */
     record Moved() implements Failure {}
-
-    /** Other replicas have not confirmed the records that the write was made of. Its job runs again. */
-    record Unconfirmed() implements Failure {}
 
     /** Too few replicas exist, or can be reached. */
     record NoReplicas(String shortfall) implements Failure {}

@@ -14,7 +14,7 @@ public final class FailureTexts {
     private static final String TIMEOUT = "TIMEOUT ";
     private static final String UNKNOWN = TIMEOUT + "the outcome of this write is unknown: ";
     private static final String NOT_WRITTEN = "; nothing was written";
-    private static final List<Failure> WITH_FIXED_TEXT = List.of(Failure.MOVED, Failure.UNCONFIRMED, Failure.NO_MEMORY);
+    private static final List<Failure> WITH_FIXED_TEXT = List.of(Failure.MOVED, Failure.NO_MEMORY);
 
     private FailureTexts() {}
 
@@ -23,7 +23,6 @@ public final class FailureTexts {
         return switch (failure) {
             case Failure.Refused(String reason) -> NO_REPLICAS + reason + NOT_WRITTEN;
             case Failure.Moved _ -> NO_REPLICAS + "the leader of this key has changed" + NOT_WRITTEN;
-            case Failure.Unconfirmed _ -> NO_REPLICAS + "replicas differ" + NOT_WRITTEN;
             case Failure.NoReplicas(String shortfall) -> NO_REPLICAS + shortfall;
             case Failure.NoMemory _ -> "OOM there is no memory for this command now";
             case Failure.Unknown(String reason) -> UNKNOWN + reason;

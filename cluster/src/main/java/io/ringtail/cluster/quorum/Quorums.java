@@ -13,6 +13,8 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -134,6 +136,20 @@ public final class Quorums {
      */
     public boolean readHeld(Key key, Record into, ValuePart part) {
         return data.read(key, into, part);
+    }
+
+    /** Brings a record from the disk into memory; for any thread that may wait. The next read meets any failure. */
+    public void loadWaiting(Key key, ValuePart part) {
+        try {
+            data.readWaiting(key, new Record(), part);
+        } catch (IOException | UncheckedIOException | OutOfMemoryError e) {
+            return;
+        }
+    }
+
+    /** See {@link ReplicaData#readInSync}. */
+    public boolean readInSync(Key key, Record into, ValuePart part) {
+        return data.readInSync(key, into, part);
     }
 
     /**

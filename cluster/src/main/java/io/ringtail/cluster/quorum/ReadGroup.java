@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The reads of one client's turn that were answered from this node's data. Their replies wait until enough other
  * replicas have confirmed that they hold the same versions.
  *
- * <p>{@link Confirmations} reports each read once, as confirmed or doubtful. A doubtful read has to be repeated at a
- * quorum before the group is settled. Later reads of the same key by this client have to be repeated with it, so that
+ * <p>{@link Confirmations} reports each read once, as confirmed or doubtful. A doubtful read has to be
+ * repeated before the group is settled. Later reads of the same key by this client have to be repeated with it, so that
  * the client does not see an older value after a newer one ({@link #doubtAlso}).
  *
  * <p>Confined to the loop.
@@ -31,7 +31,28 @@ public final class ReadGroup {
     private int pending;
     private int doubtfulCount;
     private boolean repeated;
+    private boolean hasUnanswered;
+    private boolean isByStamps = true;
+    private final boolean isOfClient;
     private @Nullable Runnable whenDone;
+
+    /** For reads that go to a quorum if they are doubtful. */
+    public ReadGroup() {
+        this(false);
+    }
+
+    private ReadGroup(boolean isOfClient) {
+        this.isOfClient = isOfClient;
+    }
+
+    /** For a client's reads, which may be shown again if a write has overtaken them. */
+    public static ReadGroup ofClient() {
+        return new ReadGroup(true);
+    }
+
+    boolean isOfClient() {
+        return isOfClient;
+    }
 
     /** Adds a read; its number in the group. */
     int add(int replyIndex, long token, int confirmations) {
@@ -51,9 +72,34 @@ public final class ReadGroup {
         ended(reads);
     }
 
+    long token(int read) {
+        return tokens[read];
+    }
+
     void doubted(int read) {
         doubt(read);
         ended(1);
+    }
+
+    /** One of the reads is confirmed by the versions of its key. */
+    void askedByVersions() {
+        isByStamps = false;
+    }
+
+    /** Whether the confirmations hold for the whole slots of the keys. */
+    public boolean isByStamps() {
+        return isByStamps;
+    }
+
+    /** {@link #doubted} because a replica is slow or lost, or an entry stays open. */
+    void unanswered(int read) {
+        hasUnanswered = true;
+        doubted(read);
+    }
+
+    /** Whether each doubt is that of a write which this node is about to have, as far as it can tell. */
+    public boolean isOnlyOvertaken() {
+        return !hasUnanswered;
     }
 
     private void doubt(int read) {

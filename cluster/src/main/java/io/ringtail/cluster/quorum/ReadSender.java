@@ -5,7 +5,7 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.replica.Replica;
+import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.engine.record.Record;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -74,13 +74,13 @@ final class ReadSender {
 
     private static int wantedFlags(ReadOperation operation, int candidate) {
         if (operation.tellsVersions[candidate]) {
-            return Replica.ENTRY_DIGEST;
+            return ReplicaFormat.ENTRY_DIGEST;
         }
-        return operation.leavesValue ? Replica.ENTRY_LEAVES_VALUE : 0;
+        return operation.leavesValue ? ReplicaFormat.ENTRY_LEAVES_VALUE : 0;
     }
 
     private static int strictFlag(ReadOperation operation) {
-        return operation.isStrict ? Replica.ENTRY_STRICT : 0;
+        return operation.isStrict ? ReplicaFormat.ENTRY_STRICT : 0;
     }
 
     /** A read of one key that may wait for the replica's disk, in a message of its own: others do not wait with it. */
@@ -89,7 +89,7 @@ final class ReadSender {
         Outbox alone = new Outbox(memberId);
         alone.planReadsOn(operation.epoch);
         alone.addRead(operation, candidate)
-                .writeByte(Replica.ENTRY_MAY_BLOCK | wantedFlags(operation, candidate) | strictFlag(operation))
+                .writeByte(ReplicaFormat.ENTRY_MAY_BLOCK | wantedFlags(operation, candidate) | strictFlag(operation))
                 .writeKey(operation.key);
         send(alone);
     }
@@ -163,23 +163,23 @@ final class ReadSender {
                 ReadOperation operation = operations[i];
                 int candidate = candidates[i];
                 boolean awaited = isAwaited(i);
-                if (answer == Replica.ANSWER_AMNESIA) {
+                if (answer == ReplicaFormat.ANSWER_AMNESIA) {
                     answer = body.readByte();
                     if (awaited) {
                         operation.distrust(candidate);
                     }
                 }
                 switch (answer) {
-                    case Replica.ANSWER_DIGEST -> {
+                    case ReplicaFormat.ANSWER_DIGEST -> {
                         digest.read(body);
                         handled = i + 1;
                         if (awaited) {
                             answers.answered(operation, candidate, digest);
                         }
                     }
-                    case Replica.ANSWER_RECORD, Replica.ANSWER_HEADER -> {
+                    case ReplicaFormat.ANSWER_RECORD, ReplicaFormat.ANSWER_HEADER -> {
                         Record record = answers.scratch();
-                        if (answer == Replica.ANSWER_RECORD) {
+                        if (answer == ReplicaFormat.ANSWER_RECORD) {
                             body.readRecord(record);
                         } else {
                             body.readHeader(record);
@@ -190,14 +190,14 @@ final class ReadSender {
                         }
                         answers.letGo();
                     }
-                    case Replica.ANSWER_COLD -> {
+                    case ReplicaFormat.ANSWER_COLD -> {
                         handled = i + 1;
                         if (awaited) {
                             postWaiting(operation, candidate, memberId);
                         }
                         continue;
                     }
-                    case Replica.ANSWER_UNREADABLE -> {
+                    case ReplicaFormat.ANSWER_UNREADABLE -> {
                         handled = i + 1;
                         if (awaited) {
                             reads.fail(operation, candidate, "a replica cannot read its data", false);

@@ -201,13 +201,12 @@ final class Walks {
         }
 
         private void readHere(ReplicaScan.Request request) {
-            if (request.fromToken() != request.throughToken()
-                    || !node.data().unapplied().mayHave(request.fromToken())) {
+            if (!node.data().unapplied().mayHave(request.fromToken(), request.throughToken())) {
                 readStore(request);
                 return;
             }
             int asked = round;
-            node.data().unapplied().await(request.fromToken(), node.loop(), isSettled -> {
+            node.data().unapplied().await(request.fromToken(), request.throughToken(), node.loop(), isSettled -> {
                 if (asked == round && !ended && isSettled) {
                     readStore(request);
                 } else if (asked == round && !ended) {

@@ -2,7 +2,7 @@ package io.ringtail.cluster.quorum;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.WriteOperation.Origin;
-import io.ringtail.cluster.replica.Replica;
+import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.engine.StoreSession;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +28,11 @@ final class WriteAnswers {
     void replied(WriteOperation operation, int target, long hlc, long actor) {
         if (hlc == 0) {
             operation.accept(target);
-        } else if (hlc == Replica.REFUSED_FOR_CLOCK) {
+        } else if (hlc == ReplicaFormat.REFUSED_FOR_CLOCK) {
             operation.fail(target, CLOCK_AHEAD);
-        } else if (hlc == Replica.REFUSED_WITHOUT_HINT) {
+        } else if (hlc == ReplicaFormat.REFUSED_WITHOUT_HINT) {
             fail(operation, target, "a replica's disk is full, or a node that stands in has no room for hints");
-        } else if (hlc != Replica.REFUSED_WITHOUT_BASE) {
+        } else if (hlc != ReplicaFormat.REFUSED_WITHOUT_BASE) {
             refuse(operation, target, hlc, actor);
         } else if (operation.tryWhole()) {
             listener.sendWhole(operation, target);

@@ -29,6 +29,7 @@ public final class WriteGroup {
     private @Nullable Runnable whenDone;
     private @Nullable Runnable alsoWhenDone;
     private @Nullable List<FailedWrite> failures;
+    private List<AnswerAhead> answersAhead = List.of();
 
     /** Of a client that will not ask how many replicas have its writes. */
     public WriteGroup() {
@@ -141,6 +142,16 @@ public final class WriteGroup {
         }
         known.add(new FailedWrite(replyIndex, failure));
         ended();
+    }
+
+    /** Says which answers hold if this group ends well. */
+    public void answersAhead(List<AnswerAhead> answers) {
+        answersAhead = answers;
+    }
+
+    /** None unless the group waits for one entry and for nothing else, such as messages. */
+    public List<AnswerAhead> answersAhead() {
+        return pending == 1 && beforeDone == null && failures == null ? answersAhead : List.of();
     }
 
     public boolean isDone() {

@@ -2,7 +2,7 @@ package io.ringtail.cluster.quorum;
 
 import io.ringtail.cluster.quorum.WriteBody.Form;
 import io.ringtail.cluster.quorum.WriteTally.State;
-import io.ringtail.cluster.replica.Replica;
+import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
@@ -159,9 +159,9 @@ final class WriteOperation {
 
     /** The flags of the write's entry in a message. */
     int entryFlags() {
-        return (isNew() ? Replica.ENTRY_NEW : 0)
-                | (body.isPatch() ? Replica.ENTRY_PATCH : 0)
-                | kind.ordinal() << Replica.ENTRY_KIND_SHIFT;
+        return (isNew() ? ReplicaFormat.ENTRY_NEW : 0)
+                | (body.isPatch() ? ReplicaFormat.ENTRY_PATCH : 0)
+                | kind.ordinal() << ReplicaFormat.ENTRY_KIND_SHIFT;
     }
 
     /** Whether a refusing target holds a successor of the write. A stand-in may hold what its replica lacks. */

@@ -2,7 +2,7 @@ package io.ringtail.cluster.quorum;
 
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.quorum.WriteOperation.Origin;
-import io.ringtail.cluster.replica.Replica;
+import io.ringtail.cluster.replica.ReplicaFormat;
 import java.util.Locale;
 
 /** Gathers the writes of a turn into one {@code WRITE} message for each member, and sends it. Confined to the loop. */
@@ -40,7 +40,8 @@ final class WriteSender {
         if (standsFor == 0) {
             message.writeByte(operation.entryFlags());
         } else {
-            message.writeByte(operation.entryFlags() | Replica.ENTRY_STANDS_IN).writeLong(standsFor);
+            message.writeByte(operation.entryFlags() | ReplicaFormat.ENTRY_STANDS_IN)
+                    .writeLong(standsFor);
         }
         operation.body.writeTo(message);
         if (outbox.writesAreMany()) {

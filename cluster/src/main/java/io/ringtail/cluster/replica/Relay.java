@@ -85,16 +85,16 @@ public final class Relay {
         int at = body.skip(size);
         passedCount = readEntries(body, at, size);
         checkIndexes(others, passedCount);
-        ReplyStatus refusal = replica.refusal(from, epoch, hlc);
+        ReplyStatus refusal = replica.replies.refusal(from, epoch, hlc);
         for (int i = 0; i < others; i++) {
             if (refusal != null) {
-                replica.refuse(from, MessageType.WRITE_REPLY, answerIds[i], refusal, "");
+                replica.replies.refuse(from, MessageType.WRITE_REPLY, answerIds[i], refusal, "");
             } else {
                 passOn(from, epoch, hlc, i, body.array(), at, size);
             }
             entriesOf[i] = null;
         }
-        replica.write(from, id, epoch, hlc, body.wrap(body.array(), at, size));
+        replica.writes.write(from, id, epoch, hlc, body.wrap(body.array(), at, size));
         return true;
     }
 
@@ -115,7 +115,7 @@ public final class Relay {
             }
             members[i] = member;
             answerIds[i] = body.readLong();
-            int chosen = body.readVarint(Replica.MAX_ENTRIES);
+            int chosen = body.readVarint(ReplicaFormat.MAX_ENTRIES);
             // As many indexes as are there at least: a number alone takes no memory.
             if (chosen > body.remaining()) {
                 throw new MalformedMessageException(chosen + " entries in " + body.remaining() + " bytes");
@@ -126,7 +126,7 @@ public final class Relay {
             }
             int[] indexes = new int[chosen];
             for (int j = 0; j < chosen; j++) {
-                indexes[j] = body.readVarint(Replica.MAX_ENTRIES - 1);
+                indexes[j] = body.readVarint(ReplicaFormat.MAX_ENTRIES - 1);
                 if (j > 0 && indexes[j] <= indexes[j - 1]) {
                     throw new MalformedMessageException("entry " + indexes[j] + " behind " + indexes[j - 1]);
                 }
@@ -140,8 +140,8 @@ public final class Relay {
         body.wrap(body.array(), at, size);
         int count = body.readInt();
         // An entry has at least three bytes.
-        if (count < 1 || count > Replica.MAX_ENTRIES || count > size / 3) {
-            throw new MalformedMessageException(count + " entries in " + size + " bytes, the limit is " + Replica.MAX_ENTRIES);
+        if (count < 1 || count > ReplicaFormat.MAX_ENTRIES || count > size / 3) {
+            throw new MalformedMessageException(count + " entries in " + size + " bytes, the limit is " + ReplicaFormat.MAX_ENTRIES);
         }
         if (offsets.length <= count) {
             offsets = new int[count + 1];
@@ -149,10 +149,10 @@ public final class Relay {
         for (int i = 0; i < count; i++) {
             offsets[i] = at + size - body.remaining();
             int flags = body.readByte();
-            if ((flags & Replica.ENTRY_STANDS_IN) != 0) {
+            if ((flags & ReplicaFormat.ENTRY_STANDS_IN) != 0) {
                 throw new MalformedMessageException("an entry of a RELAY for one who stands in");
             }
-            if ((flags & Replica.ENTRY_PATCH) != 0) {
+            if ((flags & ReplicaFormat.ENTRY_PATCH) != 0) {
                 throw new MalformedMessageException("an entry of a RELAY with a part of a value");
             }
             body.readKey(key);
@@ -222,7 +222,7 @@ public final class Relay {
         public void replied(long memberId, MessageType type, MessageReader body) {
             int size = body.remaining();
             int at = body.skip(size);
-            Replica.checkWriteReply(body.wrap(body.array(), at, size), entries);
+            ReplicaFormat.checkWriteReply(body.wrap(body.array(), at, size), entries);
             beginTurn.run();
             Calls.beginReply(answer, MessageType.WRITE_REPLY, answerId).writeRaw(body.array(), at, size);
             from.send(answer.bytes(), 0, answer.size());

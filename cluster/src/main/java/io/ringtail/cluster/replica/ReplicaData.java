@@ -3,6 +3,8 @@ package io.ringtail.cluster.replica;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.settle.SettledTimes;
+import io.ringtail.cluster.stamp.SlotStamp;
+import io.ringtail.cluster.stamp.Stamps;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
@@ -45,6 +47,7 @@ public final class ReplicaData implements AutoCloseable {
     private final Store store;
     private final SettledTimes times;
     private final UnappliedKeys unapplied;
+    private final Stamps stamps;
     private final SlotCounts counts;
     private final StoreSession session;
     private final Set<Flaw> flaws;
@@ -52,7 +55,9 @@ public final class ReplicaData implements AutoCloseable {
     private final Key digested = new Key();
     private final HeldValues values = new HeldValues();
 
-    public ReplicaData(Store store, SettledTimes times, UnappliedKeys unapplied, SlotCounts counts, Set<Flaw> flaws) {
+    public ReplicaData(
+            Store store, SettledTimes times, UnappliedKeys unapplied, Stamps stamps, SlotCounts counts, Set<Flaw> flaws) {
+        this.stamps = stamps;
         this.counts = counts;
         this.unapplied = unapplied;
         this.store = store;
@@ -98,6 +103,42 @@ public final class ReplicaData implements AutoCloseable {
         if (accept(key, record, false) == Acceptance.COLD && !times.isWhole(key, record)) {
             session.merge(key, record);
         }
+    }
+
+    /** The same for a record that the leader has made of just what this node holds. */
+    public void applyWhole(Key key, Record whole) {
+        session.acceptWhole(key, whole);
+    }
+
+    /** The same for a patch. Returns false if the value is not in memory in the version that the patch changes. */
+    public boolean applyPatch(Key key, ValuePatch patch) {
+        if (copiesFirst(key, patch.baseHlc(), patch.baseActor(), patch.start(), patch.size())) {
+            return false;
+        }
+        Acceptance acceptance = patch(key, patch);
+        return acceptance == Acceptance.ACCEPTED
+                || (acceptance == Acceptance.REFUSED && refusedActor() != StoreSession.CLOSED_ACTOR);
+    }
+
+    public Stamps stamps() {
+        return stamps;
+    }
+
+    /** Whether another thread may have changed records of a token, and not yet their stamp. */
+    public boolean isBeingWritten(long token) {
+        return store.writeLock().isHeldByOther(Stripes.ofToken(token));
+    }
+
+    /** Whether this node has accepted no change of a token's key that a replica in sync at a stamp lacks. */
+    boolean confirms(long token, SlotStamp slot, long base, int count) {
+        if (unapplied.mayHave(token)) {
+            return false;
+        }
+        if (isBeingWritten(token)) {
+            lock(Stripes.ofToken(token));
+            unlock();
+        }
+        return slot.confirms(base, count);
     }
 
     public boolean isStriped() {
@@ -228,11 +269,23 @@ public final class ReplicaData implements AutoCloseable {
 
     /** The same of a part of the value, at least. */
     public boolean read(Key key, Record into, ValuePart part) {
+        return read(key, into, part, true);
+    }
+
+    /** The same for a slot that is in sync, whose records are neither merged nor compared with those of others. */
+    public boolean readInSync(Key key, Record into, ValuePart part) {
+        return read(key, into, part, false);
+    }
+
+    private boolean read(Key key, Record into, ValuePart part, boolean meetsOthers) {
         try {
             if (MemberKeys.isDigest(key)) {
                 return readDigest(key, into);
             }
-            return read(session.getAndMark(key, into, part), session, key, into);
+            Lookup lookup = session.getAndMark(key, into, part);
+            // To make a causal record hide what was cleared, all its elements would have to be decoded.
+            boolean isAsHeld = !meetsOthers && lookup == Lookup.FOUND && into.isCausal();
+            return (isAsHeld && !times.isForgotten(key, into)) || read(lookup, session, key, into);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -34,13 +34,31 @@ public final class UnappliedKeys {
         private final boolean mayBeOwn;
         private final Set<Wait> waits = new LinkedHashSet<>();
 
-        private Mark(long @Nullable [] tokens, boolean mayBeOwn) {
+        /** Whether other replicas may show it before a majority has stored it. */
+        private final boolean mayBeShown;
+
+        private Mark(long @Nullable [] tokens, boolean mayBeOwn, boolean mayBeShown) {
+            this.mayBeShown = mayBeShown;
             this.tokens = tokens;
             this.mayBeOwn = mayBeOwn;
         }
 
         private boolean has(long token) {
-            return tokens == null || Arrays.stream(tokens).anyMatch(each -> each == token);
+            for (int i = 0; tokens != null && i < tokens.length; i++) {
+                if (tokens[i] == token) {
+                    return true;
+                }
+            }
+            return tokens == null;
+        }
+
+        /** A scan does not wait for chunks, which take long, and which no replica shows early. */
+        private boolean holdsUp(long fromToken, long throughToken) {
+            if (fromToken == throughToken) {
+                return has(fromToken);
+            }
+            return mayBeShown && tokens != null && Arrays.stream(tokens).anyMatch(each ->
+                    Long.compareUnsigned(each - fromToken, throughToken - fromToken) <= 0);
         }
     }
 
@@ -74,8 +92,8 @@ public final class UnappliedKeys {
      * @param tokens null stands for all keys
      * @param mayBeOwn whether this node may have made the changes
      */
-    public synchronized Mark add(long @Nullable [] tokens, boolean mayBeOwn) {
-        Mark mark = new Mark(tokens, mayBeOwn);
+    public synchronized Mark add(long @Nullable [] tokens, boolean mayBeOwn, boolean isInChunks) {
+        Mark mark = new Mark(tokens, mayBeOwn, !isInChunks);
         marks.add(mark);
         count(mark, 1);
         return mark;
@@ -110,6 +128,11 @@ public final class UnappliedKeys {
         return !isEmpty && (cells.get(cell(token)) != 0 || ofAllKeys.get() != 0) && !isIgnored;
     }
 
+    /** The same for the keys from one token through another. */
+    public boolean mayHave(long fromToken, long throughToken) {
+        return fromToken == throughToken ? mayHave(fromToken) : !isEmpty && !isIgnored;
+    }
+
     /** Whether this node has made a change of a key that may still reach the stores. */
     public boolean hasOwn(long token) {
         if (!mayHave(token)) {
@@ -125,10 +148,20 @@ public final class UnappliedKeys {
      *
      * @param told on the loop, and not from within this call, whether they were settled in time
      */
-    public synchronized void await(long token, Loop loop, Consumer<Boolean> told) {
+    public void await(long token, Loop loop, Consumer<Boolean> told) {
+        await(token, token, loop, told);
+    }
+
+    /** The same for the keys from one token through another. */
+    public void await(long fromToken, long throughToken, Loop loop, Consumer<Boolean> told) {
+        await(fromToken, throughToken, patienceMillis, loop, told);
+    }
+
+    /** The same for so long. */
+    public synchronized void await(long fromToken, long throughToken, long millis, Loop loop, Consumer<Boolean> told) {
         Wait wait = new Wait(new ArrayList<>(1), () -> loop.execute(() -> told.accept(true)));
         for (Mark mark : marks) {
-            if (mark.has(token)) {
+            if (mark.holdsUp(fromToken, throughToken)) {
                 wait.marks.add(mark);
                 mark.waits.add(wait);
             }
@@ -141,7 +174,7 @@ public final class UnappliedKeys {
             if (giveUp(wait)) {
                 told.accept(false);
             }
-        }, patienceMillis);
+        }, millis);
     }
 
     private synchronized boolean giveUp(Wait wait) {

@@ -60,7 +60,7 @@ public final class RecordWrites implements ChangeSink {
     public void write(Key key, Record record, boolean isWhole) {
         ClientState client = context.client();
         FetchedRecord entry = client.fetched.find(key);
-        int replyIndex = client.placement.replyIndex();
+        int replyIndex = client.reply.index();
         client.wroteVersion(record.maxHlc());
         context.storeCommit.noteWrite();
         // An element without an entry was met by a walk, or belongs to a collection that had no such records.
@@ -107,7 +107,7 @@ public final class RecordWrites implements ChangeSink {
         context.storeCommit.noteWrite();
         if (steps == null
                 && isComputed(entry, patch.hlc())
-                && quorums.patch(key, patch, client.writeLevel(), client.writes(), client.placement.replyIndex())) {
+                && quorums.patch(key, patch, client.writeLevel(), client.writes(), client.reply.index())) {
             client.pending.wrote(key, true, true);
             entry.keep(readHeld(key, ValuePart.NONE).detach());
             return;
@@ -130,7 +130,7 @@ public final class RecordWrites implements ChangeSink {
     public void clear(int database, long hlc) {
         ClientState client = context.client();
         context.storeCommit.noteWrite();
-        quorums.clear(database, hlc, client.writes(), client.placement.replyIndex());
+        quorums.clear(database, hlc, client.writes(), client.reply.index());
         client.pending.raiseBarrier(client.writes());
         for (int i = 0; i < client.fetched.count(); i++) {
             if (client.fetched.entry(i).key.database() == database) {

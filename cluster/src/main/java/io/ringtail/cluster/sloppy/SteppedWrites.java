@@ -56,7 +56,7 @@ final class SteppedWrites {
         this.client = context.client().writes();
         this.kind = client.kind();
         this.level = context.client().writeLevel();
-        this.replyIndex = context.client().placement.replyIndex();
+        this.replyIndex = context.client().reply.index();
     }
 
     void add(Key key, Record record, boolean isComputed) {

@@ -3,6 +3,7 @@ package io.ringtail.cluster.store;
 import io.ringtail.cluster.scan.MemberCursor;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.Obstacle;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.Spills;
 import io.ringtail.engine.StoreSession;
@@ -52,7 +53,7 @@ public final class StoreReader {
     void read(Key key, Record into, ValuePart part) {
         checkWhole(key);
         if (!tryRead(key, into, part, section.mayWait())) {
-            throw Restart.Reason.WORKER.restart();
+            throw Pause.WORKER.restart();
         }
     }
 
@@ -75,7 +76,7 @@ public final class StoreReader {
     }
 
     /** A scan over what the store holds of a collection, from a hash on. */
-    MemberCursor members(Key key, Record header, long fromHash) {
+    public MemberCursor members(Key key, Record header, long fromHash) {
         checkWhole(key);
         byte[] behind = MemberKeys.before(key, header.causal().type(), fromHash);
         long voidThrough = header.causal().membersVoidThrough();

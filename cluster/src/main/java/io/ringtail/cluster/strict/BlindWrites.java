@@ -1,17 +1,17 @@
 package io.ringtail.cluster.strict;
 
 import io.ringtail.cluster.fetch.ClientState;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.fetch.SlotOwners;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.leader.Submission;
+import io.ringtail.cluster.submit.Submission;
 import io.ringtail.cluster.view.ChangeSink;
 import io.ringtail.cluster.view.Changes;
 import io.ringtail.cluster.view.Overlay;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
@@ -42,24 +42,24 @@ public final class BlindWrites implements ChangeSink {
                 && leadership.isActive()
                 && (changes.hasKey(isLed)
                         || (changes.clears() && !leadership.shards().allStrict().isEmpty()))
-                && (context.client().placement.isPlaced() || !leadership.has(Flaw.BLIND_WRITE_UNLED));
+                && (context.client().isPlaced() || !leadership.has(Flaw.BLIND_WRITE_UNLED));
     }
 
     /** Submits the staged change, or restarts the job. */
     public void commit(Overlay overlay) {
         ClientState client = context.client();
         Changes changes = overlay.changes();
-        if (client.placement.isPlaced()) {
+        if (client.isPlaced()) {
             // Leaders have come since it was placed.
-            throw Restart.Reason.LATER.restart();
+            throw Pause.LATER.restart();
         }
         Key sole = changes.ofSoleRegister();
-        if (sole == null || client.placement.writesHere() || changes.encodedBytes() > Submission.RECORD_BYTES_MAX) {
-            client.findings().add(Need.NO_RECORDS);
-            throw Restart.Reason.FETCH.restart();
+        if (sole == null || client.intent.writesHere() || changes.encodedBytes() > Submission.RECORD_BYTES_MAX) {
+            client.findings().noteBlind();
+            throw Reroute.FETCH.restart();
         }
         if (followsEarlier(client, sole)) {
-            throw Restart.Reason.FETCH.restart();
+            throw Reroute.FETCH.restart();
         }
         overlay.noteCommitted();
         changes.commit(this);
@@ -68,8 +68,8 @@ public final class BlindWrites implements ChangeSink {
     /** Whether the only change of a job can be {@linkplain #write written} without being staged. */
     public boolean takesUnstaged(Key key, Record register) {
         ClientState client = context.client();
-        return !client.placement.isPlaced()
-                && !client.placement.writesHere()
+        return !client.isPlaced()
+                && !client.intent.writesHere()
                 && peers.isLed(key, client.writeLevel())
                 && register.valueSize() <= Changes.COPIED_BYTES_MAX
                 && !followsEarlier(client, key)
@@ -84,12 +84,10 @@ public final class BlindWrites implements ChangeSink {
     @Override
     public void write(Key key, Record register, boolean isWhole) {
         ClientState client = context.client();
-        submission(client).add(key, register, client.placement.replyIndex());
+        submission(client).add(key, register, client.reply.index());
         client.pending.wrote(key, false, false);
         client.wroteElsewhere();
-        if (client.hasFetched()) {
-            client.fetched.clear();
-        }
+        client.fetched.skipSlot(key.slot());
     }
 
     private Submission submission(ClientState client) {

@@ -4,18 +4,18 @@ import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetcher;
 import io.ringtail.cluster.fetch.LockGrant;
 import io.ringtail.cluster.fetch.LockGrants;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.PendingOperations;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.fetch.SlotOwners;
 import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.leader.Shard;
-import io.ringtail.cluster.leader.Shards;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.route.Places;
+import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.view.KeyGuard;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,15 +64,15 @@ public final class BorrowedLocks implements KeyGuard {
     /** Whether the command has the lock of a key. If not, the lock is noted as missing. */
     public boolean covers(Key key) {
         ClientState client = context.client();
-        boolean isLed = client.placement.isLed() || peers.isLed(key, client.writeLevel());
+        boolean isLed = client.isLed() || peers.isLed(key, client.writeLevel());
         LockGrant.Request request = request(isLed, key);
         if (client.locks.holds(request)) {
             return true;
         }
         Key kept = new Key().set(key.database(), key.userKey());
         client.findings().scripts().cameUpon(request, kept);
-        if (!client.isLocked() || isLed != client.placement.isLed()) {
-            throw Restart.Reason.LOCK.restart();
+        if (!client.isLocked() || isLed != client.isLed()) {
+            throw Reroute.LOCK.restart();
         }
         client.locks.borrow().toTry.add(kept);
         return false;
@@ -81,12 +81,12 @@ public final class BorrowedLocks implements KeyGuard {
     @Override
     public void reads(Key key) {
         if (!covers(key)) {
-            throw Restart.Reason.FETCH.restart();
+            throw Reroute.FETCH.restart();
         }
         // The client's earlier commands on a key that is not declared must not be overtaken either.
         PendingOperations pending = context.client().pending;
         if (pending.hasWrite(key) || pending.hasRead(key)) {
-            throw Restart.Reason.LATER.restart();
+            throw Pause.LATER.restart();
         }
     }
 
@@ -94,7 +94,7 @@ public final class BorrowedLocks implements KeyGuard {
     public void writes(@Nullable Key key) {
         if (key != null) {
             reads(key);
-        } else if (!context.client().placement.clears()) {
+        } else if (!context.client().clears()) {
             throw new QuorumException("ERR a script of a cluster cannot clear a database");
         }
     }
@@ -113,13 +113,12 @@ public final class BorrowedLocks implements KeyGuard {
     /** Takes the locks of keys. {@code then} runs later, also if one is refused. */
     private void lock(ClientState client, List<Key> keys, boolean isFirst, Runnable then) {
         LockGrants held = client.locks.borrow();
-        Map<Long, List<LockGrant.Request>> byLender = lenders(client, keys, isFirst && client.placement.clears());
+        Map<Long, List<LockGrant.Request>> byLender = lenders(client, keys, isFirst && client.clears());
         if (byLender.containsKey(Places.NOBODY)) {
             client.locks.refused();
             held.await();
             peers.loop().execute(() -> told(client, held, then));
-        } else if (isFirst
-                && (client.findings().has(Need.AWAITED_LOCKS) || client.placement.clears() || byLender.size() == 1)) {
+        } else if (isFirst && (client.findings().awaitsLocks() || client.clears() || byLender.size() == 1)) {
             waitInTurn(client, held, byLender.entrySet().iterator(), then);
         } else {
             byLender.forEach((lender, requests) -> borrow(client, held, lender, requests, false, then));
@@ -130,7 +129,7 @@ public final class BorrowedLocks implements KeyGuard {
         Map<Long, List<LockGrant.Request>> byLender = new TreeMap<>();
         Set<LockGrant.Request> requested = new HashSet<>();
         for (Key key : keys) {
-            LockGrant.Request request = request(client.placement.isLed(), key);
+            LockGrant.Request request = request(client.isLed(), key);
             if (requested.add(request)) {
                 requestsTo(byLender, owners.place(client, key)).add(request);
             }

@@ -3,39 +3,43 @@ package io.ringtail.cluster.strict;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetched;
 import io.ringtail.cluster.fetch.HeldLocks;
+import io.ringtail.cluster.fetch.LockGrant;
 import io.ringtail.cluster.fetch.LockGrants;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.leader.ChunkUpload;
-import io.ringtail.cluster.leader.Chunks;
-import io.ringtail.cluster.leader.Draft;
-import io.ringtail.cluster.leader.EntryListener;
 import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.leader.Shard;
-import io.ringtail.cluster.leader.Shards;
+import io.ringtail.cluster.quorum.AnswerAhead;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.Quorums;
-import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.replication.ChunkUpload;
+import io.ringtail.cluster.replication.Chunks;
+import io.ringtail.cluster.replication.Draft;
+import io.ringtail.cluster.replication.EntryListener;
+import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.shard.Shards;
+import io.ringtail.cluster.stamp.SlotStamp;
+import io.ringtail.cluster.stamp.Stamp;
+import io.ringtail.cluster.stamp.StampSource;
 import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.view.ChangeSink;
 import io.ringtail.cluster.view.Changes;
 import io.ringtail.cluster.view.Overlay;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.engine.Spill;
 import io.ringtail.engine.StoppedClocks.StoppedClock;
 import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.record.WriteKind;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Changes that are too many for an entry go to the replicas as {@link Chunks} first, and the entry names those. A
  * single large value needs no entry to be whole: it goes to the stores directly, under the same locks, and an empty
  * entry follows it. So do all large changes while a member is too old for chunks.
+ *
+ * <p>A group that has passed several slots makes one entry for each, so that an election drags in no other shard.
  *
  * <p>One for each event loop; confined to it.
  */
@@ -61,9 +67,17 @@ public final class EntryCommit implements ChangeSink {
     private final Leaders leaders;
     private final Leadership leadership;
     private final Quorums quorums;
-    private final Loop loop;
 
     private @Nullable Draft draft;
+
+    /** The locks of a group's slots whose entries the {@link #draft} does not have yet. */
+    private Iterator<HeldLocks.Led> laterSlots = Collections.emptyIterator();
+
+    /** Of the entry that takes the changes now; null unless the group has several slots. */
+    private HeldLocks.@Nullable Led draftedSlot;
+
+    /** How many changes the running group had staged at the last {@link #endSlot}. */
+    private int passedChanges;
 
     /** Null while changes go to the {@link #draft}. */
     private @Nullable Chunks chunks;
@@ -77,7 +91,6 @@ public final class EntryCommit implements ChangeSink {
         this.leaders = peers.leaders();
         this.leadership = leaders.node;
         this.quorums = peers.quorums();
-        this.loop = peers.loop();
     }
 
     /**
@@ -93,15 +106,15 @@ public final class EntryCommit implements ChangeSink {
         for (int i = 0; i < keys.size(); i++) {
             Key key = keys.get(i);
             boolean isOfKey = shards.isStrict(key, writes ? client.writeLevel() : client.readLevel(), writes);
-            if (client.findings().has(Need.NO_RECORDS) && isOfKey && !shards.isPlain(key, client.writeLevel(), true)) {
+            if (client.findings().isBlind() && isOfKey && !shards.isPlain(key, client.writeLevel(), true)) {
                 // Its versions have to be above those of writes that went past the leader.
                 readLevel = shards.level(key, client.writeLevel(), true);
-                client.placement.want(ValuePart.NONE);
+                client.fetched.want(ValuePart.NONE);
             } else if (readLevel == null && isOfKey && !shards.isStrict(key, client.readLevel(), false)) {
                 readLevel = ConsistencyLevel.QUORUM;
             }
         }
-        client.placement.lead(clears, readLevel);
+        client.lead(clears, readLevel);
         if (clears) {
             quorums.checkClearable();
         }
@@ -110,6 +123,24 @@ public final class EntryCommit implements ChangeSink {
     /** The bytes of the largest changes that go in one entry. */
     public long entryBytesMax() {
         return Math.min(ENTRY_BYTES_MAX, quorums.memory().limitBytes() / BUDGET_SHARE);
+    }
+
+    /**
+     * Stages all changes of a group's present slot, so that those of the next slot come behind them. Returns false if
+     * the group has to end with this slot.
+     */
+    public boolean endSlot(Overlay overlay) {
+        ClientState client = context.client();
+        if (!client.isLed() || !client.fetched.expired.isEmpty() || overlay.isSuspended()) {
+            return false;
+        }
+        overlay.prepareCommit();
+        int before = client.locks.passed().isEmpty() ? 0 : passedChanges;
+        if (overlay.changes().count() - before > quorums.entryChangesMax()) {
+            return false;
+        }
+        passedChanges = overlay.changes().count();
+        return true;
     }
 
     /** Proposes the staged changes. May restart the job. */
@@ -126,7 +157,7 @@ public final class EntryCommit implements ChangeSink {
             if (ending.borrowed != null) {
                 leaders.askForPromisedTerms(ending.borrowed.shardsOfEndedTerms());
             }
-            throw Restart.Reason.LATER.restart();
+            throw Pause.LATER.restart();
         }
         for (Key key : of.expired) {
             if (!changes.touch(key)) {
@@ -143,33 +174,52 @@ public final class EntryCommit implements ChangeSink {
         client.wroteElsewhere();
         Spill spill = overlay.bulk.takeSpill();
         boolean isLarge = changes.encodedBytes() > entryBytesMax();
-        boolean areMany = changes.count() > (isLarge ? 1 : quorums.entryChangesMax());
+        int ofLastSlot = changes.count() - (ending.passed.isEmpty() ? 0 : passedChanges);
+        boolean areMany = (isLarge ? changes.count() : ofLastSlot) > (isLarge ? 1 : quorums.entryChangesMax());
         if (spill != null || (areMany && peers.takeChunks())) {
             commitInChunks(overlay, ending, new Chunks(quorums.memory(), spill));
             return;
         }
         if (isLarge) {
-            if (of.assumed() != null) {
-                // These writes could not be taken back.
-                client.findings().add(Need.QUORUM_READS);
-                throw Restart.Reason.LATER.restart();
-            }
             writeDirectly(client, overlay, ending);
             return;
         }
-        Draft entry = ending.draft(client.writeLevel());
+        Draft entry = ending.passed.isEmpty() ? ending.draft(client.writeLevel()) : draftBySlot(ending);
         entry.kind(client.writeKind());
         draft = entry;
         // The client has writes under way from now on, or it would forget their keys.
         ending.group.began();
         try {
             changes.commit(this);
+            while (laterSlots.hasNext()) {
+                draftNextSlot(entry);
+            }
             ending.propose(entry);
             overlay.noteCommitted();
             ending.takeLocks(client.locks);
         } finally {
+            laterSlots = Collections.emptyIterator();
+            draftedSlot = null;
             ending.group.ended();
         }
+    }
+
+    private Draft draftBySlot(Ending ending) {
+        HeldLocks.Led last = context.client().locks.led();
+        laterSlots =
+                Stream.concat(ending.passed.stream(), Stream.of(last)).toList().iterator();
+        Draft entries =
+                leaders.proposer.draft(leadership.shards(), context.client().writeLevel());
+        draftedSlot = laterSlots.next();
+        entries.fence(draftedSlot.shard(), draftedSlot.term());
+        return entries;
+    }
+
+    /** A slot without changes gets an empty entry, which proves its term. */
+    private void draftNextSlot(Draft entries) {
+        draftedSlot = laterSlots.next();
+        entries.nextEntry();
+        entries.fence(draftedSlot.shard(), draftedSlot.term());
     }
 
     private void commitInChunks(Overlay overlay, Ending ending, Chunks all) {
@@ -181,7 +231,10 @@ public final class EntryCommit implements ChangeSink {
             overlay.changes().commit(this);
             all.seal();
             ChunkUpload upload = new ChunkUpload(
-                    leaders, all, Objects.requireNonNullElse(chunksKey, new Key().set(0, NO_NAME)), client.writeKind());
+                    leaders.at,
+                    all,
+                    Objects.requireNonNullElse(chunksKey, new Key().set(0, NO_NAME)),
+                    client.writeKind());
             ending.upload = upload;
             // No replica knows of these versions before the proposal, so the books have to stay open for them.
             ending.clock = context.store.stoppedClocks().stop(upload::oldestMillis, false);
@@ -232,7 +285,7 @@ public final class EntryCommit implements ChangeSink {
 
     /** Has the reply of a led command wait for an entry without its changes, unless it has made an entry. */
     public void confirm(ClientState client) {
-        if (!client.placement.isLed() || !client.isLocked()) {
+        if (!client.isLed() || !client.isLocked()) {
             return;
         }
         if (!client.fetched.expired.isEmpty() && context.clock.refusal() == null) {
@@ -262,16 +315,41 @@ public final class EntryCommit implements ChangeSink {
         }
     }
 
+    /** The draft, with a stamp for the slot of a key. */
+    private Draft stamped(Key key) {
+        Draft entry = Objects.requireNonNull(draft);
+        while (draftedSlot != null && draftedSlot.slot() != key.slot()) {
+            draftNextSlot(entry);
+        }
+        SlotStamp slot = entry.unstamped(key);
+        if (slot == null) {
+            return entry;
+        }
+        HeldLocks locks = context.client().locks;
+        Shard shard = leadership.shards().of(key);
+        LockGrants borrowed = locks.borrowed();
+        if (draftedSlot != null) {
+            entry.stamp(new StampSource.Own(slot, draftedSlot.term(), draftedSlot.currentBase()));
+        } else if (locks.slot() == key.slot() && locks.shard() == shard) {
+            entry.stamp(new StampSource.Own(slot, locks.term(), borrowed == null ? locks.currentBase() : 0));
+        } else {
+            LockGrant.Request lock = new LockGrant.Request(key.slot(), shard);
+            entry.stamp(new StampSource.Borrowed(slot, borrowed == null ? Stamp.NONE : borrowed.takeStamp(lock)));
+        }
+        return entry;
+    }
+
     @Override
     public void write(Key key, Record record, boolean isWhole) {
         ClientState client = context.client();
         if (chunks == null) {
-            Objects.requireNonNull(draft).write(key, record);
+            Draft entry = stamped(key);
+            entry.write(key, record);
+            if (record.isCausal() && !isWhole) {
+                entry.needsMerge();
+            }
         } else {
             chunksFor(chunks, key).write(key, record);
-        }
-        if (client.locks.slot() == key.slot() && record.hasValue() && !MemberKeys.isOfTree(key)) {
-            leadership.currentKeys().add(key, client.locks.term(), record);
         }
         client.pending.wrote(key, false, false);
     }
@@ -279,7 +357,7 @@ public final class EntryCommit implements ChangeSink {
     @Override
     public void patch(Key key, ValuePatch patch) {
         if (chunks == null) {
-            Objects.requireNonNull(draft).patch(key, patch);
+            stamped(key).patch(key, patch);
         } else {
             chunksFor(chunks, key).patch(key, patch);
         }
@@ -310,23 +388,23 @@ public final class EntryCommit implements ChangeSink {
         private boolean goesToNextLeader;
         private final int replyIndex;
         private final int commandCount;
+        private final List<HeldLocks.Led> passed;
         private final int slot;
         private final @Nullable Shard shard;
         private final long term;
         private final @Nullable LockGrants borrowed;
         private final HeldLocks.@Nullable Publisher publication;
-        private final @Nullable ReadGroup assumed;
 
         Ending(ClientState client) {
             group = client.writes();
-            replyIndex = client.placement.replyIndex();
-            commandCount = client.placement.groupSize();
+            replyIndex = client.reply.index();
+            commandCount = client.intent.groupSize();
+            passed = client.locks.passed();
             slot = client.locks.slot();
             shard = client.locks.shard();
             term = client.locks.term();
             borrowed = client.locks.borrowed();
             publication = client.locks.publisher();
-            assumed = client.fetched.assumed();
         }
 
         void writesDirectly() {
@@ -334,17 +412,20 @@ public final class EntryCommit implements ChangeSink {
         }
 
         boolean isOver() {
+            for (int i = 0; i < passed.size(); i++) {
+                if (passed.get(i).shard().isOver(passed.get(i).term())) {
+                    return true;
+                }
+            }
             return (shard != null && shard.isOver(term)) || (borrowed != null && borrowed.isOver());
         }
 
         Draft draft(@Nullable ConsistencyLevel level) {
-            return fence(
-                    assumed == null
-                            ? leaders.proposer.draft(leadership.shards(), level)
-                            : leaders.proposer.lastingDraft(leadership.shards(), level));
+            return fence(leaders.proposer.draft(leadership.shards(), level));
         }
 
         Draft fence(Draft entry) {
+            passed.forEach(lock -> entry.fence(lock.shard(), lock.term()));
             if (shard != null) {
                 entry.fence(shard, term);
             }
@@ -354,30 +435,8 @@ public final class EntryCommit implements ChangeSink {
             return entry;
         }
 
-        /** Proposes the entry, once other replicas have confirmed the records that it was made of. */
         void propose(Draft entry) {
-            if (assumed == null || (assumed.isDone() && !assumed.isDoubtful())) {
-                leaders.proposer.propose(entry, this);
-            } else if (assumed.isDone()) {
-                loop.execute(this::endUnconfirmed);
-            } else {
-                assumed.whenDone(() -> propose(entry));
-            }
-        }
-
-        /** No other node has heard of the entry, so the terms stay. */
-        private void endUnconfirmed() {
-            quorums.beginTurn();
-            endUpload(true);
-            if (publication != null) {
-                publication.voided();
-            }
-            leadership.currentKeys().forget(slot);
-            leadership.locks.release(slot);
-            if (borrowed != null) {
-                borrowed.end(true);
-            }
-            group.failed(replyIndex, Failure.UNCONFIRMED);
+            leaders.proposer.propose(entry, this);
         }
 
         void takeLocks(HeldLocks from) {
@@ -388,6 +447,11 @@ public final class EntryCommit implements ChangeSink {
         @Override
         public WriteGroup group() {
             return group;
+        }
+
+        @Override
+        public List<AnswerAhead> answersAhead() {
+            return hasWritten || publication != null ? List.of() : group.answersAhead();
         }
 
         @Override
@@ -436,11 +500,21 @@ public final class EntryCommit implements ChangeSink {
         }
 
         private void release(Fate fate) {
+            Fate ofChanges = hasWritten && fate.isDone() ? Fate.STORED : fate;
+            for (int i = 0; i < passed.size(); i++) {
+                HeldLocks.Led lock = passed.get(i);
+                leadership.release(lock.shard().id, lock.term(), lock.slot(), ofChanges);
+            }
             if (shard != null) {
-                leadership.release(shard.id, term, slot, hasWritten && fate.isDone() ? Fate.STORED : fate);
+                leadership.release(shard.id, term, slot, ofChanges);
             }
             if (borrowed != null) {
-                borrowed.end(fate.isDone());
+                borrowed.end(
+                        switch (fate) {
+                            case APPLIED -> hasWritten ? LockGrant.Outcome.UNSTAMPED : LockGrant.Outcome.STAMPED;
+                            case STORED -> LockGrant.Outcome.UNSTAMPED;
+                            case VOID, UNKNOWN -> LockGrant.Outcome.IN_DOUBT;
+                        });
             }
         }
     }

@@ -3,11 +3,10 @@ package io.ringtail.cluster.strict;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetched;
 import io.ringtail.cluster.fetch.FetchedRecord;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -45,7 +44,7 @@ public final class SnapshotCheck {
 
     public void begin(boolean watches) {
         isWatching =
-                watches && leadership.isActive() && !context.client().placement.writes();
+                watches && leadership.isActive() && !context.client().intent.writes();
         changesBefore = leadership.changeCount();
         shownCount = 0;
         firstFetched = null;
@@ -61,10 +60,11 @@ public final class SnapshotCheck {
     /** The command has read a record: from this node's store if the entry is null. */
     public void read(Key key, Record record, @Nullable FetchedRecord entry) {
         ClientState client = context.client();
-        if (record.hasEnds() && (client.placement.isLed() || isWatched(key)) && hasExpired(key, record)) {
+        if (record.hasEnds() && (client.isLed() || isWatched(key)) && hasExpired(key, record)) {
             hasExpiredKey = true;
-            if (client.placement.isLed() && entry != null) {
-                client.fetched.expired.add(entry.key);
+            if (client.isLed()) {
+                client.fetched.expired.add(
+                        entry != null ? entry.key : new Key().setEncoded(key.bytes(), 0, key.size()));
             }
         }
         if (entry == null) {
@@ -100,8 +100,8 @@ public final class SnapshotCheck {
             return;
         }
         if (hasExpiredKey || (hasSeveral && hasChanged)) {
-            client.findings().add(Need.LOCKED_READS);
-            throw Restart.Reason.LOCK.restart();
+            client.findings().lockReads();
+            throw Reroute.LOCK.restart();
         }
         boolean isTorn = shownCount > 1 && !context.section.isHeld() && leadership.hasChangedSince(changesBefore);
         boolean isMixed = shownCount > 0 && firstFetched != null;

@@ -12,6 +12,11 @@ public interface ReplyPath {
         return true;
     }
 
+    /** Whether this loop's own link to the member ends at the loop that asks, so that answers can go over it too. */
+    default boolean isPaired() {
+        return false;
+    }
+
     /** The version of the protocol that the two speak on the link. */
     default int version() {
         return ProtocolVersion.NEWEST;

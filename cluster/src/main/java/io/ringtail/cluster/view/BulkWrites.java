@@ -62,7 +62,7 @@ public final class BulkWrites {
         if (isInBackground) {
             checkAlive();
         } else if (mayLeave.getAsBoolean()) {
-            throw Restart.Reason.BACKGROUND.restart();
+            throw Rerun.BACKGROUND.restart();
         }
     }
 
@@ -176,7 +176,7 @@ public final class BulkWrites {
             return null;
         }
         if (!isInBackground) {
-            throw Restart.Reason.BACKGROUND.restart();
+            throw Rerun.BACKGROUND.restart();
         }
         return spill;
     }

@@ -22,6 +22,11 @@ public interface Commit extends ChangeSink {
         check(key);
     }
 
+    /** In a cluster: whether the command has read this node's store, as the leader of the key. */
+    default boolean holdsOnlyWhatWasRead(Key key) {
+        return false;
+    }
+
     /**
      * What this node holds of a key, where that may be more than the source shows; null elsewhere. A new state claims
      * to know all earlier writes of this node, so none of them may be missing from it. Valid until the next call.

@@ -181,7 +181,7 @@ public final class CriticalSection implements Patience {
         } else if (isPinned) {
             throw new IllegalStateException("a command that has committed a part uses a key that it has not named");
         } else {
-            throw Restart.Reason.STRIPES.restart();
+            throw Rerun.STRIPES.restart();
         }
     }
 
@@ -214,14 +214,14 @@ public final class CriticalSection implements Patience {
     @Override
     public void checkMayWait() {
         if (!mayWait()) {
-            throw Restart.Reason.WORKER.restart();
+            throw Pause.WORKER.restart();
         }
     }
 
     @Override
     public void postpone() {
         if (!isPinned) {
-            throw Restart.Reason.BUSY.restart();
+            throw Pause.BUSY.restart();
         }
     }
 
@@ -238,7 +238,7 @@ public final class CriticalSection implements Patience {
             timesRepeated++;
         }
         if (isHeld) {
-            throw Restart.Reason.LONG_WORK.restart();
+            throw Rerun.LONG_WORK.restart();
         }
         workAhead();
     }

@@ -388,7 +388,7 @@ public final class DataView {
             areHere &= overlay.expect(keys[i]);
         }
         if (!areHere) {
-            throw Restart.Reason.FETCH.restart();
+            throw Reroute.FETCH.restart();
         }
     }
 

@@ -76,7 +76,7 @@ public final class Suspension implements KeyGuard {
     public Restart suspend(Runnable start) {
         errand = start;
         isAway = true;
-        return Restart.Reason.SUSPENDED.restart();
+        return Pause.SUSPENDED.restart();
     }
 
     public boolean isAway() {
@@ -110,7 +110,7 @@ public final class Suspension implements KeyGuard {
     /** Throws if the command has been ended. */
     public void checkAlive() {
         if (isInterrupted) {
-            throw Restart.Reason.BUSY.restart();
+            throw Pause.BUSY.restart();
         }
     }
 
@@ -152,7 +152,7 @@ public final class Suspension implements KeyGuard {
     /** Keeps a key from expiring. If it has been seen expired already, the command starts again at a later time. */
     public void keepAlive(Key key) {
         if (!(hasKept && key.token() == keptToken) && !clock.keep(key.token())) {
-            throw Restart.Reason.LATER.restart();
+            throw Pause.LATER.restart();
         }
         hasKept = true;
         keptToken = key.token();

@@ -13,6 +13,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.settle.ClosedBooks;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -81,7 +82,7 @@ class ClusterExecutionTest {
         }
         begin(client);
         assertThatThrownBy(() -> execution.view().read(key("a"), new Record()))
-                .isSameAs(Restart.Reason.FETCH.restart());
+                .isSameAs(Reroute.FETCH.restart());
         assertThat(fetch(client, "a", -1, "a")).isFalse();
         world.pass(5);
         assertThat(resumed).containsExactly("a");
@@ -90,10 +91,10 @@ class ClusterExecutionTest {
         assertThat(execution.view().read(key("a"), record)).isTrue();
         assertThat(record.value()).asString(StandardCharsets.UTF_8).isEqualTo("v");
         assertThatThrownBy(() -> execution.view().read(key("b"), new Record()))
-                .isSameAs(Restart.Reason.FETCH.restart());
+                .isSameAs(Reroute.FETCH.restart());
         execution.fetcher().release(client);
         assertThatThrownBy(() -> execution.view().read(key("a"), new Record()))
-                .isSameAs(Restart.Reason.FETCH.restart());
+                .isSameAs(Reroute.FETCH.restart());
     }
 
     @Test

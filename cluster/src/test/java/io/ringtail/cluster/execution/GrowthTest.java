@@ -46,7 +46,7 @@ class GrowthTest {
     private void run(int id, Consumer<OpenCollection> command) {
         Execution execution = world.node(id).execution;
         ClientState client = new ClientState();
-        client.placement.intend(true, false);
+        client.intent.declare(true, false);
         world.node(id).beginTurn();
         execution.begin(client);
         execution.fetcher().fetch(client, new Key[] {key}, 1, key.slot(), () -> {});

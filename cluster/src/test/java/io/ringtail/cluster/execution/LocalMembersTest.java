@@ -7,7 +7,8 @@ import io.ringtail.cluster.scan.KnownMembers;
 import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.cluster.store.LocalMembers;
 import io.ringtail.cluster.view.CriticalSection;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Rerun;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
@@ -111,7 +112,7 @@ class LocalMembersTest {
     }
 
     private void letGo(int wanted) {
-        assertThatThrownBy(() -> gatherWithin(worker, wanted)).isSameAs(Restart.Reason.LONG_WORK.restart());
+        assertThatThrownBy(() -> gatherWithin(worker, wanted)).isSameAs(Rerun.LONG_WORK.restart());
     }
 
     @Test
@@ -225,7 +226,7 @@ class LocalMembersTest {
             assertThat(loop.view().readRecord(queue, header)).isTrue();
             assertThatThrownBy(() -> loop.elements().gather(queue, header, SOMEWHERE, CANDIDATES, false))
                     .as("a draw that removes nothing would meet the same few for ever")
-                    .isSameAs(Restart.Reason.WORKER.restart());
+                    .isSameAs(Pause.WORKER.restart());
         } finally {
             loop.exit();
         }

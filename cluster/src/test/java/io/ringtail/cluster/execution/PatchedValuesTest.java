@@ -11,10 +11,11 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.quorum.WriteGroup;
-import io.ringtail.cluster.replica.Replica;
+import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
@@ -67,7 +68,7 @@ class PatchedValuesTest {
         begin();
         resumed = false;
         assertThatThrownBy(() -> execution.view().read(KEY, new Record(), new ValuePart().bytes(0, 9)))
-                .isSameAs(Restart.Reason.FETCH.restart());
+                .isSameAs(Reroute.FETCH.restart());
         assertThat(execution.fetcher().fetch(client, new Key[] {KEY}, 1, KEY.slot(), () -> resumed = true)).isFalse();
     }
 
@@ -121,7 +122,7 @@ class PatchedValuesTest {
             }
         }
         begin();
-        assertThatThrownBy(() -> execution.view().exists(KEY)).isSameAs(Restart.Reason.FETCH.restart());
+        assertThatThrownBy(() -> execution.view().exists(KEY)).isSameAs(Reroute.FETCH.restart());
         assertThat(execution.fetcher().fetch(client, new Key[] {KEY, other}, 2, -1, () -> resumed = true)).isFalse();
         world.pass(5);
         assertThat(resumed).isTrue();
@@ -255,7 +256,7 @@ class PatchedValuesTest {
         }
         begin();
         assertThatThrownBy(() -> execution.view().read(KEY, new Record(), new ValuePart().bytes(0, 9)))
-                .isSameAs(Restart.Reason.LATER.restart());
+                .isSameAs(Pause.LATER.restart());
         assertThat(client.findings().retries()).isTrue();
         execution.fetcher().release(client);
         WriteGroup written = append("one");
@@ -282,7 +283,7 @@ class PatchedValuesTest {
             Record read = new Record();
             assertThat(execution.view().read(KEY, read, new ValuePart().bytes(0, 9))).isTrue();
             assertThatThrownBy(() -> execution.view().patch(KEY, read, read.wholeValueSize(), bytes, 0, bytes.length))
-                    .isSameAs(Restart.Reason.FETCH.restart());
+                    .isSameAs(Reroute.FETCH.restart());
             execution.commit();
         } finally {
             execution.exit();
@@ -354,9 +355,9 @@ class PatchedValuesTest {
         MessageWriter message = Calls.begin(new MessageWriter(), MessageType.WRITE).writeLong(1).writeLong(hlc(5)).writeInt(3);
         ValuePatch patch = new ValuePatch().version(hlc(5), 1, 0);
         // Far beyond the end; of another version; of a key that is not there.
-        message.writeByte(Replica.ENTRY_PATCH).writeKey(KEY).writePatch(patch.base(hlc(0), 99).bytes(ValuePatch.MAX_VALUE_SIZE - 1, bytes, 0, 1));
-        message.writeByte(Replica.ENTRY_PATCH).writeKey(KEY).writePatch(patch.base(hlc(0), 98).bytes(0, bytes, 0, 1));
-        message.writeByte(Replica.ENTRY_PATCH).writeKey(key("none")).writePatch(patch.base(hlc(0), 99).bytes(0, bytes, 0, 1));
+        message.writeByte(ReplicaFormat.ENTRY_PATCH).writeKey(KEY).writePatch(patch.base(hlc(0), 99).bytes(ValuePatch.MAX_VALUE_SIZE - 1, bytes, 0, 1));
+        message.writeByte(ReplicaFormat.ENTRY_PATCH).writeKey(KEY).writePatch(patch.base(hlc(0), 98).bytes(0, bytes, 0, 1));
+        message.writeByte(ReplicaFormat.ENTRY_PATCH).writeKey(key("none")).writePatch(patch.base(hlc(0), 99).bytes(0, bytes, 0, 1));
         world.node(2).receive(world.node(1), message.toByteArray());
         world.pass(5);
         allHoldIt();

@@ -11,6 +11,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Replication;
 import io.ringtail.cluster.view.DataView;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
@@ -51,7 +52,7 @@ class ReplicatedSetsTest {
     private void begin(QuorumWorld.Node node, String... names) {
         node.beginTurn();
         node.execution.begin(client);
-        client.placement.intend(true, false);
+        client.intent.declare(true, false);
         Key[] keys = new Key[names.length + 1];
         keys[0] = key;
         for (int i = 0; i < names.length; i++) {
@@ -145,7 +146,7 @@ class ReplicatedSetsTest {
         change(node, true, "a", "b");
         node.beginTurn();
         node.execution.begin(client);
-        assertThatThrownBy(() -> node.execution.view().delete(key, null)).isSameAs(Restart.Reason.LOCK.restart());
+        assertThatThrownBy(() -> node.execution.view().delete(key, null)).isSameAs(Reroute.LOCK.restart());
         // Somebody else adds one, of which this node hears when it has read already, and before it deletes.
         begin(node);
         Record header = new Record().copyOf(node.held(key));
@@ -208,7 +209,7 @@ class ReplicatedSetsTest {
         Record header = new Record();
         assertThat(node.execution.view().readRecord(key, header)).isTrue();
         assertThatThrownBy(() -> node.execution.elements().gather(key, header, 99, Integer.MAX_VALUE, true))
-                .isSameAs(Restart.Reason.FETCH.restart());
+                .isSameAs(Reroute.FETCH.restart());
         assertThat(client.awaitsElements()).isTrue();
         resumed = false;
         assertThat(node.execution.fetcher().fetchMissing(client)).isFalse();
@@ -258,7 +259,7 @@ class ReplicatedSetsTest {
                 node.execution.fetcher().release(client);
                 return;
             } catch (Restart e) {
-                assertThat(e.reason()).isEqualTo(Restart.Reason.FETCH);
+                assertThat(e.cause()).isEqualTo(Reroute.FETCH);
             } finally {
                 node.execution.exit();
             }
@@ -275,7 +276,7 @@ class ReplicatedSetsTest {
         QuorumWorld.Node node = world.node(3);
         begin(node);
         assertThat(node.execution.view().readRecord(key, new Record())).isTrue();
-        assertThatThrownBy(() -> node.execution.view().exists(key)).isSameAs(Restart.Reason.FETCH.restart());
+        assertThatThrownBy(() -> node.execution.view().exists(key)).isSameAs(Reroute.FETCH.restart());
         assertThat(node.execution.fetcher().fetchMissing(client)).isFalse();
         world.pass(100);
         assertThat(node.execution.view().exists(key)).isFalse();

@@ -12,7 +12,7 @@ import io.ringtail.cluster.topology.ConflictPolicy;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Replication;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Causal;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
@@ -97,7 +97,7 @@ class ReplicatedSiblingsTest {
         node.execution.begin(client);
         node.execution.enter(Stripes.ALL);
         assertThatThrownBy(() -> node.execution.view().write(key, bytes("v"), 0, 1, 0))
-                .isSameAs(Restart.Reason.LOCK.restart());
+                .isSameAs(Reroute.LOCK.restart());
         node.execution.commit();
         node.execution.exit();
         set(node, "one");

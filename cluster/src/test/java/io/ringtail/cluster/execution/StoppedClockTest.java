@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringtail.cluster.fetch.ClientState;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.engine.Store;
@@ -76,7 +75,7 @@ final class StoppedClockTest {
 
     /** Runs a part of the suspended command. */
     private void step(Runnable part) {
-        slowClient.findings().add(Need.BACKGROUND);
+        slowClient.findings().goToBackground();
         slow.begin(slowClient);
         slow.enter(Stripes.ALL);
         try {

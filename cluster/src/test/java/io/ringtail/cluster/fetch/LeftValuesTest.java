@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.quorum.QuorumWorld;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
@@ -47,16 +48,16 @@ class LeftValuesTest {
         world.node(1).beginTurn();
         assertThat(execution.begin(client)).isTrue();
         if (isAwaited) {
-            client.placement.place();
+            client.place();
         } else {
-            client.placement.end();
+            client.unplace();
         }
     }
 
     /** Has a command that asks whether keys are there wait for that. */
     private void fetch(Key... keys) {
         begin(false);
-        assertThatThrownBy(() -> execution.view().exists(keys[0])).isSameAs(Restart.Reason.FETCH.restart());
+        assertThatThrownBy(() -> execution.view().exists(keys[0])).isSameAs(Reroute.FETCH.restart());
         await(keys);
     }
 
@@ -130,11 +131,11 @@ class LeftValuesTest {
         Record record = new Record();
         assertThatThrownBy(() -> execution.view().read(first, record))
                 .as("the same command begins again")
-                .isSameAs(Restart.Reason.LATER.restart());
+                .isSameAs(Pause.LATER.restart());
         begin(false);
         assertThatThrownBy(() -> execution.view().read(first, record))
                 .as("the next one waits")
-                .isSameAs(Restart.Reason.FETCH.restart());
+                .isSameAs(Reroute.FETCH.restart());
         execution.fetcher().release(client);
         await(first);
         assertThat(execution.view().read(first, record)).isTrue();

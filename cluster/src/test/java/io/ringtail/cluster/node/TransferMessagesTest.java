@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ReplyStatus;
-import io.ringtail.cluster.replica.Replica;
+import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.cluster.transfer.PageOf;
 import io.ringtail.cluster.transfer.TransferPage;
 import io.ringtail.engine.record.TokenRanges;
@@ -54,7 +54,7 @@ class TransferMessagesTest {
         answer(message, CarryingNode.answerTo(message)
                 .writeByte(ReplyStatus.DONE.ordinal()).writeInt(2)
                 .writeVarint(0).writeLong(77).writeLong(5)
-                .writeVarint(1).writeLong(Replica.REFUSED_FOR_CLOCK).writeLong(-1));
+                .writeVarint(1).writeLong(ReplicaFormat.REFUSED_FOR_CLOCK).writeLong(-1));
         assertThat(told).containsExactly("TOO_FAR_AHEAD 3");
     }
 

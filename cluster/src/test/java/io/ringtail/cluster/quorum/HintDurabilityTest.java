@@ -75,7 +75,7 @@ final class HintDurabilityTest {
         world.pass(100);
         assertThat(node(4).holds(key)).isEqualTo("a");
         assertThat(result.text()).isEqualTo("pending");
-        assertThat(node(4).replica.heldCount()).isEqualTo(1);
+        assertThat(node(4).replica.replies.heldCount()).isEqualTo(1);
         node(4).syncHints();
         world.pass(10);
         assertThat(result.text()).isEqualTo("OK");
@@ -133,11 +133,11 @@ final class HintDurabilityTest {
         world.unreachable(1, 3);
         Result result = node(1).write(key, QuorumWorld.hlc(1), "a", ConsistencyLevel.of("ALL"));
         world.pass(100);
-        int standIn = node(4).replica.heldCount() > 0 ? 4 : 5;
+        int standIn = node(4).replica.replies.heldCount() > 0 ? 4 : 5;
         node(standIn).hintFiles.failAll(SimulatedFileSystem.Operation.SYNC, new IOException("broken"));
         node(standIn).syncHints();
         world.pass(10);
-        assertThat(node(standIn).replica.heldCount()).isZero();
+        assertThat(node(standIn).replica.replies.heldCount()).isZero();
         // The coordinator keeps a hint of its own, or has another stand in: neither counts before it is durable.
         assertThat(result.text()).isEqualTo("pending");
         for (int id : new int[] {1, 9 - standIn}) {

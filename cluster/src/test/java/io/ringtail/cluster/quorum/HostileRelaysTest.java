@@ -8,7 +8,7 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.replica.Relay;
-import io.ringtail.cluster.replica.Replica;
+import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.engine.record.Record;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +36,7 @@ class HostileRelaysTest {
     private static void entry(MessageWriter message, int flags, String name) {
         byte[] value = "v".getBytes(StandardCharsets.US_ASCII);
         message.writeByte(flags);
-        if ((flags & Replica.ENTRY_STANDS_IN) != 0) {
+        if ((flags & ReplicaFormat.ENTRY_STANDS_IN) != 0) {
             message.writeLong(3);
         }
         message.writeKey(key(name)).writeRecord(new Record().setValue(hlc(0), 1, 0, value, 0, value.length));
@@ -44,8 +44,8 @@ class HostileRelaysTest {
 
     private static void entries(MessageWriter message) {
         message.writeInt(2);
-        entry(message, Replica.ENTRY_NEW, "a");
-        entry(message, Replica.ENTRY_NEW, "b");
+        entry(message, ReplicaFormat.ENTRY_NEW, "a");
+        entry(message, ReplicaFormat.ENTRY_NEW, "b");
     }
 
     private static void others(MessageWriter message) {
@@ -107,23 +107,23 @@ class HostileRelaysTest {
         isRefused("entry 0 behind 1", message(other(3, 1, 0), HostileRelaysTest::entries));
         isRefused("entry 1 behind 1", message(other(3, 1, 1), HostileRelaysTest::entries));
         isRefused("entry 2 of 2", message(other(3, 2), HostileRelaysTest::entries));
-        isRefused("65536 entries in", message(to -> to.writeVarint(1).writeLong(3).writeLong(7).writeVarint(Replica.MAX_ENTRIES), HostileRelaysTest::entries));
+        isRefused("65536 entries in", message(to -> to.writeVarint(1).writeLong(3).writeLong(7).writeVarint(ReplicaFormat.MAX_ENTRIES), HostileRelaysTest::entries));
     }
 
     @Test
     void everyEntryIsCheckedBeforeAnyIsPassedOn() {
         isRefused("0 entries", message(HostileRelaysTest::others, to -> to.writeInt(0)));
         isRefused("-1 entries", message(HostileRelaysTest::others, to -> to.writeInt(-1)));
-        isRefused("65536 entries in", message(HostileRelaysTest::others, to -> to.writeInt(Replica.MAX_ENTRIES)));
+        isRefused("65536 entries in", message(HostileRelaysTest::others, to -> to.writeInt(ReplicaFormat.MAX_ENTRIES)));
         isRefused("stands in", message(other(3), to -> {
             to.writeInt(2);
-            entry(to, Replica.ENTRY_NEW, "a");
-            entry(to, Replica.ENTRY_STANDS_IN, "b");
+            entry(to, ReplicaFormat.ENTRY_NEW, "a");
+            entry(to, ReplicaFormat.ENTRY_STANDS_IN, "b");
         }));
         isRefused("a part of a value", message(other(3), to -> {
             to.writeInt(2);
-            entry(to, Replica.ENTRY_NEW, "a");
-            entry(to, Replica.ENTRY_PATCH, "b");
+            entry(to, ReplicaFormat.ENTRY_NEW, "a");
+            entry(to, ReplicaFormat.ENTRY_PATCH, "b");
         }));
         isRefused("1 bytes too many", message(HostileRelaysTest::others, to -> {
             entries(to);
@@ -131,7 +131,7 @@ class HostileRelaysTest {
         }));
         isRefused("record", message(other(3), to -> {
             to.writeInt(2);
-            entry(to, Replica.ENTRY_NEW, "a");
+            entry(to, ReplicaFormat.ENTRY_NEW, "a");
             to.writeByte(0).writeKey(key("b")).writeVarint(3).writeByte(255).writeByte(255).writeByte(255);
         }));
     }

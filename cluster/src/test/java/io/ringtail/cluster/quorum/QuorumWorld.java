@@ -15,7 +15,7 @@ import io.ringtail.cluster.hint.HintOptions;
 import io.ringtail.cluster.hint.HintStore;
 import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.leader.SlotLocks;
+import io.ringtail.cluster.lock.SlotLocks;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
@@ -334,7 +334,6 @@ public final class QuorumWorld implements AutoCloseable {
         /** How far its wall clock is from the others'. */
         public long clockOffMillis;
 
-
         /**
          * Members asked who has what was written, {@code "2 copies"} or {@code "2 sync"}, to be answered by the test.
          */
@@ -373,7 +372,7 @@ public final class QuorumWorld implements AutoCloseable {
             Leadership leadership =
                     new Leadership(store, this, clock, QuorumOptions.DEFAULT, ProtocolVersion.NEWEST, 1);
             locks = leadership.locks;
-            data = new ReplicaData(store, times, leadership.unapplied, (_, _, _, _) -> {}, Set.of());
+            data = new ReplicaData(store, times, leadership.unapplied, leadership.stamps, (_, _, _, _) -> {}, Set.of());
             Reachability reachability = this::isReachable;
             quorums = new Quorums(
                     id, calls, this, this, reachability, data, clock, this, QuorumOptions.DEFAULT, this::beginTurn);
@@ -474,7 +473,7 @@ public final class QuorumWorld implements AutoCloseable {
             if (position != 0) {
                 throw new AssertionError("nothing here waits for the disk");
             }
-            replica.endTurn(0, null);
+            replica.replies.endTurn(0, null);
             quorums.logged(logPosition, logFailure);
         }
 
@@ -482,11 +481,11 @@ public final class QuorumWorld implements AutoCloseable {
             long position = 0;
             String failure = null;
             try {
-                position = kept.endTurn(quorums.awaitsHints() || replica.awaitsHints());
+                position = kept.endTurn(quorums.awaitsHints() || replica.replies.awaitsHints());
             } catch (IOException e) {
                 failure = e.getMessage();
             }
-            replica.hintsLogged(position, failure);
+            replica.replies.hintsLogged(position, failure);
             quorums.hintsLogged(position, failure);
         }
 
@@ -522,10 +521,10 @@ public final class QuorumWorld implements AutoCloseable {
             String refusal = kept.store().isReadOnlyForGood() ? kept.store().refusal() : null;
             after(0, () -> {
                 if (refusal != null) {
-                    replica.hintsDurableNoMore(refusal);
+                    replica.replies.hintsDurableNoMore(refusal);
                     quorums.hintsDurableNoMore(refusal);
                 } else {
-                    replica.hintsDurable(position);
+                    replica.replies.hintsDurable(position);
                     quorums.hintsDurable(position);
                 }
             });

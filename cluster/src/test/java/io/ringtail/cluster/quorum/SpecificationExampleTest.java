@@ -6,7 +6,7 @@ import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.replica.Replica;
+import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.record.Record;
@@ -49,7 +49,7 @@ class SpecificationExampleTest {
                     .writeKey(QuorumWorld.key("foo"))
                     .writeRecord(new Record().setValue(QuorumWorld.hlc(5), 0x11, 0, value, 0, value.length));
             outbox.addWrite(new WriteOperation(), 0)
-                    .writeByte(Replica.ENTRY_STANDS_IN)
+                    .writeByte(ReplicaFormat.ENTRY_STANDS_IN)
                     .writeLong(3)
                     .writeKey(QuorumWorld.key("old"))
                     .writeRecord(new Record().setTombstone(QuorumWorld.hlc(6), 0x11));
@@ -60,7 +60,7 @@ class SpecificationExampleTest {
                     .writeLong(QuorumWorld.hlc(6))
                     .writeInt(2);
             read.writeByte(0).writeKey(QuorumWorld.key("foo"));
-            read.writeByte(Replica.ENTRY_DIGEST).writeKey(QuorumWorld.key("old"));
+            read.writeByte(ReplicaFormat.ENTRY_DIGEST).writeKey(QuorumWorld.key("old"));
             exchange(world, replica, MessageType.READ, read);
 
             confirmation(outbox, "foo", new Record().setValue(QuorumWorld.hlc(5), 0x11, 0, value, 0, value.length));
@@ -73,7 +73,7 @@ class SpecificationExampleTest {
                     .bytes(value.length, new byte[] {'!'}, 0, 1);
             outbox.writes().clear();
             outbox.addWrite(new WriteOperation(), 0)
-                    .writeByte(Replica.ENTRY_NEW | Replica.ENTRY_PATCH)
+                    .writeByte(ReplicaFormat.ENTRY_NEW | ReplicaFormat.ENTRY_PATCH)
                     .writeKey(QuorumWorld.key("foo"))
                     .writePatch(patch);
             exchange(world, replica, MessageType.WRITE, outbox.finishWrites(EPOCH, QuorumWorld.hlc(7)));

@@ -3,6 +3,7 @@ package io.ringtail.cluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.settle.SettledTimes;
+import io.ringtail.cluster.stamp.Stamps;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
@@ -16,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class ReplicaDataTest {
@@ -43,6 +45,7 @@ class ReplicaDataTest {
         try (Store store = Store.open(options, listener);
                 ReplicaData data =
                         new ReplicaData(store, new SettledTimes(0, Set.of()), new UnappliedKeys(1),
+                                new Stamps(store, null, new AtomicLong(), Set.of()),
                                 (_, _, _, _) -> {}, Set.of())) {
             Key key = new Key();
             Record record = new Record();

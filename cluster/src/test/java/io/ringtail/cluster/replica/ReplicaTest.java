@@ -92,17 +92,17 @@ class ReplicaTest {
         node.put(key("large"), hlc(0), "x".repeat(3 << 20));
         memory.add(9 << 20);
         ask(bounded, read("large", 0));
-        bounded.endTurn(0, null);
+        bounded.replies.endTurn(0, null);
         assertThat(answers).hasSize(1);
-        assertThat(answers.getFirst()).as("it is to be asked for alone").hasSizeLessThan(20).endsWith(Replica.ANSWER_COLD);
-        ask(bounded, read("large", Replica.ENTRY_MAY_BLOCK));
+        assertThat(answers.getFirst()).as("it is to be asked for alone").hasSizeLessThan(20).endsWith(ReplicaFormat.ANSWER_COLD);
+        ask(bounded, read("large", ReplicaFormat.ENTRY_MAY_BLOCK));
         world.pass(100);
-        bounded.endTurn(0, null);
+        bounded.replies.endTurn(0, null);
         assertThat(answers).hasSize(1);
         memory.add(-9 << 20);
         world.pass(100);
         assertThat(memory.occupiedBytes()).isEqualTo(3 << 20);
-        bounded.endTurn(0, null);
+        bounded.replies.endTurn(0, null);
         assertThat(answers).hasSize(2);
         assertThat(answers.getLast()).hasSizeGreaterThan(3 << 20);
         assertThat(memory.occupiedBytes()).isZero();
@@ -116,7 +116,7 @@ class ReplicaTest {
             assertMalformed(Arrays.copyOf(whole, size), "cut after " + size);
         }
         assertMalformed(Arrays.copyOf(whole, whole.length + 1), "one byte more");
-        for (int count : new int[] {3, Replica.MAX_ENTRIES, Replica.MAX_ENTRIES + 1, Integer.MAX_VALUE, -1, Integer.MIN_VALUE}) {
+        for (int count : new int[] {3, ReplicaFormat.MAX_ENTRIES, ReplicaFormat.MAX_ENTRIES + 1, Integer.MAX_VALUE, -1, Integer.MIN_VALUE}) {
             assertMalformed(confirm(count).toByteArray(), count + " promised");
         }
         int flagsAt = 1 + 8 + 8 + 8 + 4 + 1 + key("a").size();
@@ -125,11 +125,11 @@ class ReplicaTest {
             wrong[flagsAt] = (byte) flags;
             assertMalformed(wrong, "flags " + flags);
         }
-        replica.endTurn(0, null);
+        replica.replies.endTurn(0, null);
         assertThat(answers).as("nobody is answered").isEmpty();
-        assertThat(replica.heldCount()).isZero();
+        assertThat(replica.replies.heldCount()).isZero();
         ask(confirm(2));
-        replica.endTurn(0, null);
+        replica.replies.endTurn(0, null);
         assertThat(answers).hasSize(1);
         assertThat(Arrays.copyOfRange(answers.getFirst(), 9, answers.getFirst().length))
                 .as("done; two differ, 0 and 1")
@@ -145,7 +145,7 @@ class ReplicaTest {
         ask(write(1, "a", hlc(0)));
         ask(read("a", 0));
         assertThat(answers).isEmpty();
-        replica.endTurn(0, null);
+        replica.replies.endTurn(0, null);
         assertThat(answers).hasSize(2).allMatch(answer -> status(answer) == ReplyStatus.DONE);
     }
 
@@ -153,34 +153,34 @@ class ReplicaTest {
     void readsDoNotWaitForALateSyncWithEverysec() {
         ask(write(1, "a", hlc(0)));
         ask(read("a", 0));
-        replica.endTurn(100, null);
+        replica.replies.endTurn(100, null);
         assertThat(answers).hasSize(1);
-        assertThat(replica.heldCount()).isEqualTo(1);
+        assertThat(replica.replies.heldCount()).isEqualTo(1);
     }
 
     @Test
     void answersWaitUntilTheLogIsDurableAndReadsWithThem() {
         node.store.syncPolicy(SyncPolicy.ALWAYS);
         ask(write(1, "a", hlc(0)));
-        replica.endTurn(100, null);
+        replica.replies.endTurn(100, null);
         ask(read("a", 0));
-        replica.endTurn(0, null);
+        replica.replies.endTurn(0, null);
         assertThat(answers).isEmpty();
-        assertThat(replica.heldCount()).isEqualTo(2);
-        replica.durable(99);
+        assertThat(replica.replies.heldCount()).isEqualTo(2);
+        replica.replies.durable(99);
         assertThat(answers).isEmpty();
-        replica.durable(100);
+        replica.replies.durable(100);
         assertThat(answers).hasSize(2);
-        assertThat(replica.heldCount()).isZero();
+        assertThat(replica.replies.heldCount()).isZero();
     }
 
     @Test
     void aWriteThatTheLogDoesNotTakeIsNotAcknowledged() {
         ask(write(1, "a", hlc(0)));
-        replica.endTurn(0, "the disk is full");
+        replica.replies.endTurn(0, "the disk is full");
         ask(write(1, "b", hlc(0)));
-        replica.endTurn(100, null);
-        replica.durableNoMore("the disk has failed");
+        replica.replies.endTurn(100, null);
+        replica.replies.durableNoMore("the disk has failed");
         assertThat(answers).hasSize(2).allMatch(answer -> status(answer) == ReplyStatus.REFUSED);
     }
 
@@ -190,7 +190,7 @@ class ReplicaTest {
         ask(write(2, "a", hlc(0)));
         node.frozen = true;
         ask(write(1, "a", hlc(0)));
-        replica.endTurn(0, null);
+        replica.replies.endTurn(0, null);
         assertThat(answers.stream().map(ReplicaTest::status))
                 .containsExactly(ReplyStatus.STALE_EPOCH, ReplyStatus.BEHIND, ReplyStatus.FROZEN);
         assertThat(node.heard).containsExactly("2 at 2");
@@ -205,7 +205,7 @@ class ReplicaTest {
         new ReplicaScan.Request(0, 0, -1, new byte[0], 10, 1000).write(scan);
         MessageWriter clear = Calls.begin(new MessageWriter(), MessageType.CLEAR).writeLong(1).writeLong(hlc(0)).writeByte(3);
         List<byte[]> whole = List.of(
-                write(1, "a", hlc(0)).toByteArray(), read("a", Replica.ENTRY_MAY_BLOCK).toByteArray(),
+                write(1, "a", hlc(0)).toByteArray(), read("a", ReplicaFormat.ENTRY_MAY_BLOCK).toByteArray(),
                 confirm(2).toByteArray(), scan.toByteArray(), clear.toByteArray());
         for (int i = 0; i < 5_000; i++) {
             byte[] message = whole.get(random.nextInt(whole.size())).clone();

@@ -8,7 +8,6 @@ import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +58,7 @@ final class ClaimsTest {
                 suspension = null;
                 done = 0;
                 waits = true;
-                claimant.met(Objects.requireNonNull(e.obstacle()));
+                claimant.met(((Restart.InLine) e.cause()).obstacle());
                 claimant.await(() -> {
                     waits = false;
                     woken.add(name);

@@ -189,6 +189,11 @@ public final class LocalFileSystem implements FileSystem {
 
     @Override
     public long usableBytes(Path directory) throws IOException {
+        // A FileStore reads the table of all mounts first. File asks the disk alone, but says 0 for any failure too.
+        long usable = directory.toFile().getUsableSpace();
+        if (usable > 0) {
+            return usable;
+        }
         try {
             FileStore store = Files.getFileStore(directory);
             // A file system without a size, such as ramfs, tells of no free space either.

@@ -39,6 +39,10 @@ final class StripeLock extends AbstractQueuedSynchronizer {
         boolean ignored = release(1);
     }
 
+    boolean isLocked() {
+        return getState() != 0;
+    }
+
     boolean isAwaitedAndFree() {
         return getState() == 0 && hasQueuedThreads();
     }

@@ -194,6 +194,14 @@ public final class WriteLock {
         return (wanted & ~heldStripes()) == 0;
     }
 
+    /** Whether another thread has one stripe at this moment. */
+    public boolean isHeldByOther(long stripe) {
+        if (!isStriped()) {
+            return frame.isLocked() && !frame.isHeldByCurrentThread();
+        }
+        return stripes[Long.numberOfTrailingZeros(stripe)].isLocked() && !holds(stripe);
+    }
+
     public long heldStripes() {
         // Other threads keep writing to the frame lock, so a look at it would miss the processor's cache.
         return isStriped() ? ownHold.get().stripes : frame.isHeldByCurrentThread() ? Stripes.ALL : 0;

@@ -46,6 +46,16 @@ final class CausalRoom {
         isEncoded = false;
     }
 
+    /** The state has just been decoded from these bytes. */
+    void keepEncoded(byte[] source, int offset, int count) {
+        if (count <= KEPT_SIZE) {
+            encoded = encoded.length < count ? new byte[Math.min(KEPT_SIZE, 2 * count)] : encoded;
+            System.arraycopy(source, offset, encoded, 0, count);
+            size = count;
+            isEncoded = true;
+        }
+    }
+
     /** Whoever asks for the size most often wants the bytes next: small ones are made at once. */
     int size() {
         if (state.isPacked()) {

@@ -268,7 +268,12 @@ public final class Record {
         clear();
         CausalRoom room = room();
         CausalFormat.decode(room.state, room.source.set(source, offset + 1, size - 1), source[offset], isChecked);
-        return settle();
+        Record wrapped = settle();
+        if (!isChecked && causal && source[offset] == KIND_ELEMENTS) {
+            // Such a header comes from another node, and is about to be stored. Each state has one form.
+            room.keepEncoded(source, offset, size);
+        }
+        return wrapped;
     }
 
     /**
@@ -598,9 +603,9 @@ public final class Record {
         }
     }
 
-    /** Whether anybody has incremented it. */
-    public boolean hasCounts() {
-        return causal && !state().context.counts.isEmpty();
+    /** How many actors have incremented it. */
+    public int incrementerCount() {
+        return causal ? state().context.counts.size() : 0;
     }
 
     /**

@@ -21,8 +21,11 @@ import java.util.Objects;
  * them.
  */
 public final class TreeCheckpoint {
-    /** A step grows with what clients have added to the chain since the last one, or it might never catch up. */
-    private static final int STEP_TIMES_MAX = 8;
+    /**
+     * A step grows with what clients have added to the chain since the last one, or it might never catch up. It stays
+     * below the largest entry of a node with little memory, because chunks would take the slot out of sync.
+     */
+    private static final int STEP_TIMES_MAX = 6;
 
     private final Link mark;
     private final int takenBytes;

@@ -5,6 +5,8 @@ import io.ringtail.protocol.ProtocolException;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestPreview;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState;
+import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.job.pipeline.HeldTurn;
 import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.job.pipeline.PipelineClient;
@@ -237,12 +239,12 @@ public final class Conversation
     }
 
     private void afterJob() {
-        Job.State state = pipeline.state();
-        boolean isPostponed = state == Job.State.POSTPONED || state == Job.State.IN_LINE;
+        JobState state = pipeline.state();
+        boolean isPostponed = state == Wait.POSTPONED || state == Wait.IN_LINE;
         session.postponed(isPostponed);
-        if (isPostponed || state == Job.State.FOR_WORKER) {
+        if (isPostponed || state == Wait.FOR_WORKER) {
             wire.reads(false);
-        } else if (state == Job.State.ANSWERED) {
+        } else if (state == JobState.ANSWERED) {
             stage = stage == Stage.SERVING && session.isClosing() ? Stage.ENDING : stage;
             loop.blockedClients().makeOffers();
         }
@@ -342,7 +344,7 @@ public final class Conversation
     public void endTurn(@Nullable HeldTurn turn) {
         isAtTurnEnd = false;
         hasPushedAnswer = false;
-        if (stage == Stage.CLOSED || pipeline.state() == Job.State.ON_WORKER) {
+        if (stage == Stage.CLOSED || pipeline.state() == JobState.Stage.ON_WORKER) {
             if (output.pushedBytes() > output.limitBytes()) {
                 wire.close();
             }

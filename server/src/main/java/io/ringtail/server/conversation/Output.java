@@ -1,7 +1,7 @@
 package io.ringtail.server.conversation;
 
 import io.netty.buffer.ByteBuf;
-import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.job.pipeline.HeldTurn;
 import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.session.Session;
@@ -120,7 +120,7 @@ final class Output {
         Tracker tracker = session.tracker();
         boolean isReading = tracker != null && tracker.holdsBack() && !pipeline.isFree();
         // A job that waits for all held output would wait for ever behind a stream of messages.
-        return isReading || pipeline.state() == Job.State.BEHIND;
+        return isReading || pipeline.state() == Wait.BEHIND;
     }
 
     /** Puts pushed messages ahead of the next replies: after RESET or HELLO the client could not read them. */

@@ -34,7 +34,9 @@ final class ClusterLoopData implements LoopData {
     @Override
     public void sendRequests() {
         data.sendRequests();
-        links.flush();
+        if (!data.sendsAtTurnEnd()) {
+            links.flush();
+        }
     }
 
     @Override

@@ -5,6 +5,11 @@ import io.ringtail.cluster.fetch.JobFindings;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.job.JobState.Blocked;
+import io.ringtail.server.job.JobState.ForOwner;
+import io.ringtail.server.job.JobState.InParts;
+import io.ringtail.server.job.JobState.Stage;
+import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.session.Caller;
 import io.ringtail.server.session.CurrentJob;
 import io.ringtail.server.session.Parts;
@@ -28,39 +33,6 @@ public final class Job implements CurrentJob {
 
     private static final byte[] NO_REPLY = {};
 
-    /** What a job waits for. No state but the last has written a reply or changed anything. */
-    public enum State {
-        /** Nothing: it can run. */
-        READY,
-        /** All earlier replies of its pipeline have to go out. */
-        BEHIND,
-        /** Records, locks, replicas or a script's thread; they {@linkplain #resume resume} it. */
-        WAITING,
-        /** Keys or a thread that long jobs have, or the merge of a spill. It is woken in the order of its age. */
-        IN_LINE,
-        /** A moment has to pass, or {@code CLIENT PAUSE} has to end. */
-        POSTPONED,
-        /** It writes, and the {@link WriteGate} is closed. */
-        THROTTLED,
-        /** It needs a thread that may wait for the disk. */
-        FOR_WORKER,
-        ON_WORKER,
-        /** It runs in a group at its {@linkplain #destination destination}. */
-        FOR_OWNER,
-        /** Its {@linkplain #parts parts} run in its place. */
-        IN_PARTS,
-        /** It has found no elements, and its client waits for some. */
-        BLOCKED,
-        /** The same, but it has not looked yet. */
-        BLOCKED_UNTRIED,
-        ANSWERED;
-
-        /** Whether a job that was woken in line keeps what it was given. Other waits would hold up that line. */
-        public boolean keepsClaims() {
-            return this == WAITING || this == IN_LINE || this == FOR_WORKER;
-        }
-    }
-
     /** The pipeline or the slot's queue that runs a job. */
     public interface Host {
         /** Has the records and locks of the job. */
@@ -81,7 +53,7 @@ public final class Job implements CurrentJob {
     private final JobFindings findings = new JobFindings();
     private final Origin origin;
 
-    private State state = State.ANSWERED;
+    private JobState state = JobState.ANSWERED;
     private @Nullable Host host;
     private @Nullable Session session;
     private Caller caller;
@@ -93,7 +65,7 @@ public final class Job implements CurrentJob {
     private boolean hasWritten;
     private BooleanSupplier isCancelled = () -> false;
     private @Nullable Parts parts;
-    private @Nullable Destination destination;
+
     private byte[] replyArray = NO_REPLY;
     private int replyOffset;
     private int replySize;
@@ -119,7 +91,7 @@ public final class Job implements CurrentJob {
     public static Job of(
             Origin origin, Caller caller, Command command, Request request, @Nullable QueuedTransaction queued) {
         Job job = new Job(origin, caller, request);
-        job.state = State.READY;
+        job.state = JobState.READY;
         job.isAnnounced = true;
         job.names(command, queued);
         return job;
@@ -127,7 +99,7 @@ public final class Job implements CurrentJob {
 
     /** The client's next request. It may still lie in the decoder's buffer. */
     public void begin(Request next) {
-        state = State.READY;
+        state = JobState.READY;
         caller = Objects.requireNonNull(session).caller();
         request = next;
         command = null;
@@ -256,12 +228,37 @@ public final class Job implements CurrentJob {
 
     // ---- on its way
 
-    public State state() {
+    public JobState state() {
         return state;
     }
 
-    public void moveTo(State next) {
-        state = next;
+    /** The job runs again, or for the first time. */
+    public void goOn() {
+        require(!(state instanceof Stage) || state == Stage.READY, "go on");
+        state = Stage.READY;
+    }
+
+    /** A run on the job's loop or on a worker has come so far. */
+    public void stopAt(JobState outcome) {
+        require(state == Stage.READY || state == Stage.ON_WORKER, "stop");
+        state = outcome;
+    }
+
+    public void goToWorker() {
+        require(state == Wait.FOR_WORKER, "go to a worker");
+        state = Stage.ON_WORKER;
+    }
+
+    /** An owner, the job's parts, or the end of its wait for elements have answered it. */
+    public void end() {
+        require(state == Stage.AT_OWNER || state instanceof InParts || state instanceof Blocked, "end");
+        state = Stage.ANSWERED;
+    }
+
+    private void require(boolean isAllowed, String transition) {
+        if (!isAllowed) {
+            throw new IllegalStateException("a job that is " + state + " cannot " + transition);
+        }
     }
 
     /** Whether it has passed its checks and found its place in its pipeline's order, and monitors have seen it. */
@@ -324,19 +321,11 @@ public final class Job implements CurrentJob {
         return parts;
     }
 
-    /** Null if the job has not been routed, or if its route may be out of date. */
-    public @Nullable Destination destination() {
-        return destination;
-    }
-
-    public void destination(@Nullable Destination routed) {
-        destination = routed;
-    }
-
     /** From now on the job is the same wherever it runs: it knows no session. */
     public void leavePipeline() {
+        require(state instanceof ForOwner, "leave its pipeline");
         session = null;
-        state = State.FOR_OWNER;
+        state = Stage.AT_OWNER;
     }
 
     // ---- the reply of a job that has left its pipeline

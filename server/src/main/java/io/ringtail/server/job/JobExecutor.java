@@ -9,23 +9,23 @@ import org.jspecify.annotations.Nullable;
  * Runs the jobs of one thread, each as far as it gets without waiting. It is an interface so that pipelines know no
  * store and no nodes. Confined to its thread.
  *
- * <p>Invariant: a method that returns {@link Job.State#ANSWERED} has written exactly one reply, and otherwise none.
+ * <p>Invariant: a method that returns {@link JobState#ANSWERED} has written exactly one reply, and otherwise none.
  */
 public interface JobExecutor {
 
-    /** Looks the command up and checks it. Returns {@link Job.State#READY} if {@link #run} is to follow. */
-    Job.State admit(Job job, ReplyWriter reply);
+    /** Looks the command up and checks it. Returns {@link JobState#READY} if {@link #run} is to follow. */
+    JobState admit(Job job, ReplyWriter reply);
 
     /** Of a job that has been admitted. Valid until the next call. */
     Footprint footprint(Job job);
 
-    Job.State run(Job job, ReplyWriter reply);
+    JobState run(Job job, ReplyWriter reply);
 
     /**
      * In place of {@link #run}: routes a job to the queue of a slot, even if it could run elsewhere. Returns false,
      * with nothing done, if it cannot go there now.
      */
-    boolean queueAt(Job job, int slot);
+    JobState queueAt(Job job, int slot);
 
     /** Whether no later job of its pipeline may begin before a job that leaves is answered. */
     boolean holdsUpPipeline(Job job);
@@ -43,6 +43,6 @@ public interface JobExecutor {
     /** The jobs that follow begin now. */
     void startClock();
 
-    /** Where {@linkplain Job.State#THROTTLED throttled} jobs wait. */
+    /** Where {@linkplain JobState.Wait#THROTTLED throttled} jobs wait. */
     WriteGate writeGate();
 }

@@ -1,6 +1,6 @@
 package io.ringtail.server.migration;
 
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
@@ -82,12 +82,12 @@ public final class MigrateCommand {
         Deque<byte[]> keys = new ArrayDeque<>();
         findKeys(call.request(), index -> keys.add(call.key(index).userKey()));
         if (!call.execution().client().pending.isEmpty()) {
-            throw Restart.Reason.BUSY.restart();
+            throw Pause.BUSY.restart();
         }
         long clusterId = NodeIds.member(services).ring().topology().clusterId();
         MovedKeys.Order order = new MovedKeys.Order(call.request().copy(), target, greeting, copies, replaces);
         call.job().runInParts(new MovedKeys(order, clusterId, call.database(), keys));
-        throw Restart.Reason.CALLBACK.restart();
+        throw Pause.CALLBACK.restart();
     }
 
     /** As in Redis: with {@code tls-cluster}, the target is trusted as another node would be. */

@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -246,6 +247,15 @@ public final class LoopLinks implements Transport {
         if (closed) {
             socket.close();
         }
+    }
+
+    @Nullable
+    OutgoingLink outgoing(long memberId) {
+        return outgoing.get(memberId);
+    }
+
+    void forEachIncoming(long memberId, Consumer<IncomingLink> action) {
+        incoming.stream().filter(link -> link.memberId() == memberId).forEach(action);
     }
 
     void incomingClosed(IncomingLink link) {

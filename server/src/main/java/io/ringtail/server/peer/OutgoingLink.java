@@ -1,5 +1,6 @@
 package io.ringtail.server.peer;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +40,7 @@ final class OutgoingLink implements PeerSocket.User {
     private static final long NEVER = Long.MAX_VALUE;
     private static final int PING_MILLIS = 100;
     private static final int SMALL_BYTES = 64 << 10;
+    private static final int CARRIED_BYTES_MAX = 256 << 10;
 
     private final LoopLinks links;
     private final PeerMetrics.Link counts;
@@ -51,6 +53,11 @@ final class OutgoingLink implements PeerSocket.User {
     private @Nullable PeerSocket socket;
     /** Of the protocol, that is or was last spoken on it. */
     private int version;
+    /** Of the present connection; see {@link IncomingLink}. */
+    private long name;
+
+    private @Nullable IncomingLink partner;
+
     private @Nullable Initiation attempt;
     private boolean removed;
     /** Whether the peer has shown itself alive since the present attempt began. */
@@ -176,6 +183,9 @@ final class OutgoingLink implements PeerSocket.User {
         aliveMillis = NEVER;
         links.network().unreached().isOver(noLink());
         log("link to {} is up", connected);
+        name = ThreadLocalRandom.current().nextLong() | 1;
+        tell(Frames.NAME, name);
+        links.forEachIncoming(memberId, incoming -> echo(incoming.name()));
         links.listener().linkUp(memberId);
         links.network().peerContacted(memberId);
     }
@@ -231,6 +241,37 @@ final class OutgoingLink implements PeerSocket.User {
         }
         usedMillis = links.pulseMillis();
         return connected.queue(message, offset, size, isUnhurried);
+    }
+
+    void echo(long incomingName) {
+        tell(Frames.ECHO, incomingName);
+    }
+
+    private void tell(byte type, long aName) {
+        if (socket != null && aName != 0 && version >= ProtocolVersion.PAIRED_LINKS && !links.isControl()) {
+            byte[] frame = links.scratch();
+            frame[0] = type;
+            Frames.putLong(frame, 1, aName);
+            socket.queue(frame, 0, Frames.PING_SIZE);
+        }
+    }
+
+    /** Returns whether the name that an incoming connection has echoed is that of this link's connection. */
+    boolean pairWith(IncomingLink incoming, long echoed) {
+        if (socket == null || echoed != name) {
+            return false;
+        }
+        if (partner != null && partner != incoming) {
+            // The peer has made a new connection, so it has given up the old one.
+            partner.partnerClosed();
+        }
+        partner = incoming;
+        return true;
+    }
+
+    /** Sends an answer of the paired connection, unless that would have to wait behind much, or make others wait. */
+    boolean carry(byte[] answer, int offset, int size) {
+        return socket != null && socket.queuedBytes() + size <= CARRIED_BYTES_MAX && socket.queue(answer, offset, size);
     }
 
     boolean isResponsive() {
@@ -313,6 +354,10 @@ final class OutgoingLink implements PeerSocket.User {
         socket = null;
         if (was == null) {
             return;
+        }
+        if (partner != null) {
+            partner.partnerClosed();
+            partner = null;
         }
         if (links.isControl()) {
             links.network().noteRunning(memberId, false);

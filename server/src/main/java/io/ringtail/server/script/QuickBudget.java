@@ -1,6 +1,7 @@
 package io.ringtail.server.script;
 
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.function.LongSupplier;
 
 /**
@@ -35,6 +36,11 @@ public final class QuickBudget {
 
     private long lookedNanos;
 
+    /** Looking the bean up takes longer than the system call. A node without long scripts never loads it. */
+    private static final class Threads {
+        static final ThreadMXBean BEAN = ManagementFactory.getThreadMXBean();
+    }
+
     public QuickBudget() {
         this(QuickBudget::ofThisThread);
     }
@@ -55,7 +61,7 @@ public final class QuickBudget {
 
     /** A program that embeds a node may have switched the measuring off. The monotonic clock stands in then. */
     private static long ofThisThread() {
-        long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        long nanos = Threads.BEAN.getCurrentThreadCpuTime();
         return nanos >= 0 ? nanos : System.nanoTime();
     }
 

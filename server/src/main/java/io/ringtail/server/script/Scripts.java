@@ -3,7 +3,7 @@ package io.ringtail.server.script;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.node.DataLoop;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.lua.Interpreter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
@@ -147,7 +147,7 @@ public final class Scripts {
     /** Has a command wait while this node may lack code that the others have. */
     public void awaitOthersCode() {
         if (exchange != null && exchange.isLearning()) {
-            throw Restart.Reason.BUSY.restart();
+            throw Pause.BUSY.restart();
         }
     }
 

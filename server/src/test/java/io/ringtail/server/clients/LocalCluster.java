@@ -2,9 +2,9 @@ package io.ringtail.server.clients;
 
 import static org.awaitility.Awaitility.await;
 
-import io.ringtail.cluster.leader.Claim;
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.shard.Claim;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;

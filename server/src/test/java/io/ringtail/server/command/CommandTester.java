@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.view.Rerun;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.protocol.ReplyWriter;
@@ -92,7 +93,7 @@ public final class CommandTester implements AutoCloseable {
             execution.commit();
             return true;
         } catch (Restart e) {
-            if (e.reason() != Restart.Reason.LONG_WORK) {
+            if (e.cause() != Rerun.LONG_WORK) {
                 throw e;
             }
             return false;

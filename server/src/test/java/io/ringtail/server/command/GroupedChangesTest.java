@@ -8,6 +8,7 @@ import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.view.Commit;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Source;
@@ -127,7 +128,7 @@ class GroupedChangesTest {
         execution.intercept(
                 MemoryStore.around(Source.class, (_, _, original) -> {
                     if (readsFail.get() && !execution.hasCommitted() && random.nextInt(12) == 0) {
-                        throw Restart.Reason.LATER.restart();
+                        throw Pause.LATER.restart();
                     }
                     return original.call();
                 }),

@@ -257,6 +257,26 @@ class ResidentCollectionsTest {
         assertThat(quoted(stale.ask("SMEMBERS " + key))).hasSize(201).contains("unseen");
     }
 
+    @Test
+    void norDoesItsWorker() throws IOException {
+        String key = "missed-by-worker";
+        RespSocket stale = clients.open(three.port(0));
+        stale.ask("SADD " + key + " " + words("m", 200));
+        stale.ask("WAIT 2 0");
+        three.await("the slots are in sync", () -> isInSync(stale));
+        addWithoutHeader(three.store(1), key, "unseen");
+        addWithoutHeader(three.store(2), key, "unseen");
+        assertThat(quoted(stale.ask("SMEMBERS " + key))).hasSize(201).contains("unseen");
+    }
+
+    private static boolean isInSync(RespSocket node) {
+        try {
+            return node.ask("INFO cluster").contains("cluster_slots_out_of_sync:0");
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     /** Leaves the header as it is on all replicas, as when one of them has missed a write and has got the next. */
     private static void addWithoutHeader(Store store, String key, String member) throws IOException {
         Key set = new Key().set(0, key.getBytes(StandardCharsets.US_ASCII));

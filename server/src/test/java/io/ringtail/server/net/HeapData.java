@@ -4,7 +4,7 @@ import io.netty.channel.EventLoop;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.view.Commit;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Source;
 import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.engine.record.Key;
@@ -176,7 +176,7 @@ final class HeapData implements DataSource {
         execution.intercept(MemoryStore.around(Source.class, (method, arguments, original) -> {
             if (method.equals("read") && !coldPrefix.isEmpty() && name(arguments[0]).startsWith(coldPrefix)) {
                 if (!mayBlock) {
-                    throw Restart.Reason.WORKER.restart();
+                    throw Pause.WORKER.restart();
                 }
                 blockingReads.incrementAndGet();
             }

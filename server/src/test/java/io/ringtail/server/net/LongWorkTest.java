@@ -2,7 +2,7 @@ package io.ringtail.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Rerun;
 import io.ringtail.server.Server;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.config.Configuration;
@@ -23,7 +23,7 @@ class LongWorkTest {
             table.add("walk", 1, call -> {
                 call.reply().arrayHeader(1);
                 if (begun.incrementAndGet() < 4) {
-                    throw Restart.Reason.LONG_WORK.restart();
+                    throw Rerun.LONG_WORK.restart();
                 }
                 call.reply().integer(begun.get());
             }).flags(CommandFlag.WORKER, CommandFlag.WRITE);

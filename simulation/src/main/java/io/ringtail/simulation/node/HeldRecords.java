@@ -1,10 +1,13 @@
 package io.ringtail.simulation.node;
 
+import io.ringtail.cluster.stamp.SlotStamp;
+import io.ringtail.cluster.stamp.StampLayout;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Causal;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Delta;
 import io.ringtail.engine.record.HeaderAbove;
+import io.ringtail.engine.record.Inodes;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -76,7 +79,11 @@ final class HeldRecords {
     }
 
     private static String name(Key key) {
-        String userKey = new String(key.userKey(), StandardCharsets.UTF_8);
+        // The keys of inodes are no text, and UTF-8 would give two of them the same name.
+        String userKey = new String(key.userKey(), StandardCharsets.ISO_8859_1);
+        if (Inodes.isBackPointer(key)) {
+            return userKey + " (back pointer)";
+        }
         boolean isMember = key.size() > key.userKeyOffset() + key.userKeySize();
         return isMember ? Held.member(userKey, nameOfMember(key)) : userKey;
     }
@@ -95,6 +102,26 @@ final class HeldRecords {
         byte[] bytes = new byte[record.size()];
         int ignored = record.encode(bytes, 0);
         return HexFormat.of().formatHex(bytes);
+    }
+
+    /** Leaves out members that no header shows. Nobody can read them, and each replica drops them in its own time. */
+    static Map<String, Integer> stampPositions(StoreSession reader, StampLayout layout) {
+        Map<String, Integer> positions = new TreeMap<>();
+        HeaderAbove above = new HeaderAbove();
+        try (RecordCursor cursor = reader.scan(0, -1)) {
+            while (cursor.next()) {
+                Key key = cursor.key();
+                if (!key.hasSubkey()) {
+                    above.meet(key, cursor.record());
+                }
+                boolean isShown = !key.hasSubkey()
+                        || (above.isAbove(key) && above.record().hasMember(cursor.record(), Long.MIN_VALUE));
+                if (isShown && layout.of(key) instanceof SlotStamp stamp) {
+                    positions.put(name(cursor.key()), stamp.position);
+                }
+            }
+        }
+        return positions;
     }
 
     static Map<String, Held> contents(StoreSession reader) {

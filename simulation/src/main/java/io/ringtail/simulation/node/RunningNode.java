@@ -14,12 +14,16 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.node.NodeOptions;
 import io.ringtail.cluster.quorum.QuorumOptions;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.settle.SettledTimes;
+import io.ringtail.cluster.stamp.SlotStamp;
+import io.ringtail.cluster.stamp.Stamp;
+import io.ringtail.cluster.stamp.StampLayout;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
@@ -518,6 +522,23 @@ final class RunningNode implements SimulatedNode {
     @Override
     public Held beyond(long throughHlc, Held held, @Nullable Held header) {
         return HeldRecords.beyond(throughHlc, held, header);
+    }
+
+    @Override
+    public long confirmationLookups() {
+        return node.dataLoops().stream().mapToLong(DataLoop::confirmationLookups).sum();
+    }
+
+    @Override
+    public Map<String, Integer> stampPositions() {
+        return HeldRecords.stampPositions(reader, node.leadership().stamps.layout());
+    }
+
+    @Override
+    public @Nullable Object stamp(int position) {
+        StampLayout layout = node.leadership().stamps.layout();
+        int count = position < layout.size() ? layout.at(position).readableCount() : SlotStamp.NOT_IN_SYNC;
+        return count == SlotStamp.NOT_IN_SYNC ? null : new Stamp(layout.at(position).base(), count);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ringtail.simulation.world;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.transport.ReplyPath;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -224,7 +225,7 @@ final class SimulatedLink {
                 to.loop().arrive(network.random().nextLong(DUPLICATE_SPREAD_NANOS), () -> to.listener()
                         .request(nowhere, copy, 0, copy.length));
             }
-            if (!network.loses(bytes[offset] & 0xFF)) {
+            if (!network.loses(from.loop().machine(), to.loop().machine(), bytes[offset] & 0xFF)) {
                 to.listener().request(replyPath, bytes, offset, size);
             }
         }
@@ -239,6 +240,11 @@ final class SimulatedLink {
         @Override
         public boolean isOpen() {
             return upAtAcceptor;
+        }
+
+        @Override
+        public boolean isPaired() {
+            return upAtAcceptor && version() >= ProtocolVersion.PAIRED_LINKS && acceptor.isLinkedTo(initiator);
         }
 
         @Override

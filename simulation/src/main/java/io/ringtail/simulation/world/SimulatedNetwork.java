@@ -46,7 +46,7 @@ public final class SimulatedNetwork {
 
     private double duplicateProbability;
     private IntPredicate mayBeDuplicated = type -> false;
-    private IntPredicate isLost = type -> false;
+    private Loss loss = (from, to, type) -> false;
     private long messages;
     private long batches;
     private long bytes;
@@ -191,11 +191,20 @@ public final class SimulatedNetwork {
 
     /** Has all requests of some types be lost from now on, by their first byte. */
     public void lose(IntPredicate ofType) {
-        isLost = ofType;
+        lose((from, to, type) -> ofType.test(type));
     }
 
-    boolean loses(int type) {
-        return isLost.test(type);
+    /** Decides about each request as it arrives. */
+    public interface Loss {
+        boolean takes(SimulatedMachine from, SimulatedMachine to, int type);
+    }
+
+    public void lose(Loss loss) {
+        this.loss = loss;
+    }
+
+    boolean loses(SimulatedMachine from, SimulatedMachine to, int type) {
+        return loss.takes(from, to, type);
     }
 
     private boolean canTalk(SimulatedMachine one, SimulatedMachine other) {

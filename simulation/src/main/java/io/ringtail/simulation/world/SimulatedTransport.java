@@ -113,6 +113,11 @@ public final class SimulatedTransport implements Transport, Links {
         return peer == null ? 0 : peer.version;
     }
 
+    boolean isLinkedTo(SimulatedTransport other) {
+        Peer peer = peers.get(other.memberId);
+        return peer != null && peer.link != null && peer.link.isUp() && peer.link.acceptor() == other;
+    }
+
     /** The newest version that both speak. */
     int versionWith(SimulatedTransport other) {
         return Math.min(dialect.newest(), other.dialect.newest());

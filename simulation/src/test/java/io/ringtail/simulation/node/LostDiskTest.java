@@ -2,11 +2,12 @@ package io.ringtail.simulation.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.simulation.Mending;
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.simulation.Mending;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +32,8 @@ class LostDiskTest {
             SimulatedFileSystem empty = cluster.world.machines().get(lost).disk().copy();
             cluster.writeAll(ConsistencyLevel.ALL);
             assertThat(cluster.nodes.get(lost).contents()).hasSize(KEYS);
+            // A slot that is out of sync is compared also where anti-entropy is off.
+            cluster.world.network().lose(type -> mending == Mending.HINTS && type == MessageType.COMPARE.code());
             cluster.comeBack(lost, empty);
             assertThat(cluster.nodes.get(lost).contents()).isEmpty();
             cluster.runFor(10);

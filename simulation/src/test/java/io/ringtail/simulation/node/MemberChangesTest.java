@@ -40,12 +40,12 @@ class MemberChangesTest {
 
     @Test
     void aPartitionHandedOverWithoutJointQuorumsIsFound() {
-        isFound(Flaw.HANDOVER_WITHOUT_JOINT_QUORUMS, 9016);
+        isFound(Flaw.HANDOVER_WITHOUT_JOINT_QUORUMS, 12);
     }
 
     @Test
     void aReplicaThatIsDoneTooEarlyIsFound() {
-        isFound(Flaw.TRANSFER_CUT_SHORT, 25);
+        isFound(Flaw.TRANSFER_CUT_SHORT, 36);
     }
 
     private static void isFound(Flaw flaw, long knownSeed) {

@@ -7,7 +7,7 @@ import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
 import io.ringtail.cluster.topology.Eviction;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
@@ -137,7 +137,7 @@ final class ConfigCommands {
             if (call.job().isInTransaction()) {
                 throw new CommandException("ERR secrets and TLS settings cannot be changed in a transaction");
             }
-            throw Restart.Reason.WORKER.restart();
+            throw Pause.WORKER.restart();
         }
         try {
             Map<String, String> all = eviction.completed(changes);
@@ -147,7 +147,7 @@ final class ConfigCommands {
                 if (call.job().isInTransaction()) {
                     throw new CommandException("ERR eviction cannot be changed in a transaction");
                 }
-                throw Restart.Reason.WORKER.restart();
+                throw Pause.WORKER.restart();
             }
             inert.change(all, usesFiles ? security::change : services.configuration()::change);
             if (changesCluster) {

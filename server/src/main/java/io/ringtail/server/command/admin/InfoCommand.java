@@ -420,6 +420,7 @@ final class InfoCommand {
                         isMember ? String.format(Locale.ROOT, "%.1f", Shares.of(node.ring()).imbalancePercent()) : "0.0")
                 .add("cluster_partitions_moving", isMember ? topology.movingPartitions() : 0)
                 .add("cluster_partitions_catching_up", node.partitionsCatchingUp())
+                .add("cluster_slots_out_of_sync", node.slotsOutOfSync())
                 .add("cluster_protocol_version", ProtocolVersion.NEWEST)
                 .add("hints_waiting", node.hints().count())
                 .add("hints_bytes", node.hints().bytes())

@@ -7,7 +7,7 @@ import static io.ringtail.server.command.CommandFlag.SCRIPT;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.lua.Script;
 import io.ringtail.lua.ScriptException;
 import io.ringtail.protocol.Request;
@@ -119,7 +119,7 @@ final class ScriptCommands {
                 throw new CommandFailure("ERR MULTI loads scripts of up to " + IN_TRANSACTION_BYTES + " bytes");
             }
         } else if (!call.execution().mayBlock() && (size > ON_LOOP_BYTES || !scripts.isWarm())) {
-            throw Restart.Reason.WORKER.restart();
+            throw Pause.WORKER.restart();
         }
         Script script = Script.of(call.bytes(2));
         if (scripts.cache().find(script.sha()) == null) {

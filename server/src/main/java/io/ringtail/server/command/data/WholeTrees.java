@@ -6,7 +6,7 @@ import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.cluster.view.BulkWrites;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.collection.OpenTrees;
@@ -32,7 +32,7 @@ public final class WholeTrees {
         OpenTree collection = of(call.trees(), type);
         if (collection.open(key, READ) != OpenCollection.Found.COLLECTION) {
             // Another thread has just replaced it.
-            throw Restart.Reason.LATER.restart();
+            throw Pause.LATER.restart();
         }
         return collection;
     }

@@ -12,7 +12,8 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.NamedDatabases;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Job.State;
+import io.ringtail.server.job.JobState;
+import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.WriteGate;
 import io.ringtail.server.job.run.CommandErrors;
@@ -51,17 +52,17 @@ final class CommandChecks {
     /**
      * See {@link io.ringtail.server.job.JobExecutor#admit}. A job that has waited is checked again, but not its client.
      */
-    State admit(Job job, ReplyWriter reply) {
+    JobState admit(Job job, ReplyWriter reply) {
         Session session = job.session();
         if (session != null && !job.isAnnounced()) {
-            State state = job.isLookedUp() ? State.READY : lookUp(job, session, reply);
-            state = state == State.READY ? checkClient(job, session, reply) : state;
-            if (state != State.READY) {
+            JobState state = job.isLookedUp() ? JobState.READY : lookUp(job, session, reply);
+            state = state == JobState.READY ? checkClient(job, session, reply) : state;
+            if (state != JobState.READY) {
                 return state;
             }
         } else if (job.parts() instanceof SplitTransaction) {
             // Its commands on data are committed, so nothing may refuse it any more.
-            return State.READY;
+            return JobState.READY;
         }
         Command command = job.command();
         boolean isDistributed = false;
@@ -77,7 +78,7 @@ final class CommandChecks {
         return checkNode(job, reply, isDistributed);
     }
 
-    private State lookUp(Job job, Session session, ReplyWriter reply) {
+    private JobState lookUp(Job job, Session session, ReplyWriter reply) {
         Request request = job.request();
         Command command = table.find(request.array(), request.offset(0), request.size(0));
         if (command == null) {
@@ -99,7 +100,7 @@ final class CommandChecks {
         }
         Transaction transaction = command.has(CommandFlag.RUNS_QUEUE) ? session.transaction() : null;
         job.names(command, transaction == null ? null : new QueuedTransaction(table, transaction, session.watched()));
-        return State.READY;
+        return JobState.READY;
     }
 
     /** To Redis, DEBUG is one command, which a user is denied whatever follows. */
@@ -108,7 +109,7 @@ final class CommandChecks {
         return refusal == null ? CommandErrors.unknownSubcommand(command, request) : refusal;
     }
 
-    private State checkClient(Job job, Session session, ReplyWriter reply) {
+    private JobState checkClient(Job job, Session session, ReplyWriter reply) {
         Command command = job.command();
         if (!session.isAuthenticated() && !command.has(CommandFlag.NO_AUTH)) {
             return reject(job, command, reply, "NOAUTH Authentication required.");
@@ -122,16 +123,16 @@ final class CommandChecks {
         }
         Tracker tracker = session.tracker();
         if (tracker != null && !tracker.isKnown) {
-            return State.POSTPONED;
+            return Wait.POSTPONED;
         }
         String busy = scriptThreads.busyError();
-        return busy == null || command.has(CommandFlag.ALLOW_BUSY) ? State.READY : reject(job, command, reply, busy);
+        return busy == null || command.has(CommandFlag.ALLOW_BUSY) ? JobState.READY : reject(job, command, reply, busy);
     }
 
-    private State checkNode(Job job, ReplyWriter reply, boolean isDistributed) {
+    private JobState checkNode(Job job, ReplyWriter reply, boolean isDistributed) {
         Command command = job.command();
         QueuedTransaction queued = job.queued();
-        boolean isPlaced = job.client().placement.isPlaced();
+        boolean isPlaced = job.client().isPlaced();
         if (isPlaced && !isDistributed) {
             // The other nodes have left while it waited for them.
             execution.abandon(job.client());
@@ -142,10 +143,10 @@ final class CommandChecks {
                 || (queued != null && queued.transaction().writes());
         if (writes || queued != null || command.has(CommandFlag.SCRIPT)) {
             WriteKind kind = kinds.of(job);
-            job.client().placement.kind(kind);
+            job.client().intent.kind(kind);
             boolean mayAdd = writes || queued == null;
             if (mayAdd && open == null && !job.isAnnounced() && services.data().asksToWait(kind)) {
-                return State.POSTPONED;
+                return Wait.POSTPONED;
             }
             String refusal =
                     writes && !isDistributed ? services.data().writeRefusal(kind, WriteKinds.bytesOf(job)) : null;
@@ -155,10 +156,10 @@ final class CommandChecks {
             // A job that has begun may have locks, and a job without a session is a part of one that has begun.
             boolean isNew = session != null && open == null && !job.isAnnounced();
             if (isNew && (writes || (job.hasScripts() && !command.has(CommandFlag.READONLY))) && !gate.tryPass()) {
-                return State.THROTTLED;
+                return Wait.THROTTLED;
             }
         } else {
-            job.client().placement.kind(WriteKind.REMOVES);
+            job.client().intent.kind(WriteKind.REMOVES);
         }
         // A placed job may have locks, which others wait for.
         if (services.pause().holds(writes)
@@ -166,7 +167,7 @@ final class CommandChecks {
                 && job.origin().heedsPause()
                 && !command.has(CommandFlag.NO_AUTH)
                 && !command.fullName().startsWith("client|")) {
-            return State.POSTPONED;
+            return Wait.POSTPONED;
         }
         if (open != null) {
             return queue(job, open, reply);
@@ -175,10 +176,10 @@ final class CommandChecks {
             // It was sent to a worker while this node was alone, and a worker does not write to a cluster.
             return runner.fail(job, command, reply, "CLUSTERDOWN other nodes have just come to the cluster, try again");
         }
-        return State.READY;
+        return JobState.READY;
     }
 
-    private State queue(Job job, Transaction transaction, ReplyWriter reply) {
+    private JobState queue(Job job, Transaction transaction, ReplyWriter reply) {
         Command command = job.command();
         if (command.has(CommandFlag.NO_MULTI)) {
             return reject(job, command, reply, "ERR Command not allowed inside a transaction");
@@ -189,10 +190,10 @@ final class CommandChecks {
         int databaseCount = runner.call.databaseCount();
         transaction.select(NamedDatabases.after(command, job.request(), transaction.database(-1), databaseCount));
         reply.queued();
-        return State.ANSWERED;
+        return JobState.ANSWERED;
     }
 
-    State reject(Job job, @Nullable Command command, ReplyWriter reply, String error) {
+    JobState reject(Job job, @Nullable Command command, ReplyWriter reply, String error) {
         if (job.queued() != null) {
             return abort(job, job.command(), reply, error);
         }
@@ -205,7 +206,7 @@ final class CommandChecks {
     }
 
     /** Refuses {@code EXEC}. The transaction is over in any case: what the client sends next is not to be queued. */
-    private State abort(Job job, Command exec, ReplyWriter reply, String error) {
+    private JobState abort(Job job, Command exec, ReplyWriter reply, String error) {
         Session session = job.session();
         if (session != null) {
             session.endTransaction();

@@ -2,8 +2,6 @@ package io.ringtail.server.job.dispatch;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
-import io.ringtail.cluster.fetch.JobPlacement;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
@@ -20,8 +18,13 @@ import io.ringtail.server.job.BusySlots;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Job.State;
 import io.ringtail.server.job.JobExecutor;
+import io.ringtail.server.job.JobState;
+import io.ringtail.server.job.JobState.Blocked;
+import io.ringtail.server.job.JobState.ForOwner;
+import io.ringtail.server.job.JobState.HandedBack;
+import io.ringtail.server.job.JobState.InParts;
+import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.WriteGate;
@@ -100,7 +103,7 @@ public final class Dispatcher implements JobExecutor {
     // ---- in a pipeline
 
     @Override
-    public State admit(Job job, ReplyWriter reply) {
+    public JobState admit(Job job, ReplyWriter reply) {
         return checks.admit(job, reply);
     }
 
@@ -110,18 +113,18 @@ public final class Dispatcher implements JobExecutor {
     }
 
     @Override
-    public State run(Job job, ReplyWriter reply) {
+    public JobState run(Job job, ReplyWriter reply) {
         Command command = job.command();
         if (job.parts() instanceof SplitTransaction split) {
             return split.finish(context, runner, job, reply);
         }
         if (command.has(CommandFlag.PUBLISHES)) {
             if (!job.client().pending.mayPublish()) {
-                return State.BEHIND;
+                return Wait.BEHIND;
             }
             if (services.pause().holds(true)
                     || services.messaging().isCongested(job.host().loopIndex())) {
-                return State.POSTPONED;
+                return Wait.POSTPONED;
             }
         }
         if (command.has(CommandFlag.TRACES)) {
@@ -129,16 +132,16 @@ public final class Dispatcher implements JobExecutor {
         }
         if (command.has(CommandFlag.WORKER)
                 && !execution.mayBlock()
-                && !job.findings().has(Need.LOCKED_WALK)) {
+                && !job.findings().walksUnderLocks()) {
             // No store shows a write before its leader has committed it.
-            return job.client().pending.hasWrites() ? State.BEHIND : State.FOR_WORKER;
+            return job.client().pending.hasWrites() ? Wait.BEHIND : Wait.FOR_WORKER;
         }
         return execution.isDistributed() ? runInCluster(job, reply) : runAlone(job, reply);
     }
 
-    private State runAlone(Job job, ReplyWriter reply) {
+    private JobState runAlone(Job job, ReplyWriter reply) {
         announce(job);
-        State state = mayWait(job) ? runOrWait(job, reply) : driver.runHere(job, job.origin(), reply);
+        JobState state = mayWait(job) ? runOrWait(job, reply) : driver.runHere(job, job.origin(), reply);
         if (execution.hasOpenTree() && mayBeAwaited(job)) {
             // As in Redis, waiting clients are served before the next command.
             runner.section.leave();
@@ -156,17 +159,19 @@ public final class Dispatcher implements JobExecutor {
         return HashSlot.of(request.array(), request.offset(1), request.size(1));
     }
 
-    private State runInCluster(Job job, ReplyWriter reply) {
-        if (!job.isAnnounced() && isReadOfBusySlot(job) && driver.queueAt(job, firstSlot(job), true)) {
+    private JobState runInCluster(Job job, ReplyWriter reply) {
+        if (!job.isAnnounced()
+                && isReadOfBusySlot(job)
+                && driver.queueAt(job, firstSlot(job), true) instanceof ForOwner leaving) {
             announce(job);
-            return State.FOR_OWNER;
+            return leaving;
         }
         announce(job);
         if (SplitTransaction.isNeeded(job)) {
             return SplitTransaction.begin(job);
         }
         if (mayWait(job)) {
-            return job.client().pending.isEmpty() ? State.BLOCKED_UNTRIED : State.BEHIND;
+            return job.client().pending.isEmpty() ? new Blocked(false) : Wait.BEHIND;
         }
         return execution.mayBlock() ? driver.runHere(job, job.origin(), reply) : driver.run(job, reply, Followers.NONE);
     }
@@ -187,22 +192,22 @@ public final class Dispatcher implements JobExecutor {
         return taking != null && taking.timeoutMillis(job.request()) != Taking.NO_WAIT;
     }
 
-    private State runOrWait(Job job, ReplyWriter reply) {
+    private JobState runOrWait(Job job, ReplyWriter reply) {
         int mark = reply.mark();
         long beginNanos = call.clockNanos();
-        State state = driver.runHere(job, Origin.TRY, reply);
-        if (state == State.ANSWERED && Taking.isNothing(reply.mark() - mark)) {
+        JobState state = driver.runHere(job, Origin.TRY, reply);
+        if (state == JobState.ANSWERED && Taking.isNothing(reply.mark() - mark)) {
             reply.rollback(mark);
-            return State.BLOCKED;
+            return new Blocked(true);
         }
-        if (state == State.ANSWERED) {
+        if (state == JobState.ANSWERED) {
             runner.statistics.logIfSlow(job.caller(), job.request(), call.clockNanos() - beginNanos);
         }
-        return state == State.FOR_WORKER ? State.BLOCKED_UNTRIED : state;
+        return state == Wait.FOR_WORKER ? new Blocked(false) : state;
     }
 
     /** Has the command that the arguments are run in place of the job. */
-    private State trace(Job job, ReplyWriter reply) {
+    private JobState trace(Job job, ReplyWriter reply) {
         byte[][] arguments = new byte[job.request().count() - 1][];
         for (int i = 0; i < arguments.length; i++) {
             arguments[i] = job.request().bytes(i + 1);
@@ -213,20 +218,19 @@ public final class Dispatcher implements JobExecutor {
             return checks.reject(job, job.command(), reply, refusal);
         }
         if (!job.client().pending.isEmpty()) {
-            return State.BEHIND;
+            return Wait.BEHIND;
         }
         announce(job);
-        job.runInParts(new Trace(services, job.caller(), traced));
-        return State.IN_PARTS;
+        return new InParts(new Trace(services, job.caller(), traced));
     }
 
     @Override
-    public boolean queueAt(Job job, int slot) {
-        if (!execution.isDistributed() || !driver.queueAt(job, slot, false)) {
-            return false;
+    public JobState queueAt(Job job, int slot) {
+        JobState state = execution.isDistributed() ? driver.queueAt(job, slot, false) : Wait.BEHIND;
+        if (state instanceof ForOwner) {
+            announce(job);
         }
-        announce(job);
-        return true;
+        return state;
     }
 
     /** Once for a job, however often it runs until it is answered. */
@@ -315,21 +319,21 @@ public final class Dispatcher implements JobExecutor {
     // ---- in a slot's queue
 
     /**
-     * Runs the first job of a slot's queue, and its followers. Returns {@link State#FOR_OWNER} if this node is not the
+     * Runs the first job of a slot's queue, and its followers. Returns {@link HandedBack#MOVED} if this node is not the
      * slot's owner any more.
      */
-    public State runFirst(Job job, ReplyWriter reply, Followers followers) {
+    public JobState runFirst(Job job, ReplyWriter reply, Followers followers) {
         try {
             if (!execution.begin(job.client())) {
                 execution.abandon(job.client());
-                return State.FOR_OWNER;
+                return HandedBack.MOVED;
             }
         } catch (QuorumException e) {
             execution.abandon(job.client());
             return runner.fail(job, job.command(), reply, String.valueOf(e.getMessage()));
         }
-        job.findings().add(Need.LOCKS);
-        job.client().placement.kind(kinds.of(job));
+        job.findings().needLocks();
+        job.client().intent.kind(kinds.of(job));
         return driver.run(job, reply, followers);
     }
 
@@ -339,14 +343,14 @@ public final class Dispatcher implements JobExecutor {
      */
     public boolean follow(Job job, Job first, ReplyWriter reply, long stagedBytesMax) {
         WriteKind kind = kinds.of(job);
-        job.findings().add(Need.LOCKS);
-        JobPlacement placement = first.client().placement;
+        job.findings().needLocks();
+        ClientState client = first.client();
         boolean sharesRoom =
-                !execution.mayLackRoom() || (kind == placement.kind() && !job.hasScripts() && !first.hasScripts());
+                !execution.mayLackRoom() || (kind == client.intent.kind() && !job.hasScripts() && !first.hasScripts());
         if (!sharesRoom || !driver.mayFollow(job, first) || !runner.follow(job, reply, stagedBytesMax)) {
             return false;
         }
-        placement.kind(placement.kind().and(kind));
+        client.intent.kind(client.intent.kind().and(kind));
         return true;
     }
 

@@ -4,8 +4,6 @@ import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetcher;
 import io.ringtail.cluster.fetch.JobFindings;
-import io.ringtail.cluster.fetch.JobPlacement;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.fetch.PendingOperations;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
@@ -13,6 +11,9 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.cluster.route.Route;
 import io.ringtail.cluster.route.Router;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Reroute;
+import io.ringtail.cluster.view.Rerun;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.protocol.ReplyWriter;
@@ -21,11 +22,16 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Job.State;
+import io.ringtail.server.job.JobState;
+import io.ringtail.server.job.JobState.ForOwner;
+import io.ringtail.server.job.JobState.HandedBack;
+import io.ringtail.server.job.JobState.InParts;
+import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.parts.PartsCutter;
 import io.ringtail.server.job.run.Plan;
+import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
 import java.util.Objects;
@@ -60,35 +66,35 @@ final class JobDriver {
     }
 
     /** Runs a job that needs no route: on a node alone, or on a worker. */
-    State runHere(Job job, Origin countedAs, ReplyWriter reply) {
-        Restart.Reason reason = runner.run(job, countedAs, reply, Followers.NONE);
-        return reason == null ? State.ANSWERED : await(reason, job, reply);
+    JobState runHere(Job job, Origin countedAs, ReplyWriter reply) {
+        Restart.Cause cause = runner.run(job, countedAs, reply, Followers.NONE);
+        return cause == null ? JobState.ANSWERED : await(cause, job, reply);
     }
 
-    private State await(Restart.Reason reason, Job job, ReplyWriter reply) {
-        if (reason == Restart.Reason.IN_LINE || reason == Restart.Reason.BUSY || reason == Restart.Reason.LATER) {
+    private JobState await(Restart.Cause cause, Job job, ReplyWriter reply) {
+        if (cause instanceof Restart.InLine || cause == Pause.BUSY || cause == Pause.LATER) {
             job.client().endSuspension();
         }
-        return switch (reason) {
-            case WORKER -> State.FOR_WORKER;
-            case IN_LINE -> State.IN_LINE;
-            case BUSY -> State.POSTPONED;
-            case SUSPENDED -> leave(job);
-            case CALLBACK -> job.parts() == null ? State.WAITING : State.IN_PARTS;
-            case LATER ->
-                job.findings().retries() ? State.POSTPONED : runner.fail(job, job.command(), reply, RING_CHANGES);
-            case FETCH, LOCK, PARTS, ORDER, LONG_WORK, BACKGROUND, STRIPES ->
-                throw new IllegalStateException(job.command().fullName() + ": " + reason);
+        return switch (cause) {
+            case Restart.InLine _ -> Wait.IN_LINE;
+            case Pause.WORKER -> Wait.FOR_WORKER;
+            case Pause.BUSY -> Wait.POSTPONED;
+            case Pause.SUSPENDED -> leave(job);
+            case Pause.CALLBACK -> job.parts() instanceof Parts parts ? new InParts(parts) : Wait.CALLBACK;
+            case Pause.LATER ->
+                job.findings().retries() ? Wait.POSTPONED : runner.fail(job, job.command(), reply, RING_CHANGES);
+            case Rerun _, Reroute _ ->
+                throw new IllegalStateException(job.command().fullName() + ": " + cause);
         };
     }
 
     /** Starts the thread that a suspended job waits for. A worker leaves that to the job's loop. */
-    private State leave(Job job) {
+    private JobState leave(Job job) {
         if (execution.mayBlock()) {
-            return State.POSTPONED;
+            return Wait.POSTPONED;
         }
         Objects.requireNonNull(job.client().suspension()).leave(job.host()::resumeSoon);
-        return State.WAITING;
+        return Wait.CALLBACK;
     }
 
     /**
@@ -96,10 +102,10 @@ final class JobDriver {
      *
      * @param followers {@link Followers#NONE} unless the job is the first in a slot's queue
      */
-    State run(Job job, ReplyWriter reply, Followers followers) {
+    JobState run(Job job, ReplyWriter reply, Followers followers) {
         try {
-            State state = job.client().placement.isPlaced() ? State.READY : begin(job, followers);
-            while (state == State.READY) {
+            JobState state = job.client().isPlaced() ? JobState.READY : begin(job, followers);
+            while (state == JobState.READY) {
                 state = attempt(job, reply, followers);
             }
             return state;
@@ -121,130 +127,131 @@ final class JobDriver {
             return true;
         }
         runner.services.messaging().checkAllUpgraded("a script");
-        job.findings().add(Need.REPLICA);
+        job.findings().needReplica();
         job.findings().mayTakeMillis(runner.services.scripts().timeLimitMillis());
         Session session = job.session();
         return session == null || session.unannouncedScripts().get() == 0;
     }
 
     /** Routes a job as far as the table tells. */
-    private State begin(Job job, Followers followers) {
+    private JobState begin(Job job, Followers followers) {
         JobFindings findings = job.findings();
-        JobPlacement placement = job.client().placement;
+        ClientState client = job.client();
         Command command = job.command();
         boolean writes =
-                command.has(CommandFlag.WRITE) || job.queued() != null || findings.has(Need.LOCKS) || job.hasScripts();
+                command.has(CommandFlag.WRITE) || job.queued() != null || findings.needsLocks() || job.hasScripts();
         Tracker tracker = job.tracker();
-        placement.intend(writes, tracker != null && tracker.noLoop);
+        client.intent.declare(writes, tracker != null && tracker.noLoop);
         if (!describeScripts(job)) {
-            return State.POSTPONED;
+            return Wait.POSTPONED;
         }
         if (!command.has(CommandFlag.READONLY) || command.has(CommandFlag.NO_MULTI)) {
-            placement.showNoReads();
+            client.reply.forbidShowing();
         }
         if (!writes && findings.isOvertaken()) {
             keepWritersOut(job);
         }
         PendingOperations pending = job.client().pending;
-        if (findings.has(Need.EARLIER_WRITES) && !pending.mayPublish()) {
-            return State.BEHIND;
+        if (findings.followsEarlierWrites() && !pending.mayPublish()) {
+            return Wait.BEHIND;
         }
         QueuedTransaction queued = job.queued();
-        if (!placement.writes() || (queued != null && queued.transaction().failed())) {
+        if (!client.intent.writes() || (queued != null && queued.transaction().failed())) {
             // Until they have ended, no store shows a clearing, and nobody counts the copies of a write.
             boolean needsAll = command.firstKey() == 0 && command.name().startsWith("wait");
-            return (needsAll ? pending.hasWrites() : pending.hasBarrier()) ? State.BEHIND : State.READY;
+            return (needsAll ? pending.hasWrites() : pending.hasBarrier()) ? Wait.BEHIND : JobState.READY;
         }
         // A clearing and a write may each be repeated with a later time, so one has to end before the other begins.
         if (pending.hasBarrier() || (Plan.clears(command) && pending.hasWrites())) {
-            return State.BEHIND;
+            return Wait.BEHIND;
         }
-        placement.want(findings.has(Need.REPLICA) ? ValuePart.ALL : Plan.wanted(command));
+        client.fetched.want(findings.needsReplica() ? ValuePart.ALL : Plan.wanted(command));
         if (queued != null
-                || findings.has(Need.REPLICA)
-                || findings.has(Need.LOCKS)
-                || findings.has(Need.PARTS)
+                || findings.needsReplica()
+                || findings.needsLocks()
+                || findings.needsParts()
                 || Plan.readsThenWrites(command)) {
             return place(job, followers);
         }
         // It must not change what an earlier read has shown and may have to show again.
         boolean overtakesRead = pending.hasReads() && (plan.keysOf(job).isEmpty() || plan.any(pending::hasRead));
-        return overtakesRead ? State.BEHIND : State.READY;
+        return overtakesRead ? Wait.BEHIND : JobState.READY;
     }
 
     /** A read keeps writers out as a write does: under its locks. */
     private void keepWritersOut(Job job) {
-        JobPlacement placement = job.client().placement;
+        ClientState client = job.client();
         Places places = execution.owners().placesOf(job.client());
         boolean locks = Router.haveOneSlot(plan.keysOf(job)) || plan.any(key -> places.isLed(key, false));
-        placement.intend(locks, placement.writesHere());
-        placement.showNoReads();
-        job.findings().add(Need.REPLICA);
+        client.intent.declare(locks, client.intent.writesHere());
+        client.reply.forbidShowing();
+        job.findings().needReplica();
         execution.fetcher().release(job.client());
     }
 
-    private State attempt(Job job, ReplyWriter reply, Followers followers) {
+    private JobState attempt(Job job, ReplyWriter reply, Followers followers) {
         ClientState client = job.client();
-        JobPlacement placement = client.placement;
         Fetcher fetcher = execution.fetcher();
         if (client.locks.isLacking()) {
-            boolean isFirst = !job.findings().has(Need.AWAITED_LOCKS);
+            boolean isFirst = !job.findings().awaitsLocks();
             fetcher.release(client);
             return isFirst ? place(job, followers) : awaitLeader(client);
         }
-        if (placement.isPlaced() && job.queued() != null) {
+        if (client.isPlaced() && job.queued() != null) {
             client.fetched.checkAllRead();
         }
         int shownBefore = client.pending.shownInTurn();
-        Restart.Reason reason = runner.run(job, job.origin(), reply, followers);
-        if (reason == null) {
-            if (placement.isPlaced() && placement.writes()) {
+        Restart.Cause cause = runner.run(job, job.origin(), reply, followers);
+        if (cause == null) {
+            if (client.isPlaced() && client.intent.writes()) {
                 execution.entries().confirm(client);
                 fetcher.release(client);
-            } else if (placement.isPlaced()) {
+            } else if (client.isPlaced()) {
                 fetcher.leave(client);
             }
-            return State.ANSWERED;
+            return JobState.ANSWERED;
         }
-        if (reason == Restart.Reason.SUSPENDED) {
+        if (cause == Pause.SUSPENDED) {
             return leave(job);
         }
         client.pending.unshow(shownBefore);
-        if (reason == Restart.Reason.FETCH && placement.isPlaced()) {
+        if (cause == Reroute.FETCH && client.isPlaced()) {
             boolean isHere = !execution.borrowedLocks().tryMissing(client) && fetcher.fetchMissing(client);
-            return isHere ? State.READY : State.WAITING;
+            return isHere ? JobState.READY : Wait.CALLBACK;
         }
         fetcher.release(client);
-        return switch (reason) {
-            case FETCH -> place(job, followers);
-            case LOCK -> placement.writes() ? placeAtReplica(job, followers) : begin(job, followers);
-            case ORDER -> begin(job, followers);
-            case PARTS -> inParts(job, followers);
-            case WORKER, CALLBACK, LATER, LONG_WORK, BACKGROUND, STRIPES, IN_LINE, BUSY, SUSPENDED ->
-                await(reason, job, reply);
+        return switch (cause) {
+            case Reroute.FETCH -> place(job, followers);
+            case Reroute.LOCK -> client.intent.writes() ? placeAtReplica(job, followers) : begin(job, followers);
+            case Reroute.ORDER -> begin(job, followers);
+            case Reroute.PARTS -> inParts(job, followers);
+            case Pause _, Restart.InLine _, Rerun _ -> await(cause, job, reply);
         };
     }
 
-    private State placeAtReplica(Job job, Followers followers) {
-        if (job.findings().has(Need.REPLICA) && plan.keysOf(job).isEmpty()) {
+    private JobState placeAtReplica(Job job, Followers followers) {
+        if (job.findings().needsReplica() && plan.keysOf(job).isEmpty()) {
             throw new IllegalStateException(job.command().fullName() + " changes a collection and names no key");
         }
-        job.findings().add(Need.REPLICA);
-        job.client().placement.want(ValuePart.ALL);
+        job.findings().needReplica();
+        job.client().fetched.want(ValuePart.ALL);
         return place(job, followers);
     }
 
     /** Brings the records of a job here, or finds the queue that it has to go to. */
-    private State place(Job job, Followers followers) {
+    private JobState place(Job job, Followers followers) {
         ClientState client = job.client();
         boolean isQueued = followers != Followers.NONE;
-        execution.fetcher().release(client);
+        // What was read ahead stays, if the job only passes through.
+        if (client.isPlaced() || !client.hasFetched() || client.suspension() != null) {
+            execution.fetcher().release(client);
+        }
         if (job.command().has(CommandFlag.CHANGES_COLLECTION)) {
-            job.findings().add(Need.REPLICA);
+            job.findings().needReplica();
         }
         Route route = routes.route(job, client, isQueued);
         if (overtakesPending(job)) {
-            return State.BEHIND;
+            return Wait.BEHIND;
         }
         return switch (route) {
             case Route.QuorumRead _ -> fetch(job, -1, false);
@@ -252,8 +259,7 @@ final class JobDriver {
             case Route.InParts _ -> inParts(job, followers);
             case Route.AtOwner(long memberId, int _, int slot, boolean isLed)
             when isQueued && memberId == Places.SELF -> fetch(job, slot, isLed);
-            case Route.AtOwner _, Route.NoLeader _ ->
-                isQueued || leavesFor(job, route) ? State.FOR_OWNER : State.BEHIND;
+            case Route.AtOwner _, Route.NoLeader _ -> isQueued ? HandedBack.MOVED : leaveFor(job, route);
         };
     }
 
@@ -264,54 +270,54 @@ final class JobDriver {
                 && (Plan.clears(job) || plan.any(key -> pending.hasWrite(key) || pending.hasRead(key)));
     }
 
-    /** Gives a job its destination, unless reads or writes of its pipeline have to end first. */
-    private boolean leavesFor(Job job, Route route) {
+    /** Finds a job's destination, unless reads or writes of its pipeline have to end first. */
+    private JobState leaveFor(Job job, Route route) {
         PendingOperations pending = job.client().pending;
         Destination destination = routes.destination(job, job.client(), route);
         if (destination == null) {
-            return false;
+            return Wait.BEHIND;
         }
         // Without a leader, an earlier write may be given a later version than what the job writes.
         if (!pending.isEmpty() && (routes.followsAll(job) || (!destination.isLed() && pending.hasWrites()))) {
-            return false;
+            return Wait.BEHIND;
         }
         if (destination.isLed()) {
             execution.owners().countOwnCommand();
         }
-        job.destination(destination);
-        return true;
+        if (destination.isWide()) {
+            execution.fetcher().release(job.client());
+        } else {
+            job.client().fetched.skipSlot(destination.slot());
+        }
+        return new ForOwner(destination);
     }
 
     /** See {@link io.ringtail.server.job.JobExecutor#queueAt}. */
-    boolean queueAt(Job job, int slot, boolean needsLeader) {
+    JobState queueAt(Job job, int slot, boolean needsLeader) {
         ClientState client = job.client();
-        boolean leaves = false;
         try {
-            if (describeScripts(job) && !client.pending.hasBarrier()) {
-                Route route = routes.routeToQueue(job, client, true);
-                leaves = route instanceof Route.AtOwner owner
-                        && owner.slot() == slot
-                        && (owner.isLed() || !needsLeader)
-                        && !overtakesPending(job)
-                        && leavesFor(job, route);
+            if (!describeScripts(job) || client.pending.hasBarrier()) {
+                return Wait.BEHIND;
             }
+            Route route = routes.routeToQueue(job, client, true);
+            boolean isThere =
+                    route instanceof Route.AtOwner owner && owner.slot() == slot && (owner.isLed() || !needsLeader);
+            JobState state = isThere && !overtakesPending(job) ? leaveFor(job, route) : Wait.BEHIND;
+            if (state instanceof ForOwner) {
+                job.findings().needLocks();
+            }
+            return state;
         } catch (QuorumException | CommandException e) {
             // The job meets this again when its turn has come.
-            leaves = false;
+            return Wait.BEHIND;
         }
-        if (leaves) {
-            job.findings().add(Need.LOCKS);
-            // What was read ahead may not show what the job writes.
-            execution.fetcher().release(client);
-        }
-        return leaves;
     }
 
     /** Whether a job may join the group of a job that has its locks. */
     boolean mayFollow(Job job, Job first) {
         try {
             boolean ignored = describeScripts(job);
-            boolean isGroupLed = first.client().placement.isLed();
+            boolean isGroupLed = first.client().isLed();
             // Each key of a led job is checked against the locks when the job comes to it.
             return switch (routes.route(job, first.client(), true)) {
                 case Route.AtOwner owner ->
@@ -325,31 +331,32 @@ final class JobDriver {
         }
     }
 
-    private State inParts(Job job, Followers followers) {
-        return followers == Followers.NONE ? cutter.begin(job) : State.IN_PARTS;
+    private JobState inParts(Job job, Followers followers) {
+        execution.fetcher().release(job.client());
+        return followers == Followers.NONE ? cutter.begin(job) : HandedBack.FOR_PARTS;
     }
 
-    private State awaitLeader(ClientState client) {
+    private JobState awaitLeader(ClientState client) {
         if (!execution.owners().isPatient(client)) {
             throw new QuorumException(FailureTexts.of(Failure.NO_LEADER));
         }
-        return State.POSTPONED;
+        return Wait.POSTPONED;
     }
 
-    private State borrowLocks(Job job, boolean isLed) {
+    private JobState borrowLocks(Job job, boolean isLed) {
         planRecords(job, isLed);
         if (isLed && job.session() != null) {
             execution.owners().countOwnCommand();
         }
         execution.borrowedLocks().fetch(job.client(), plan.keys(), plan.size(), job.host()::resume);
-        return State.WAITING;
+        return Wait.CALLBACK;
     }
 
     /** @param slot to be locked; negative for none */
-    private State fetch(Job job, int slot, boolean isLed) {
+    private JobState fetch(Job job, int slot, boolean isLed) {
         planRecords(job, isLed);
         boolean isHere = execution.fetcher().fetch(job.client(), plan.keys(), plan.size(), slot, job.host()::resume);
-        return isHere ? State.READY : State.WAITING;
+        return isHere ? JobState.READY : Wait.CALLBACK;
     }
 
     private void planRecords(Job job, boolean isLed) {

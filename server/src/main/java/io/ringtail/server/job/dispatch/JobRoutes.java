@@ -3,7 +3,6 @@ package io.ringtail.server.job.dispatch;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.JobFindings;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.cluster.route.Route;
 import io.ringtail.cluster.route.Router;
@@ -56,7 +55,7 @@ final class JobRoutes {
     Route route(Job job, ClientState client, boolean isQueued) {
         describe(job);
         note(Trait.QUEUED, isQueued);
-        note(Trait.EXCLUDES_WRITERS, client.placement.writes());
+        note(Trait.EXCLUDES_WRITERS, client.intent.writes());
         return Router.route(plan, traits, execution.owners().placesOf(client));
     }
 
@@ -80,11 +79,11 @@ final class JobRoutes {
         note(Trait.KEYWISE, command.has(CommandFlag.KEYWISE));
         note(Trait.FIRST_KEY, command.has(CommandFlag.FIRST_KEY));
         note(Trait.LAST_KEY, command.has(CommandFlag.LAST_KEY));
-        note(Trait.NEEDS_LOCKS, findings.has(Need.LOCKS));
-        note(Trait.NEEDS_REPLICA, findings.has(Need.REPLICA) || command.has(CommandFlag.CHANGES_COLLECTION));
+        note(Trait.NEEDS_LOCKS, findings.needsLocks());
+        note(Trait.NEEDS_REPLICA, findings.needsReplica() || command.has(CommandFlag.CHANGES_COLLECTION));
         note(Trait.UNDECLARED_KEYS, !findings.undeclaredKeys().isEmpty());
-        note(Trait.NEEDS_PARTS, findings.has(Need.PARTS));
-        note(Trait.STAYS, findings.has(Need.NO_RECORDS) || findings.has(Need.LOCKED_WALK) || stays(job));
+        note(Trait.NEEDS_PARTS, findings.needsParts());
+        note(Trait.STAYS, findings.isBlind() || findings.walksUnderLocks() || stays(job));
         note(
                 Trait.CONTENDED,
                 plan.size() > 1

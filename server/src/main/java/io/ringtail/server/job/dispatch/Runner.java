@@ -1,9 +1,10 @@
 package io.ringtail.server.job.dispatch;
 
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.view.Obstacle;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Rerun;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Suspension;
@@ -14,6 +15,7 @@ import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.Message;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.CommandErrors;
@@ -69,10 +71,10 @@ final class Runner implements StepRunner {
     }
 
     /** Returns null when one reply was written; otherwise why the job has to start again, with nothing done. */
-    Restart.@Nullable Reason run(Job job, Origin countedAs, ReplyWriter reply, Followers followers) {
+    Restart.@Nullable Cause run(Job job, Origin countedAs, ReplyWriter reply, Followers followers) {
         Suspension suspension = job.client().suspension();
         if (suspension != null && suspension.isAway()) {
-            return Restart.Reason.SUSPENDED;
+            return Pause.SUSPENDED;
         }
         Command command = job.command();
         int mark = reply.mark();
@@ -85,21 +87,20 @@ final class Runner implements StepRunner {
             }
         } catch (Restart e) {
             reply.rollback(mark);
-            if (e.reason() == Restart.Reason.WORKER) {
+            if (e.cause() == Pause.WORKER) {
                 services.metrics().coldReads.increment();
             }
-            Obstacle obstacle = e.obstacle();
-            if (obstacle != null) {
+            if (e.cause() instanceof Restart.InLine(Obstacle obstacle)) {
                 execution.claimant().met(obstacle);
             }
-            return e.reason();
+            return e.cause();
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             reply.rollback(mark);
             // One huge allocation that failed leaves the heap as it was, and others may give theirs back.
             if (e instanceof OutOfMemoryError
                     && command.has(CommandFlag.READONLY)
                     && job.client().findings().retriesForMemory()) {
-                return Restart.Reason.LATER;
+                return Pause.LATER;
             }
             error = context.errorOf(command, e);
             reply.error(error);
@@ -133,10 +134,10 @@ final class Runner implements StepRunner {
         try {
             return attempt(job, reply, followers);
         } catch (Restart e) {
-            if (e.reason() != Restart.Reason.STRIPES) {
+            if (e.cause() != Rerun.STRIPES) {
                 throw e;
             }
-            job.findings().add(Need.ALL_STRIPES);
+            job.findings().needAllStripes();
             return false;
         }
     }
@@ -161,7 +162,7 @@ final class Runner implements StepRunner {
                 && !isLocked
                 && command.has(CommandFlag.READS_FIRST)
                 && !execution.mayBlock()
-                && !job.findings().has(Need.BACKGROUND)
+                && !job.findings().isInBackground()
                 && job.tracker() == null
                 && !isListenedTo();
         if (!isPlain) {
@@ -208,10 +209,10 @@ final class Runner implements StepRunner {
             job.wrote();
             return true;
         } catch (Restart e) {
-            if (e.reason() != Restart.Reason.BACKGROUND) {
+            if (e.cause() != Rerun.BACKGROUND) {
                 throw e;
             }
-            job.findings().add(Need.BACKGROUND);
+            job.findings().goToBackground();
             return false;
         } finally {
             if (section.endJob()) {
@@ -255,7 +256,8 @@ final class Runner implements StepRunner {
             commit(job, writes);
             followers.committed();
         } catch (Restart e) {
-            if (e.reason() == Restart.Reason.LONG_WORK) {
+            followers.restarted();
+            if (e.cause() == Rerun.LONG_WORK) {
                 return false;
             }
             throw e;
@@ -282,7 +284,7 @@ final class Runner implements StepRunner {
     private void stage(Job job, @Nullable TransactionRun transaction) {
         if (transaction != null) {
             transaction.stage();
-        } else if (job.findings().has(Need.LOCKED_WALK)) {
+        } else if (job.findings().walksUnderLocks()) {
             BackgroundCommand.step(context, job, job.command());
         } else {
             scripts.handle(job, job.command());
@@ -376,13 +378,13 @@ final class Runner implements StepRunner {
     }
 
     /** Answers a job that cannot be run. */
-    Job.State fail(Job job, @Nullable Command command, ReplyWriter reply, String error) {
+    JobState fail(Job job, @Nullable Command command, ReplyWriter reply, String error) {
         job.client().letGo();
         statistics.rejected(command);
         if (job.session() != null) {
             statistics.error(command, error);
         }
         reply.error(error);
-        return Job.State.ANSWERED;
+        return JobState.ANSWERED;
     }
 }

@@ -1,8 +1,7 @@
 package io.ringtail.server.job.dispatch;
 
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.fetch.Need;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.KeyPositions;
@@ -32,7 +31,7 @@ final class UnlockedReads {
             boolean isTorn = (execution.readCheck.hasMetWriter() && readsSeveralRecords(job))
                     || execution.readCheck.hasPointerMoved();
             if (isTorn) {
-                job.findings().add(Need.LOCKED_READS);
+                job.findings().lockReads();
             }
             return !isTorn;
         }
@@ -40,8 +39,12 @@ final class UnlockedReads {
             // Only an event loop can borrow the locks of the keys that patterns name.
             boolean needsLoop =
                     execution.isDistributed() && job.command().name().equals("sort_ro");
-            job.findings().add(needsLoop ? Need.LOCKED_READS : Need.LOCKED_WALK);
-            throw Restart.Reason.LATER.restart();
+            if (needsLoop) {
+                job.findings().lockReads();
+            } else {
+                job.findings().lockWalk();
+            }
+            throw Pause.LATER.restart();
         }
         return true;
     }

@@ -9,6 +9,9 @@ import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.NamedDatabases;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState;
+import io.ringtail.server.job.JobState.InParts;
+import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.Plan;
 import io.ringtail.server.session.Parts;
@@ -33,14 +36,14 @@ public final class PartsCutter {
         this.call = call;
     }
 
-    public Job.State begin(Job job) {
+    public JobState begin(Job job) {
         if (!job.client().pending.isEmpty()) {
-            return Job.State.BEHIND;
+            return Wait.BEHIND;
         }
         QueuedTransaction queued = job.queued();
         int database = job.caller().database();
         if (queued != null && !mayBeWritten(queued, database)) {
-            return Job.State.POSTPONED;
+            return Wait.POSTPONED;
         }
         Parts parts = queued == null
                 ? CommandParts.of(job.command(), job.request(), database, call.databaseCount())
@@ -49,7 +52,7 @@ public final class PartsCutter {
             throw new CommandException("CROSSSLOT Keys in request don't hash to the same slot");
         }
         job.runInParts(parts);
-        return Job.State.IN_PARTS;
+        return new InParts(parts);
     }
 
     /** Throws before the first part if another is sure to be refused. False when that is not known yet. */

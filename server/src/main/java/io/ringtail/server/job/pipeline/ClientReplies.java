@@ -95,7 +95,7 @@ public final class ClientReplies implements HeldReply.Owner {
         heldReplaced(access, Job.errorReply(error), 0);
     }
 
-    /** Has the reads that other replicas did not confirm run again, at a quorum. */
+    /** Has the reads that other replicas did not confirm run again. */
     void maybeRepeatReads(HeldReply held) {
         ShownReads shown = held.toRepeat();
         if (shown == null) {

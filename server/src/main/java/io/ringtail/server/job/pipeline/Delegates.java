@@ -4,6 +4,7 @@ import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState;
 import io.ringtail.server.metrics.ErrorCounts.Access;
 import io.ringtail.server.session.Caller;
 import io.ringtail.server.session.Parts;
@@ -32,7 +33,7 @@ public interface Delegates {
     /** Is told on the event loop what a worker has made of a job. */
     interface WorkerListener {
         /** @param position up to which the log has to be durable before the reply may go */
-        void done(Job.State state, long position);
+        void done(JobState state, long position);
 
         void refused(String error);
     }

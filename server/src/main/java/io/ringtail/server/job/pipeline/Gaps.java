@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.ringtail.protocol.ReplyScanner;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +50,7 @@ final class Gaps {
 
     /** Whether {@link #fill} has something to send. */
     boolean isDue() {
-        while (answered < gaps.size() && gap(answered).job.state() == Job.State.ANSWERED) {
+        while (answered < gaps.size() && gap(answered).job.state() == JobState.ANSWERED) {
             answeredBytes += gap(answered++).job.replySize();
         }
         return answered == gaps.size() || answeredBytes >= EARLY_BYTES;

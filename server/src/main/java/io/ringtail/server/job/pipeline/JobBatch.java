@@ -1,6 +1,7 @@
 package io.ringtail.server.job.pipeline;
 
 import io.ringtail.cluster.quorum.Acceptances;
+import io.ringtail.cluster.quorum.AnswerAhead;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.server.job.Job;
@@ -59,6 +60,7 @@ public final class JobBatch {
     private int holds;
     private long arrivalNanos;
     private boolean isSenderPatient;
+    private @Nullable AnswerAhead answerAhead;
 
     public JobBatch(int slot, Client client, List<Job> jobs, Consumer<JobBatch> whenEnded) {
         this.slot = slot;
@@ -83,6 +85,16 @@ public final class JobBatch {
     /** Says that the jobs come from this node, so that no timeout ends the wait for their replies. */
     public void waitsWithoutLimit() {
         isSenderPatient = true;
+    }
+
+    /** Says how the node that has sent the batch may be answered with the proposal of its last jobs. */
+    public void answerAhead(AnswerAhead answer) {
+        answerAhead = answer;
+    }
+
+    /** Null if the batch is of this node, or something holds its replies. */
+    public @Nullable AnswerAhead answerAhead() {
+        return holds == 0 ? answerAhead : null;
     }
 
     public void arrived(long nowNanos) {

@@ -1,7 +1,6 @@
 package io.ringtail.server.job.pipeline;
 
 import io.ringtail.cluster.fetch.ClientState;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.route.Places;
@@ -39,7 +38,18 @@ final class Lane {
         boolean takesReplies();
     }
 
-    private record Entry(Job job, boolean isWide) {}
+    private static final class Entry {
+        final Job job;
+        final boolean isWide;
+        /** Null if the job's route may be out of date. */
+        @Nullable
+        Destination routed;
+
+        Entry(Job job, boolean isWide) {
+            this.job = job;
+            this.isWide = isWide;
+        }
+    }
 
     final int slot;
 
@@ -64,14 +74,14 @@ final class Lane {
         return entries.isEmpty();
     }
 
-    void add(Job job, boolean isWide) {
+    void add(Job job, Destination to) {
         if (entries.isEmpty()) {
             isGathering = true;
             loop.turns().beforeTurnEnds(send);
-        } else if (!isGathering) {
-            job.destination(null);
         }
-        entries.add(new Entry(job, isWide));
+        Entry entry = new Entry(job, to.isWide());
+        entry.routed = isGathering ? to : null;
+        entries.add(entry);
     }
 
     private void send() {
@@ -100,7 +110,7 @@ final class Lane {
         } else if (!listener.takesReplies()) {
             sendLater();
         } else {
-            Destination to = destination(first);
+            Destination to = destination(entries.element());
             if (to == null) {
                 runAside(first.again());
             } else if (to.memberId() == Places.NOBODY) {
@@ -111,10 +121,10 @@ final class Lane {
         }
     }
 
-    private @Nullable Destination destination(Job job) {
-        Destination known = job.destination();
-        job.destination(null);
-        return known != null ? known : loop.executor().route(job, client);
+    private @Nullable Destination destination(Entry entry) {
+        Destination known = entry.routed;
+        entry.routed = null;
+        return known != null ? known : loop.executor().route(entry.job, client);
     }
 
     /** Sends the first job, and those behind it that have the same owner. */
@@ -126,10 +136,10 @@ final class Lane {
         for (Entry entry : entries) {
             takesMore &= jobs.size() < jobsMax && bytes < BATCH_BYTES_MAX;
             if (takesMore && !jobs.isEmpty()) {
-                Destination its = destination(entry.job);
+                Destination its = destination(entry);
                 takesMore = its != null && its.memberId() == to.memberId() && its.slot() == to.slot();
             }
-            entry.job.destination(null);
+            entry.routed = null;
             if (takesMore) {
                 jobs.add(entry.job);
                 bytes += entry.job.bytes();
@@ -151,7 +161,7 @@ final class Lane {
             case TOO_LONG -> runAside(entries.element().job.again());
             case IN_PARTS -> {
                 Job again = entries.element().job.again();
-                again.findings().add(Need.PARTS);
+                again.findings().needParts();
                 runAside(again);
             }
         }
@@ -177,13 +187,13 @@ final class Lane {
     }
 
     private void sendLater() {
-        entries.forEach(entry -> entry.job.destination(null));
+        entries.forEach(entry -> entry.routed = null);
         loop.turns().schedule(() -> loop.turns().beforeTurnEnds(send), RETRY_MILLIS);
     }
 
     /** The first job cannot go to an owner. The others wait until a pipeline of its own has answered it. */
     private void runAside(Job again) {
-        entries.forEach(entry -> entry.job.destination(null));
+        entries.forEach(entry -> entry.routed = null);
         loop.delegates().runAside(again, client, reply -> {
             entries.element().job.answer(reply);
             answerFirst();

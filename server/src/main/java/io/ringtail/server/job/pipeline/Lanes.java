@@ -97,7 +97,7 @@ final class Lanes implements Lane.Listener {
         jobCount++;
         wideCount += to.isWide() ? 1 : 0;
         bytes += job.bytes();
-        lane.add(job, to.isWide());
+        lane.add(job, to);
     }
 
     @Override

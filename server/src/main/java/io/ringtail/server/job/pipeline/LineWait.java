@@ -1,8 +1,9 @@
 package io.ringtail.server.job.pipeline;
 
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState;
 
-/** One wait of a job that is {@linkplain Job.State#IN_LINE in line}. Confined to the job's event loop. */
+/** One wait of a job that is {@linkplain JobState.Wait#IN_LINE in line}. Confined to the job's event loop. */
 public final class LineWait {
     /** Nothing announces that a job is cancelled, as when the timeout of a blocked client has passed. */
     private static final int CANCEL_LOOK_MILLIS = 50;

@@ -5,11 +5,19 @@ import io.netty.buffer.ByteBufAllocator;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Job.State;
 import io.ringtail.server.job.JobExecutor;
+import io.ringtail.server.job.JobState;
+import io.ringtail.server.job.JobState.Blocked;
+import io.ringtail.server.job.JobState.ForOwner;
+import io.ringtail.server.job.JobState.HandedBack;
+import io.ringtail.server.job.JobState.InParts;
+import io.ringtail.server.job.JobState.Stage;
+import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.metrics.ErrorCounts.Access;
+import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
 import java.util.Objects;
@@ -28,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class Pipeline implements Job.Host, Lanes.Listener {
+    private static final int SHOWINGS_MAX = 3;
+
     private final JobLoop loop;
     private final Turns turns;
     private final JobExecutor executor;
@@ -63,6 +73,12 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         clientReplies = new ClientReplies(loop.delegates(), session, client, writer, this::lanesChanged);
         replies = clientReplies.queue();
         lanes = new Lanes(loop, client, this);
+        showsReads(session == null ? 0 : SHOWINGS_MAX);
+    }
+
+    /** Says how often a read may be answered from this node's data in vain, before it goes to a quorum. */
+    public void showsReads(int times) {
+        replies.showings(times);
     }
 
     /** Has large replies written into the buffers of a socket's pool. {@link #close} gives them back. */
@@ -70,13 +86,13 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         writer.usePool(allocator);
     }
 
-    /** What the head waits for; {@link State#ANSWERED} if the pipeline takes the next job. */
-    public State state() {
-        return head == null ? State.ANSWERED : head.state();
+    /** What the head waits for; {@link JobState#ANSWERED} if the pipeline takes the next job. */
+    public JobState state() {
+        return head == null ? JobState.ANSWERED : head.state();
     }
 
     public boolean isFree() {
-        return state() == State.ANSWERED;
+        return state() == JobState.ANSWERED;
     }
 
     // ---- jobs
@@ -108,25 +124,26 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     }
 
     private void advance(Job job) {
+        job.goOn();
         int mark = writer.mark();
         int shownBefore = client.pending.shownInTurn();
         boolean isHeard = session == null || session.replyMode() == ReplyMode.ON;
-        client.placement.repliesAt(isHeard ? replies.count() : -1, isHeard && session != null && replies.mayShow(job));
+        client.reply.moveTo(isHeard ? replies.count() : -1, isHeard && replies.mayShow(job));
         memory.begins(job);
-        State state = session == null && job.isCancelled() ? findNothing() : executor.admit(job, writer);
-        if (state == State.READY) {
+        JobState state = session == null && job.isCancelled() ? findNothing() : executor.admit(job, writer);
+        if (state == JobState.READY) {
             // A job without a session is announced from its start, so that says nothing of its place in the order.
             boolean isInOrder = lanes.isEmpty() || (session != null && job.isAnnounced());
             state = isInOrder ? executor.run(job, writer) : runInOrder(job);
         }
         hasWrittenInTurn |= job.hasWritten();
-        if (memory.ended(state == State.ANSWERED)) {
+        if (memory.ended(state == JobState.ANSWERED)) {
             writer.rollback(mark);
             client.pending.unshow(shownBefore);
-            state = State.POSTPONED;
+            state = Wait.POSTPONED;
         }
-        job.moveTo(state);
-        if (state != State.ANSWERED) {
+        job.stopAt(state);
+        if (state != JobState.ANSWERED) {
             await(job);
             return;
         }
@@ -136,23 +153,23 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         answered(job, mark);
     }
 
-    private State findNothing() {
+    private JobState findNothing() {
         executor.abandon(client);
         writer.nullArray();
-        return State.ANSWERED;
+        return JobState.ANSWERED;
     }
 
-    private State runInOrder(Job job) {
+    private JobState runInOrder(Job job) {
         Footprint footprint = executor.footprint(job);
         return switch (lanes.order(footprint)) {
             case RUN -> executor.run(job, writer);
-            case QUEUE -> executor.queueAt(job, footprint.slot(0)) ? State.FOR_OWNER : State.BEHIND;
-            case WAIT -> State.BEHIND;
+            case QUEUE -> executor.queueAt(job, footprint.slot(0));
+            case WAIT -> Wait.BEHIND;
         };
     }
 
     private void await(Job job) {
-        if (job.state() == State.WAITING && client.isFetching()) {
+        if (job.state() == Wait.CALLBACK && client.isFetching()) {
             owner.fetchAhead(job, lanes::mayWrite);
         }
         job.keep(owner.keep(job.request()));
@@ -160,20 +177,19 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
             client.letGo();
         }
         switch (job.state()) {
-            case FOR_OWNER -> leave(job);
-            case BEHIND -> lookBehindSoon();
-            case IN_LINE -> LineWait.begin(turns, job, () -> runAgainIf(State.IN_LINE));
-            case POSTPONED -> postpone(job);
-            case THROTTLED -> executor.writeGate().await(() -> runAgainIf(State.THROTTLED));
-            case IN_PARTS ->
-                loop.delegates().runParts(Objects.requireNonNull(job.parts()), job.caller(), client, this::answer);
-            case BLOCKED, BLOCKED_UNTRIED -> {
+            case ForOwner(Destination to) -> leave(job, to);
+            case Wait.BEHIND -> lookBehindSoon();
+            case Wait.IN_LINE -> LineWait.begin(turns, job, () -> runAgainIf(Wait.IN_LINE));
+            case Wait.POSTPONED -> postpone(job);
+            case Wait.THROTTLED -> executor.writeGate().await(() -> runAgainIf(Wait.THROTTLED));
+            case InParts(Parts parts) -> loop.delegates().runParts(parts, job.caller(), client, this::answer);
+            case Blocked(boolean isTried) -> {
                 forgetFetched();
-                blocked = loop.delegates().block(job, job.state() == State.BLOCKED, this::answer);
+                blocked = loop.delegates().block(job, isTried, this::answer);
                 owner.blocked();
             }
-            case WAITING, FOR_WORKER -> {}
-            case READY, ON_WORKER, ANSWERED -> throw new IllegalStateException("a job waits as " + job.state());
+            case Wait.CALLBACK, Wait.FOR_WORKER -> {}
+            case Stage _, HandedBack _ -> throw new IllegalStateException("a job waits as " + job.state());
         }
     }
 
@@ -194,21 +210,21 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
 
     // ---- jobs that leave
 
-    private void leave(Job job) {
+    private void leave(Job job, Destination to) {
         if (session != null && job.queued() != null) {
             session.endTransaction();
         }
         boolean staysHead = executor.holdsUpPipeline(job);
         job.leavePipeline();
         replies.addGap(job, clientReplies.isReplySent());
-        lanes.add(job, Objects.requireNonNull(job.destination()));
+        lanes.add(job, to);
         head = staysHead ? job : null;
         client.runsNothing();
     }
 
     @Override
     public void answered(Job job) {
-        job.moveTo(State.ANSWERED);
+        job.end();
         if (isClosed) {
             return;
         }
@@ -257,7 +273,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
             owner.unblocked();
         }
         int mark = writer.mark();
-        job.moveTo(State.ANSWERED);
+        job.end();
         try {
             writer.raw(reply, 0, reply.length);
         } catch (RuntimeException | OutOfMemoryError e) {
@@ -277,7 +293,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
 
     @Override
     public void resume() {
-        runAgainIf(State.WAITING);
+        runAgainIf(Wait.CALLBACK);
     }
 
     @Override
@@ -285,7 +301,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         turns.execute(this::resume);
     }
 
-    private void runAgainIf(State awaited) {
+    private void runAgainIf(JobState awaited) {
         if (head != null && head.state() == awaited && !isClosed) {
             runAgain(head);
         }
@@ -318,7 +334,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
 
     private void goOnBehind() {
         if (replies.holdsNothing()) {
-            runAgainIf(State.BEHIND);
+            runAgainIf(Wait.BEHIND);
         }
     }
 
@@ -329,10 +345,10 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
 
     /** Tries a postponed job again. */
     public void retry() {
-        if (state() == State.POSTPONED && memory.isMissing()) {
+        if (state() == Wait.POSTPONED && memory.isMissing()) {
             turns.schedule(this::retry, ReplyMemory.LOOK_MILLIS);
         } else {
-            runAgainIf(State.POSTPONED);
+            runAgainIf(Wait.POSTPONED);
         }
     }
 
@@ -351,10 +367,10 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     }
 
     private void submit(Job job) {
-        job.moveTo(State.ON_WORKER);
+        job.goToWorker();
         Delegates.WorkerListener listener = new Delegates.WorkerListener() {
             @Override
-            public void done(State state, long position) {
+            public void done(JobState state, long position) {
                 workDone(job, state, position);
             }
 
@@ -362,7 +378,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
             public void refused(String error) {
                 writer.rollback(0);
                 clientReplies.writeError(error, Access.WRITE);
-                workDone(job, State.ANSWERED, 0);
+                workDone(job, JobState.ANSWERED, 0);
             }
         };
         if (loop.delegates().runOnWorker(job, writer, listener)) {
@@ -373,11 +389,11 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         if (isRefused) {
             clientReplies.writeError("ERR too many commands wait for the disk", Access.NONE);
         }
-        turns.execute(() -> workDone(job, isRefused ? State.ANSWERED : State.POSTPONED, 0));
+        turns.execute(() -> workDone(job, isRefused ? JobState.ANSWERED : Wait.POSTPONED, 0));
     }
 
-    private void workDone(Job job, State state, long position) {
-        job.moveTo(state);
+    private void workDone(Job job, JobState state, long position) {
+        job.stopAt(state);
         if (isClosed) {
             release();
             return;
@@ -385,7 +401,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         turns.beginTurn();
         turns.needDurable(position);
         hasWorkerAwaitedLog |= position > 0;
-        if (state == State.ANSWERED) {
+        if (state == JobState.ANSWERED) {
             answered(job, 0);
         } else {
             await(job);
@@ -401,7 +417,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
 
     /** The log has not taken the turn. If a job has written in it, each reply of the turn becomes this error. */
     public void refuseTurn(String error) {
-        if (hasWrittenInTurn && state() != State.ON_WORKER) {
+        if (hasWrittenInTurn && state() != Stage.ON_WORKER) {
             clientReplies.refuseTurn(error);
         }
     }
@@ -417,11 +433,11 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         hasWorkerAwaitedLog = false;
         ByteBuf out = replies.endTurn(turn, allocator);
         Job job = head;
-        if (job != null && job.state() == State.FOR_WORKER) {
+        if (job != null && job.state() == Wait.FOR_WORKER) {
             submit(job);
-        } else if (job != null && job.state() == State.BEHIND && out == null) {
+        } else if (job != null && job.state() == Wait.BEHIND && out == null) {
             lookBehindSoon();
-        } else if (job != null && job.state() == State.BEHIND) {
+        } else if (job != null && job.state() == Wait.BEHIND) {
             turns.execute(this::goOnBehind);
         }
         return out;
@@ -433,7 +449,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         HeldReply first = replies.first();
         if (ready == null && first != null) {
             clientReplies.maybeRepeatReads(first);
-        } else if (ready != null && first == null && state() == State.BEHIND) {
+        } else if (ready != null && first == null && state() == Wait.BEHIND) {
             turns.execute(this::goOnBehind);
         }
         return ready;
@@ -447,7 +463,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
 
     /** Of this turn's replies; 0 while a worker writes them. */
     public int turnBytes() {
-        return state() == State.ON_WORKER ? 0 : writer.size();
+        return state() == Stage.ON_WORKER ? 0 : writer.size();
     }
 
     public long heldBytes() {
@@ -485,7 +501,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
             blocked.leave();
         }
         replies.drop();
-        if (state() != State.ON_WORKER) {
+        if (state() != Stage.ON_WORKER) {
             release();
         }
     }

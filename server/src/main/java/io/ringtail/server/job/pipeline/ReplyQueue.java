@@ -29,6 +29,7 @@ final class ReplyQueue {
     private final ClientState client;
     private final ArrayDeque<HeldReply> held = new ArrayDeque<>(0);
     private long heldBytes;
+    private int showings;
 
     // Of this turn.
     private int count;
@@ -40,6 +41,10 @@ final class ReplyQueue {
         this.writer = writer;
         this.client = client;
         this.owner = owner;
+    }
+
+    void showings(int times) {
+        showings = times;
     }
 
     // ---- this turn
@@ -63,7 +68,7 @@ final class ReplyQueue {
 
     /** Whether a job may be answered from this node's data before other replicas have confirmed them. */
     boolean mayShow(Job job) {
-        return shown == null || shown.takes(job.caller(), client.readLevel());
+        return showings > 0 && (shown == null || shown.takes(job.caller(), client.readLevel()));
     }
 
     /** Keeps a read whose reply comes next, so that it can run again if other replicas do not confirm it. */
@@ -71,7 +76,7 @@ final class ReplyQueue {
         if (shown == null) {
             shown = spare == null ? new ShownReads() : spare;
             spare = null;
-            shown.begin(read.caller(), client.readLevel());
+            shown.begin(read.caller(), client.readLevel(), showings);
         }
         shown.add(read.request(), count);
     }

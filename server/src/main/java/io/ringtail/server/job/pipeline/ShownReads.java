@@ -27,12 +27,14 @@ public final class ShownReads {
     private int[] replyIndexes = new int[16];
     private int[] offsets = new int[16];
     private int count;
+    private int showings;
     private @Nullable Caller caller;
     private @Nullable ConsistencyLevel readLevel;
     private @Nullable ReadGroup group;
 
     /** Starts with none. */
-    ShownReads begin(Caller of, @Nullable ConsistencyLevel level) {
+    ShownReads begin(Caller of, @Nullable ConsistencyLevel level, int showingsLeft) {
+        showings = showingsLeft;
         caller = of;
         readLevel = level;
         requests.beginBare();
@@ -103,6 +105,11 @@ public final class ShownReads {
 
     int bytes() {
         return requests.size();
+    }
+
+    /** How often the repeated reads may be shown. A write that has overtaken them is here by then, as a rule. */
+    public int showingsOfRepeat() {
+        return group().isOnlyOvertaken() ? showings - 1 : 0;
     }
 
     public Caller caller() {

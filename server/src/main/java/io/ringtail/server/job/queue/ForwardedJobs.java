@@ -1,12 +1,12 @@
 package io.ringtail.server.job.queue;
 
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.quorum.Acceptances;
+import io.ringtail.cluster.quorum.AnswerAhead;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
@@ -40,7 +40,7 @@ public final class ForwardedJobs {
     private final Services services;
     private final DataLoop links;
     private final Dispatcher dispatcher;
-    private final SlotQueues queues;
+    private final LoopQueue queues;
     private final MessageWriter out = new MessageWriter();
     private Caller lastCaller = Caller.elsewhere("node", null, 0, 2);
     private int jobCount;
@@ -48,7 +48,7 @@ public final class ForwardedJobs {
     /** A job, and the error that it gets in place of a run; null if it can run. */
     private record Received(Job job, @Nullable String refusal) {}
 
-    public ForwardedJobs(Services services, DataLoop links, Dispatcher dispatcher, SlotQueues queues) {
+    public ForwardedJobs(Services services, DataLoop links, Dispatcher dispatcher, LoopQueue queues) {
         this.services = services;
         this.links = links;
         this.dispatcher = dispatcher;
@@ -84,7 +84,21 @@ public final class ForwardedJobs {
             }
         }
         in.finish();
-        queue(new JobBatch(slot, client, jobs, batch -> answerJobs(from, id, batch, count)), refusal);
+        AnswerAhead ahead = new AnswerAhead(
+                from,
+                acceptances,
+                message -> JobReplies.write(
+                        beginAnswer(message, MessageType.JOBS_REPLY, id),
+                        jobs,
+                        new JobReplies.Summary(count, true, JobBatch.Rest.NONE)));
+        JobBatch made = new JobBatch(slot, client, jobs, batch -> {
+            jobCount -= jobs.size();
+            ahead.end(() -> answerJobs(from, id, batch, count));
+        });
+        if (jobs.size() == count) {
+            made.answerAhead(ahead);
+        }
+        queue(made, refusal);
     }
 
     private void forward(ReplyPath from, long id, MessageReader in) {
@@ -120,8 +134,8 @@ public final class ForwardedJobs {
         }
         Job job = Job.of(Origin.CLIENT, caller, command, sent.requests().getFirst(), null);
         if (job.isRead() && !sent.isBriefRead()) {
-            job.findings().add(Need.LOCKED_READS);
-            job.findings().add(Need.REPLICA);
+            job.findings().lockReads();
+            job.findings().needReplica();
         }
         return new Received(job, null);
     }
@@ -152,26 +166,26 @@ public final class ForwardedJobs {
         }
     }
 
-    private MessageWriter beginAnswer(MessageType type, long id, JobBatch batch) {
-        jobCount -= batch.jobs.size();
-        return Calls.beginReply(out, type, id).writeLong(links.node().clock().nowHlc());
+    private MessageWriter beginAnswer(MessageWriter message, MessageType type, long id) {
+        return Calls.beginReply(message, type, id)
+                .writeLong(links.node().clock().nowHlc());
     }
 
     /** @param sentCount the batch lacks the jobs from a refused one on */
     private void answerJobs(ReplyPath to, long id, JobBatch batch, int sentCount) {
         boolean isCut = batch.rest() == JobBatch.Rest.NONE && batch.jobs.size() < sentCount;
         JobBatch.Rest rest = isCut ? JobBatch.Rest.FULL : batch.rest();
-        JobReplies.write(beginAnswer(MessageType.JOBS_REPLY, id, batch), batch, rest);
+        JobReplies.write(beginAnswer(out, MessageType.JOBS_REPLY, id), batch, rest);
         send(to);
     }
 
     private void answerForward(ReplyPath to, long id, JobBatch batch) {
+        jobCount--;
         Job job = batch.jobs.getFirst();
         if (batch.answeredCount() == 0) {
             job.answer(ForwardReplies.of(batch.rest()));
         }
-        beginAnswer(MessageType.FORWARD_REPLY, id, batch)
-                .writeRaw(job.replyArray(), job.replyOffset(), job.replySize());
+        beginAnswer(out, MessageType.FORWARD_REPLY, id).writeRaw(job.replyArray(), job.replyOffset(), job.replySize());
         send(to);
     }
 

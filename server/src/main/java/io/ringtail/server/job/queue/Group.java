@@ -1,6 +1,7 @@
 package io.ringtail.server.job.queue;
 
 import io.ringtail.cluster.quorum.AcceptanceListener;
+import io.ringtail.cluster.quorum.AnswerAhead;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.protocol.ReplyWriter;
@@ -11,7 +12,7 @@ import java.util.List;
 
 /**
  * Jobs that have run one after the other on one overlay and commit together, with their replies. Reused for each group
- * of a {@link SlotQueue}; confined to its event loop.
+ * of a {@link GroupCommit}; confined to its event loop.
  *
  * <p>Invariant: a group has one fate. If its changes fail, each of its jobs gets that error, also a job that has only
  * read or has failed by itself: it has seen changes that may be void. Without a leader the changes are written
@@ -86,6 +87,24 @@ final class Group {
         }
     }
 
+    /** The answers for other nodes' batches whose last jobs are in the group. They hold if the group is committed. */
+    List<AnswerAhead> answersAhead() {
+        List<AnswerAhead> answers = new ArrayList<>();
+        int start = 0;
+        for (int i = 0; !isOneError && i < members.size(); i++) {
+            Member member = members.get(i);
+            AnswerAhead ahead = member.batch.answerAhead();
+            if (ahead != null) {
+                member.job.answer(replies, start, member.end - start);
+                if (member.job == member.batch.jobs.getLast()) {
+                    answers.add(ahead);
+                }
+            }
+            start = member.end;
+        }
+        return answers;
+    }
+
     /** Gives all jobs the same error. */
     void fail(Failure failure) {
         fail(errorReply(mayBePartlyWritten() && !failure.isOutcomeUnknown() ? PARTLY_WRITTEN : failure));
@@ -105,9 +124,5 @@ final class Group {
                 member.batch.answered(false);
             }
         }
-    }
-
-    List<Job> jobs() {
-        return members.stream().map(Member::job).toList();
     }
 }

@@ -1,6 +1,6 @@
 package io.ringtail.server.job.queue;
 
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.protocol.BufferMemory;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.job.Job;
@@ -33,7 +33,7 @@ final class GroupWriter implements BufferMemory {
     @Override
     public @Nullable String refusal(long bytes) {
         if (isBrief && writer.size() + bytes > BRIEF_BYTES_MAX) {
-            throw Restart.Reason.WORKER.restart();
+            throw Pause.WORKER.restart();
         }
         return shared.refusal(bytes);
     }

@@ -24,9 +24,15 @@ final class JobReplies {
     private JobReplies() {}
 
     static void write(MessageWriter out, JobBatch batch, JobBatch.Rest rest) {
-        out.writeByte(rest.ordinal()).writeBoolean(batch.hasKnownOutcome()).writeVarint(batch.answeredCount());
-        for (int i = 0; i < batch.answeredCount(); i++) {
-            Job job = batch.jobs.get(i);
+        write(out, batch.jobs, new Summary(batch.answeredCount(), batch.hasKnownOutcome(), rest));
+    }
+
+    static void write(MessageWriter out, List<Job> jobs, Summary summary) {
+        out.writeByte(summary.rest.ordinal())
+                .writeBoolean(summary.isOutcomeKnown)
+                .writeVarint(summary.answeredCount);
+        for (int i = 0; i < summary.answeredCount; i++) {
+            Job job = jobs.get(i);
             out.writeBytes(job.replyArray(), job.replyOffset(), job.replySize());
         }
     }

@@ -1,8 +1,8 @@
 /**
- * The queues in which the jobs of one slot commit in groups, and the forwarding of jobs to the queues of other nodes.
+ * The queue in which the jobs of an event loop commit in groups, and the forwarding of jobs to other nodes' queues.
  * Uses {@code job.dispatch} and {@code job.pipeline}.
  *
- * <p>Start at {@link io.ringtail.server.job.queue.SlotQueue}.
+ * <p>Start at {@link io.ringtail.server.job.queue.LoopQueue}.
  */
 @NullMarked
 package io.ringtail.server.job.queue;

@@ -1,6 +1,5 @@
 package io.ringtail.server.job.run;
 
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.protocol.Request;
@@ -36,7 +35,7 @@ public final class JobStripes {
 
     /** A client that is not to hear of its own writes knows them by their versions, which must then be in a row. */
     private static boolean needsWhole(Job job) {
-        return job.findings().has(Need.ALL_STRIPES)
+        return job.findings().needsAllStripes()
                 || job.findings().isLong()
                 || (job.tracker() != null && job.tracker().noLoop)
                 || job.bytes() > Stripes.BYTES_MAX / GROWTH;

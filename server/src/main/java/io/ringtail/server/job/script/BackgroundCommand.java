@@ -1,9 +1,8 @@
 package io.ringtail.server.job.script;
 
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.view.BulkWrites;
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Rerun;
 import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.server.command.Call;
@@ -32,8 +31,8 @@ public final class BackgroundCommand {
     public static void step(RunContext here, Job job, Command command) {
         Suspension suspension = job.client().suspension();
         if (suspension == null) {
-            job.client().findings().add(Need.BACKGROUND);
-            throw Restart.Reason.LONG_WORK.restart();
+            job.client().findings().goToBackground();
+            throw Rerun.LONG_WORK.restart();
         }
         Call call = here.call();
         BackgroundRun.Kind kind = command.has(CommandFlag.WRITE) ? BackgroundRun.Kind.WRITE : BackgroundRun.Kind.READ;

@@ -2,6 +2,7 @@ package io.ringtail.server.job.script;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.protocol.ReplyWriter;
@@ -73,7 +74,7 @@ final class BackgroundRun implements ScriptThreads.Running {
         deputyState = job.client().deputy();
         here.call().execution().claimant().takeThread(threads.permits());
         if (!threads.enter(this)) {
-            throw Restart.Reason.BUSY.restart();
+            throw Pause.BUSY.restart();
         }
         suspension.whenEnded(this::abandon);
     }

@@ -1,6 +1,8 @@
 package io.ringtail.server.job.script;
 
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Rerun;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.engine.record.Stripes;
@@ -74,8 +76,8 @@ final class LongScript extends ScriptCalls {
         try {
             return stage(here, asked.command, asked.called, asked.protocolVersion);
         } catch (Restart e) {
-            isForBackground = e.reason() == Restart.Reason.BACKGROUND;
-            if (e.reason() != Restart.Reason.WORKER && !isForBackground) {
+            isForBackground = e.cause() == Rerun.BACKGROUND;
+            if (e.cause() != Pause.WORKER && !isForBackground) {
                 throw e;
             }
             return null;
@@ -121,10 +123,10 @@ final class LongScript extends ScriptCalls {
             try {
                 return attempt(there(), command, called, protocolVersion);
             } catch (Restart e) {
-                if (e.reason() == Restart.Reason.BACKGROUND) {
+                if (e.cause() == Rerun.BACKGROUND) {
                     return runInBackground(there(), command, called, protocolVersion);
                 }
-                if (e.reason() != Restart.Reason.LONG_WORK) {
+                if (e.cause() != Rerun.LONG_WORK) {
                     throw e;
                 }
             }

@@ -1,6 +1,6 @@
 package io.ringtail.server.job.script;
 
-import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Pause;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
@@ -41,7 +41,7 @@ final class QuickScript extends ScriptCalls {
 
     private static void giveUpIf(boolean isLong) {
         if (isLong) {
-            throw Restart.Reason.WORKER.restart();
+            throw Pause.WORKER.restart();
         }
     }
 

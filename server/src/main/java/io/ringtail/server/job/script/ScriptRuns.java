@@ -1,6 +1,9 @@
 package io.ringtail.server.job.script;
 
 import io.ringtail.cluster.fetch.ScriptFindings;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Reroute;
+import io.ringtail.cluster.view.Rerun;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Suspension;
@@ -112,7 +115,7 @@ public final class ScriptRuns {
             call.run(command);
             return true;
         } catch (Restart e) {
-            if (e.reason() != Restart.Reason.BACKGROUND) {
+            if (e.cause() != Rerun.BACKGROUND) {
                 throw e;
             }
             call.execution().rollBack(Savepoint.COMMAND);
@@ -154,18 +157,18 @@ public final class ScriptRuns {
     private void runQuickly(Job job, ScriptCalls quick) {
         try {
             if (!scripts.isWarm() || quickBudget.isSpent(call.clockNanos())) {
-                throw Restart.Reason.WORKER.restart();
+                throw Pause.WORKER.restart();
             }
             String error =
                     quick.invocation.run(here.interpreter(), scripts.cache(), quick.request, quick, call.reply());
             quick.ended(here, error);
         } catch (Restart e) {
             ScriptFindings found = job.client().findings().scripts();
-            boolean isLong = e.reason() == Restart.Reason.WORKER || e.reason() == Restart.Reason.BACKGROUND;
-            if (isLong || (e.reason() == Restart.Reason.FETCH && found.countFetch() > FETCHES_MAX)) {
+            boolean isLong = e.cause() == Pause.WORKER || e.cause() == Rerun.BACKGROUND;
+            if (isLong || (e.cause() == Reroute.FETCH && found.countFetch() > FETCHES_MAX)) {
                 found.takesLong();
             }
-            throw isLong ? Restart.Reason.LONG_WORK.restart() : e;
+            throw isLong ? Rerun.LONG_WORK.restart() : e;
         } finally {
             announce(quick);
         }

@@ -7,6 +7,9 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.NamedDatabases;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState;
+import io.ringtail.server.job.JobState.InParts;
+import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.parts.PartMessages;
 import io.ringtail.server.job.run.MonitorFeed;
@@ -61,13 +64,14 @@ public final class SplitTransaction implements Parts {
                 && queued.any(SplitTransaction::runsHere);
     }
 
-    public static Job.State begin(Job job) {
+    public static JobState begin(Job job) {
         if (!job.client().pending.isEmpty()) {
-            return Job.State.BEHIND;
+            return Wait.BEHIND;
         }
-        job.runInParts(new SplitTransaction(
-                Objects.requireNonNull(job.queued()), job.caller().database()));
-        return Job.State.IN_PARTS;
+        SplitTransaction split = new SplitTransaction(
+                Objects.requireNonNull(job.queued()), job.caller().database());
+        job.runInParts(split);
+        return new InParts(split);
     }
 
     /** Whether a queued command has to run at the client's node, in the client's session. */
@@ -110,7 +114,7 @@ public final class SplitTransaction implements Parts {
     // ---- the others
 
     /** Goes on as far as this thread can. When all commands have run, it answers and ends the transaction. */
-    public Job.State finish(RunContext context, StepRunner runner, Job job, ReplyWriter reply) {
+    public JobState finish(RunContext context, StepRunner runner, Job job, ReplyWriter reply) {
         Session session = Objects.requireNonNull(job.session());
         boolean isOnWorker = context.call().execution().mayBlock();
         while (replies.size() < queue.size()) {
@@ -122,7 +126,7 @@ public final class SplitTransaction implements Parts {
                 session.database(NamedDatabases.after(command, request, session.database(), count));
             } else if (command.has(CommandFlag.WORKER) != isOnWorker) {
                 // A postponed command goes back to the event loop.
-                return isOnWorker ? Job.State.POSTPONED : Job.State.FOR_WORKER;
+                return isOnWorker ? Wait.POSTPONED : Wait.FOR_WORKER;
             } else {
                 replies.add(run(context, runner, job.step(command, request, session.database())));
             }
@@ -132,7 +136,7 @@ public final class SplitTransaction implements Parts {
         reply.protocolVersion(session.protocolVersion());
         reply.arrayHeader(replies.size());
         replies.forEach(each -> reply.raw(each, 0, each.length));
-        return Job.State.ANSWERED;
+        return JobState.ANSWERED;
     }
 
     private byte[] run(RunContext context, StepRunner runner, Job step) {

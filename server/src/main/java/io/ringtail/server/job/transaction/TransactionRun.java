@@ -4,8 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.fetch.ClientState;
-import io.ringtail.cluster.fetch.Need;
 import io.ringtail.cluster.memory.MemoryBudget;
+import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Reroute;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Suspension;
@@ -113,11 +114,11 @@ public final class TransactionRun {
         progress = suspension == null
                 ? plan(queued, isDistributed)
                 : suspension.part(Progress.class, () -> plan(queued, isDistributed));
-        progress.hasScripts |= client.findings().has(Need.BACKGROUND);
+        progress.hasScripts |= client.findings().isInBackground();
         steps = progress.steps;
         defers = progress.defers || client.findings().isLong();
         if (progress.needsWorker && !call.execution().mayBlock()) {
-            throw Restart.Reason.WORKER.restart();
+            throw Pause.WORKER.restart();
         }
     }
 
@@ -167,7 +168,7 @@ public final class TransactionRun {
                 steps.add(stage(queued.command(i), queued.request(i), out));
             }
             if (misses) {
-                throw Restart.Reason.FETCH.restart();
+                throw Reroute.FETCH.restart();
             }
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             progress.hasBegun = true;
@@ -206,10 +207,10 @@ public final class TransactionRun {
             }
             if (client.awaitsElements()) {
                 // They may be too many for an event loop. As a part of its own, the command can go to a worker.
-                boolean mayPart = !client.placement.isLed();
-                throw mayPart && Preparation.elementsWanted(command, request) > 1 ? Restart.Reason.PARTS.restart() : e;
+                boolean mayPart = !client.isLed();
+                throw mayPart && Preparation.elementsWanted(command, request) > 1 ? Reroute.PARTS.restart() : e;
             }
-            if (e.reason() != Restart.Reason.FETCH || progress.hasScripts) {
+            if (e.cause() != Reroute.FETCH || progress.hasScripts) {
                 throw e;
             }
             misses = true;

@@ -14,8 +14,8 @@ import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.pipeline.Delegates;
 import io.ringtail.server.job.pipeline.JobBatch;
+import io.ringtail.server.job.queue.LoopQueue;
 import io.ringtail.server.job.queue.ReplyKind;
-import io.ringtail.server.job.queue.SlotQueues;
 import io.ringtail.server.job.run.Statistics;
 import io.ringtail.server.security.Security;
 import io.ringtail.server.session.Caller;
@@ -59,7 +59,7 @@ final class BlockedJob implements Delegates.Blocked {
             ScheduledExecutorService loop,
             BlockedClients blockedClients,
             InternalClients internalClients,
-            SlotQueues queues,
+            LoopQueue queues,
             Statistics statistics) {}
 
     private final Context context;

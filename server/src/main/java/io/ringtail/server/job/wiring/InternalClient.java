@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState.Stage;
 import io.ringtail.server.job.dispatch.LookAhead;
 import io.ringtail.server.job.pipeline.HeldTurn;
 import io.ringtail.server.job.pipeline.JobLoop;
@@ -57,6 +58,12 @@ final class InternalClient implements PipelineClient, TurnMember {
         pipeline = new Pipeline(loop, this, null, client, memory);
     }
 
+    /** See {@link Pipeline#showsReads}. */
+    InternalClient showingReads(int times) {
+        pipeline.showsReads(times);
+        return this;
+    }
+
     /** Returns the size of the replies if all jobs have run at once; otherwise -1. */
     int begin() {
         loop.turns().beginTurn();
@@ -98,7 +105,7 @@ final class InternalClient implements PipelineClient, TurnMember {
     @Override
     public void endTurn(@Nullable HeldTurn turn) {
         isAtTurnEnd = false;
-        if (!isOver && pipeline.state() != Job.State.ON_WORKER) {
+        if (!isOver && pipeline.state() != Stage.ON_WORKER) {
             add(pipeline.endTurn(turn, HEAP));
             sendReady();
         }

@@ -21,8 +21,8 @@ import io.ringtail.server.job.pipeline.ReplyMemory;
 import io.ringtail.server.job.pipeline.ShownReads;
 import io.ringtail.server.job.pipeline.Turns;
 import io.ringtail.server.job.queue.ForwardedJobs;
+import io.ringtail.server.job.queue.LoopQueue;
 import io.ringtail.server.job.queue.RemoteQueues;
-import io.ringtail.server.job.queue.SlotQueues;
 import io.ringtail.server.job.run.ErrorReplies;
 import io.ringtail.server.metrics.ErrorCounts.Access;
 import io.ringtail.server.session.Caller;
@@ -52,7 +52,7 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
     private final Context context;
     private final Dispatcher dispatcher;
     private final JobLoop loop;
-    private final SlotQueues queues;
+    private final LoopQueue queues;
     private final @Nullable RemoteQueues remote;
     private final PartsRun.Context ofParts;
     private final BlockedJob.Context ofBlocked;
@@ -61,7 +61,7 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
         this.context = context;
         this.dispatcher = dispatcher;
         loop = new JobLoop(context.turns, dispatcher, this, this);
-        queues = new SlotQueues(
+        queues = new LoopQueue(
                 context.turns, dispatcher, context.execution, context.memory.forReplies(null), context.blockedClients);
         ofParts = new PartsRun.Context(context.services, context.turns, this, dispatcher.statistics());
         ofBlocked = new BlockedJob.Context(
@@ -129,7 +129,11 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
 
     @Override
     public int run(List<Job> jobs, ClientState client, Consumer<byte[]> replied) {
-        return new InternalClient(loop, dispatcher.ahead(), memoryOf(null), client, jobs, replied).begin();
+        return internalClient(jobs, client, replied).begin();
+    }
+
+    private InternalClient internalClient(List<Job> jobs, ClientState client, Consumer<byte[]> replied) {
+        return new InternalClient(loop, dispatcher.ahead(), memoryOf(null), client, jobs, replied);
     }
 
     // ---- delegates
@@ -138,7 +142,7 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
     public void runAside(Job job, ClientState client, Consumer<byte[]> replied) {
         ClientState state = ClientState.actingFor(client);
         state.trace(client.trace());
-        runSoon(List.of(job), state, replied);
+        beginSoon(internalClient(List.of(job), state, replied));
     }
 
     @Override
@@ -146,17 +150,15 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
         ClientState state = new ClientState();
         state.readLevel(shown.readLevel());
         state.staysOnLoop(true);
-        runSoon(
-                reads.stream()
-                        .map(read -> job(Origin.RETRY, shown.caller(), read))
-                        .toList(),
-                state,
-                replied);
+        List<Job> jobs = reads.stream()
+                .map(read -> job(Origin.RETRY, shown.caller(), read))
+                .toList();
+        beginSoon(internalClient(jobs, state, replied).showingReads(shown.showingsOfRepeat()));
     }
 
-    private void runSoon(List<Job> jobs, ClientState client, Consumer<byte[]> replied) {
+    private void beginSoon(InternalClient client) {
         context.turns.execute(() -> {
-            int ignored = run(jobs, client, replied);
+            int ignored = client.begin();
         });
     }
 

@@ -5,6 +5,7 @@ import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.pipeline.Delegates;
 import java.util.List;
@@ -82,8 +83,8 @@ public final class WorkerPool {
         try {
             Worker here = worker.get();
             here.dispatcher().startClock();
-            Job.State admitted = here.dispatcher().admit(job, reply);
-            Job.State state = admitted == Job.State.READY ? here.dispatcher().run(job, reply) : admitted;
+            JobState admitted = here.dispatcher().admit(job, reply);
+            JobState state = admitted == JobState.READY ? here.dispatcher().run(job, reply) : admitted;
             long position = here.data().endTurn();
             loop.execute(() -> listener.done(state, position));
         } catch (WriteRefusedException e) {

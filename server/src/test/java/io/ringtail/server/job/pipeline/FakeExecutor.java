@@ -11,8 +11,9 @@ import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Footprint.Reach;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.Job.State;
 import io.ringtail.server.job.JobExecutor;
+import io.ringtail.server.job.JobState;
+import io.ringtail.server.job.JobState.ForOwner;
 import io.ringtail.server.job.WriteGate;
 import io.ringtail.server.session.Session;
 import java.util.ArrayList;
@@ -54,9 +55,9 @@ final class FakeExecutor implements JobExecutor {
     }
 
     @Override
-    public State admit(Job job, ReplyWriter reply) {
+    public JobState admit(Job job, ReplyWriter reply) {
         job.names(table.require(job.request()), null);
-        return State.READY;
+        return JobState.READY;
     }
 
     @Override
@@ -71,24 +72,22 @@ final class FakeExecutor implements JobExecutor {
     }
 
     @Override
-    public State run(Job job, ReplyWriter reply) {
+    public JobState run(Job job, ReplyWriter reply) {
         job.announced();
         if (job.command().name().equals("incr")) {
-            job.destination(route(job, job.client()));
-            return State.FOR_OWNER;
+            return new ForOwner(route(job, job.client()));
         }
         if (job.command().name().equals("set")) {
             job.wrote();
         }
         ran.add(text(job));
         reply.simpleString(text(job));
-        return State.ANSWERED;
+        return JobState.ANSWERED;
     }
 
     @Override
-    public boolean queueAt(Job job, int slot) {
-        job.destination(route(job, job.client()));
-        return true;
+    public JobState queueAt(Job job, int slot) {
+        return new ForOwner(route(job, job.client()));
     }
 
     @Override

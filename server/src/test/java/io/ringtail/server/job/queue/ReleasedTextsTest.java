@@ -30,8 +30,6 @@ class ReleasedTextsTest {
         Map.of(
                         Failure.MOVED,
                         MOVED,
-                        Failure.UNCONFIRMED,
-                        "NOREPLICAS replicas differ; nothing was written",
                         Failure.NO_LEADER,
                         "NOREPLICAS this key has no leader that can be reached; nothing was written",
                         Failure.LEADER_LOST,

@@ -1,0 +1,115 @@
+package io.ringtail.cluster.election;
+
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.replication.Admission;
+import io.ringtail.cluster.replication.EntryLog;
+import io.ringtail.cluster.replication.Verdict;
+import io.ringtail.cluster.ring.Amnesia;
+import io.ringtail.cluster.shard.Claim;
+import io.ringtail.cluster.shard.LocalShards;
+import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.shard.ShardLoop;
+import io.ringtail.cluster.shard.Shards;
+import io.ringtail.cluster.transport.ReplyPath;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Answers candidates. What an answer promises is in the commit log before it goes. Confined to its loop. */
+public final class Voter {
+    private final ShardLoop at;
+    private final LocalShards node;
+    private final EntryLog log;
+    private final Admission admission;
+
+    public Voter(ShardLoop at, EntryLog log) {
+        this.at = at;
+        this.node = at.node;
+        this.log = log;
+        admission = new Admission(at);
+    }
+
+    public void elect(ReplyPath from, long id, MessageReader in) {
+        long epoch = in.readLong();
+        Step step = Step.values()[in.readVarint(Step.values().length - 1)];
+        long term = in.readLong();
+        MessageWriter out = admission.answer(new MessageWriter(), MessageType.ELECT_REPLY, id, Verdict.ACCEPTED);
+        Consumer<Boolean> logged = isSo -> {
+            if (isSo) {
+                from.send(out.bytes(), 0, out.size());
+            } else {
+                admission.send(from, MessageType.ELECT_REPLY, id, Verdict.UNLOGGED);
+            }
+        };
+        node.locked(() -> {
+            Verdict verdict = admission.admit(from.memberId(), epoch, true);
+            if (verdict != Verdict.ACCEPTED) {
+                admission.send(from, MessageType.ELECT_REPLY, id, verdict);
+                return;
+            }
+            vote(from, step, term, in, out);
+            switch (step) {
+                case PROBE -> logged.accept(true);
+                case PROMISE -> afterSync(logged);
+                case ESTABLISH -> at.afterLog(failure -> logged.accept(failure == null));
+            }
+        });
+    }
+
+    private void vote(ReplyPath candidate, Step step, long term, MessageReader in, MessageWriter out) {
+        // An older candidate cannot count such votes, and could never win without them if most replicas have amnesia.
+        Amnesia amnesia = candidate.version() >= ProtocolVersion.AMNESIA ? node.ringView.amnesia() : Amnesia.NONE;
+        Shards shards = node.shards();
+        Set<Shard> granted = new HashSet<>();
+        out.writeLong(node.clock.nowHlc()).writeLong(node.sawTerm(term));
+        while (in.remaining() > 0) {
+            Shard shard = shards.of(in.readLong());
+            Vote vote = Vote.REFUSED;
+            if (shard != null && grant(candidate.memberId(), step, term, shard) && granted.add(shard)) {
+                vote = amnesia.covers(shard.partition()) ? Vote.GRANTED_WITH_AMNESIA : Vote.GRANTED;
+            }
+            out.writeByte(vote.ordinal()).writeLong(shard == null ? 0 : shard.established());
+        }
+        if (step != Step.PROBE) {
+            log.termsChanged();
+        }
+        if (step == Step.PROMISE) {
+            log.tell(granted, out);
+        }
+    }
+
+    private boolean grant(long candidateId, Step step, long term, Shard shard) {
+        long promised = shard.promised();
+        return switch (step) {
+            case PROBE -> {
+                Claim claim = node.routes().of(shard);
+                yield claim == null || claim.memberId() == candidateId;
+            }
+            case PROMISE -> shard.grant(term);
+            case ESTABLISH -> {
+                log.establish(shard, term);
+                yield term >= promised;
+            }
+        };
+    }
+
+    /** A promise is synced whatever the policy: no two leaders may have one term. */
+    private void afterSync(Consumer<Boolean> told) {
+        boolean isTaken = at.loop.offloadUrgent(() -> {
+            try {
+                long ignored = node.store.append();
+                node.store.awaitDurable();
+                at.later(0, () -> told.accept(true));
+            } catch (IOException e) {
+                at.later(0, () -> told.accept(false));
+            }
+        });
+        if (!isTaken) {
+            told.accept(false);
+        }
+    }
+}

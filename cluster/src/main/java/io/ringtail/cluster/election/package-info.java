@@ -1,0 +1,8 @@
+/**
+ * Who leads a shard. {@link io.ringtail.cluster.election.Election} and {@link io.ringtail.cluster.election.Voter} are
+ * needed for safety; the campaign only decides when to try.
+ */
+@NullMarked
+package io.ringtail.cluster.election;
+
+import org.jspecify.annotations.NullMarked;

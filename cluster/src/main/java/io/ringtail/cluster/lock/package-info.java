@@ -1,0 +1,7 @@
+/**
+ * The locks of hash slots. They know no term, and no other node.
+ */
+@NullMarked
+package io.ringtail.cluster.lock;
+
+import org.jspecify.annotations.NullMarked;

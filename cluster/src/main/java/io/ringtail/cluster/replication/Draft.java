@@ -1,0 +1,180 @@
+package io.ringtail.cluster.replication;
+
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.shard.Council;
+import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.shard.Shards;
+import io.ringtail.cluster.stamp.SlotStamp;
+import io.ringtail.cluster.stamp.StampSource;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.record.WriteKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link LogEntry} in the making: first its fences, then its changes. Further entries may follow, which have the same
+ * fate unless the proposer is lost. One for each loop, reused; confined to it.
+ */
+public final class Draft {
+
+    final MessageWriter bytes = new MessageWriter();
+    Shards shards;
+    @Nullable ConsistencyLevel level;
+
+    /** Null when its shards have different replicas. */
+    @Nullable Council council;
+
+    /** Whether a replica that accepts it may store it at once. */
+    boolean isQuick;
+
+    /** Whether replicas can store it from their own copies: it has records and patches of this term only. */
+    boolean isCopied;
+
+    /** Whether its level asks for a majority and no more. */
+    boolean isPlain;
+
+    boolean hasPatches;
+
+    /** The slots that it changes. A slot may occur twice. */
+    final List<StampSource> stamps = new ArrayList<>();
+
+    /** {@link Long#MAX_VALUE} while it has no changes. */
+    long oldestHlc;
+
+    WriteKind kind = WriteKind.ADDS;
+
+    /** Whether it changes the header of a collection. */
+    boolean hasHeaders;
+
+    int entryCount;
+
+    private int entryOffset;
+    private int fenceCount;
+
+    Draft(Shards shards) {
+        this.shards = shards;
+    }
+
+    Draft begin(Shards of, @Nullable ConsistencyLevel writeLevel) {
+        shards = of;
+        level = writeLevel;
+        isQuick = true;
+        isCopied = true;
+        isPlain = true;
+        hasPatches = false;
+        stamps.clear();
+        oldestHlc = Long.MAX_VALUE;
+        kind = WriteKind.ADDS;
+        hasHeaders = false;
+        fenceCount = 0;
+        entryOffset = 0;
+        entryCount = 1;
+        bytes.beginBare().writeLong(0);
+        return this;
+    }
+
+    /** Says that its changes are of a kind that a full disk may take. */
+    public void kind(WriteKind ofChanges) {
+        kind = ofChanges;
+    }
+
+    public void nextEntry() {
+        endEntry();
+        entryOffset = bytes.size();
+        entryCount++;
+        fenceCount = 0;
+        bytes.writeLong(0);
+    }
+
+    private void endEntry() {
+        bytes.setInt(entryOffset, bytes.size() - entryOffset);
+        bytes.setInt(entryOffset + Integer.BYTES, fenceCount);
+    }
+
+    public void fence(Shard shard, long term) {
+        fence(shard.id, term);
+    }
+
+    public void fence(long shardId, long term) {
+        Council its = shards.council(shardId);
+        council = (fenceCount == 0 && entryCount == 1) || Objects.equals(its, council) ? its : null;
+        isQuick &= council != null && council.isTrio();
+        fenceCount++;
+        bytes.writeLong(shardId).writeLong(term);
+    }
+
+    public void write(Key key, Record record) {
+        noteLevel(key);
+        hasHeaders |= record.isCollection();
+        change(ChangeCursor.RECORD, record.maxHlc()).writeKey(key).writeRecord(record);
+    }
+
+    public void patch(Key key, ValuePatch patch) {
+        noteLevel(key);
+        hasPatches = true;
+        change(ChangeCursor.PATCH, patch.hlc()).writeKey(key).writePatch(patch);
+    }
+
+    private void noteLevel(Key key) {
+        isPlain &= shards.isPlain(key, level, true);
+        isQuick &= isPlain;
+    }
+
+    /** The stamp of a key's slot; null if the key has none, or if the entry has named that slot last. */
+    public @Nullable SlotStamp unstamped(Key key) {
+        SlotStamp slot = shards.stamps.of(key);
+        return !stamps.isEmpty() && stamps.getLast().slot() == slot ? null : slot;
+    }
+
+    public void stamp(StampSource source) {
+        stamps.add(source);
+    }
+
+    /** The slot that was stamped last has a causal record that replicas have to merge with theirs. */
+    public void needsMerge() {
+        if (!stamps.isEmpty() && stamps.getLast() instanceof StampSource.Own(SlotStamp slot, long term, long _)) {
+            stamps.set(stamps.size() - 1, new StampSource.Own(slot, term, 0));
+        }
+    }
+
+    private void storesRecordByRecord() {
+        isQuick = false;
+        isCopied = false;
+    }
+
+    public void clear(int database, long hlc) {
+        storesRecordByRecord();
+        change(ChangeCursor.CLEAR, hlc).writeByte(database).writeLong(hlc);
+    }
+
+    /** In place of all changes. */
+    void chunks(ChunkRecords records, long hlc) {
+        storesRecordByRecord();
+        records.write(change(ChangeCursor.CHUNKS, hlc));
+    }
+
+    /** Takes the changes of an entry of an earlier term. */
+    public void adopt(LogEntry entry) {
+        storesRecordByRecord();
+        oldestHlc = 0;
+        // Its shards have no leader until it is finished.
+        kind = WriteKind.URGENT;
+        bytes.writeRaw(entry.body, entry.changesOffset(), entry.end - entry.changesOffset());
+    }
+
+    private MessageWriter change(int kind, long hlc) {
+        oldestHlc = Math.min(oldestHlc, hlc);
+        return bytes.writeByte(kind);
+    }
+
+    void appendTo(MessageWriter body) {
+        endEntry();
+        body.writeRaw(bytes.bytes(), 0, bytes.size());
+        bytes.sent();
+    }
+}

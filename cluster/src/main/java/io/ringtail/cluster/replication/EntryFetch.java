@@ -1,0 +1,136 @@
+package io.ringtail.cluster.replication;
+
+import io.ringtail.cluster.message.Digest;
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.quorum.ReadListener;
+import io.ringtail.cluster.shard.LocalShards;
+import io.ringtail.cluster.shard.ShardLoop;
+import io.ringtail.cluster.shard.Shards;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the keys of a proposal at a majority before this node forgets it unstored. Confined to its loop.
+ *
+ * <p>Other replicas show a committed entry before a majority has stored it. A later read must find the entry, and may
+ * rely on this node for that: its other replica may have answered just before it got the entry. So this node cannot
+ * simply drop what it has accepted. The proposal is void or in the stores of a majority by now, and the read tells.
+ */
+final class EntryFetch {
+
+    private static final int READS_MAX = 32;
+    private static final long RETRY_MILLIS = 100;
+
+    private final ShardLoop at;
+    private final LocalShards node;
+    private final EntryLog log;
+    private final EntryLog.Held held;
+    private final ArrayDeque<Key> missing = new ArrayDeque<>();
+    private int reading;
+    private boolean hasFailed;
+
+    EntryFetch(ShardLoop at, EntryLog log, EntryLog.Held held) {
+        this.log = log;
+        this.at = at;
+        this.node = at.node;
+        this.held = held;
+    }
+
+    void begin() {
+        if (log.find(held.id) != held) {
+            return;
+        }
+        hasFailed = false;
+        missing.clear();
+        Shards shards = node.shards();
+        ChangeCursor change = new ChangeCursor();
+        for (LogEntry entry : LogEntry.allOf(held.body)) {
+            // No replica shows chunks or a clearing by its stamp.
+            for (change.of(entry); node.isActive() && entry.chunks() == null && change.next(); ) {
+                if (change.kind != ChangeCursor.CLEAR && shards.isReplicated(change.key) && !isStored(change)) {
+                    missing.add(new Key().setEncoded(change.key.bytes(), 0, change.key.size()));
+                }
+            }
+        }
+        readNext();
+    }
+
+    private boolean isStored(ChangeCursor change) {
+        Record own = new Record();
+        try {
+            if (!at.data.readVersions(change.key, own)) {
+                return false;
+            }
+        } catch (UncheckedIOException e) {
+            // The read at a majority asks other replicas.
+            return false;
+        }
+        if (change.kind == ChangeCursor.RECORD) {
+            return new Digest().set(own).covers(new Digest().set(change.record));
+        }
+        return own.hasValue()
+                && !own.isCausal()
+                && Record.compareVersion(own.hlc(), own.actor(), change.patch.hlc(), change.patch.actor()) >= 0;
+    }
+
+    private void readNext() {
+        if (hasFailed) {
+            at.later(RETRY_MILLIS, this::begin);
+        } else if (missing.isEmpty()) {
+            log.forget(held.id);
+        } else {
+            reading = Math.min(READS_MAX, missing.size());
+            for (int i = reading; i > 0; i--) {
+                read(missing.remove());
+            }
+        }
+    }
+
+    private void read(Key key) {
+        ReadListener listener = new ReadListener() {
+            @Override
+            public void read(Record found, @Nullable String failure) {
+                if (failure == null && !found.isEmpty()) {
+                    node.locked(Stripes.of(key), () -> store(key, found));
+                }
+                answered(failure == null);
+            }
+
+            @Override
+            public boolean passesEntries() {
+                return true;
+            }
+        };
+        try {
+            at.quorums.read(key, ConsistencyLevel.QUORUM, listener);
+        } catch (QuorumException e) {
+            answered(false);
+        }
+    }
+
+    private void store(Key key, Record found) {
+        at.quorums.beginTurn();
+        try {
+            if (new Admission(at).admit(node.selfId, node.ringView.ring().epoch(), true) == Verdict.ACCEPTED) {
+                at.data.apply(key, found);
+                return;
+            }
+        } catch (UncheckedIOException e) {
+            // The store has reported the damage, and reads of the key fail here anyway.
+            return;
+        }
+        hasFailed = true;
+    }
+
+    private void answered(boolean isRead) {
+        hasFailed |= !isRead;
+        if (--reading == 0) {
+            at.later(0, this::readNext);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.ringtail.cluster.replication;
+
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.replica.HintSink;
+import io.ringtail.cluster.shard.ShardLoop;
+import io.ringtail.cluster.shard.Shards;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.record.WriteKind;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gathers the entries of a turn into {@link Proposal}s, one for each set of replicas. One for each loop; confined to it.
+ */
+public final class Proposer {
+
+    /** Bytes at which a proposal takes no further entries. */
+    private static final int PROPOSAL_BYTES = 1 << 20;
+
+    private final ShardLoop at;
+    private final Proposing shared;
+    private final List<Proposal> open = new ArrayList<>();
+    private final ArrayDeque<MessageWriter> spare = new ArrayDeque<>();
+    private @Nullable Draft draft;
+
+    /** @param isDown what gossip says of a member */
+    public Proposer(ShardLoop at, EntryLog log, Follower follower, HintSink hints, LongPredicate isDown) {
+        this.at = at;
+        shared = new Proposing(at, log, follower, hints, isDown);
+    }
+
+    /** The entries that this loop has proposed and that have not ended, as of a moment ago. For any thread. */
+    public long pendingEntries() {
+        return shared.pendingEntries;
+    }
+
+    /** Begins an entry. Valid until the next call. */
+    public Draft draft(Shards shards, @Nullable ConsistencyLevel level) {
+        if (draft == null) {
+            draft = new Draft(shards);
+        }
+        return draft.begin(shards, level);
+    }
+
+    /** Begins an entry that may be proposed in a later turn. */
+    public Draft lastingDraft(Shards shards, @Nullable ConsistencyLevel level) {
+        return new Draft(shards).begin(shards, level);
+    }
+
+    /** Has an entry proposed when this turn or the next ends. The listener is not told from within this call. */
+    public void propose(Draft entry, EntryListener listener) {
+        shared.stragglers.opened(entry.entryCount);
+        boolean keepsKindsApart = entry.council == null || at.node.mayLackRoom(entry.council);
+        if (entry.oldestHlc == Long.MAX_VALUE) {
+            // An entry without changes needs no room, and must not fail with the writes that a full disk refuses.
+            entry.kind = WriteKind.URGENT;
+        }
+        // Only a proposal that is not quick can tell its kind.
+        entry.isQuick &= !keepsKindsApart || entry.kind == WriteKind.ADDS;
+        for (int i = open.size() - 1; i >= 0 && entry.council != null && listener.chunks() == null; i--) {
+            if (open.get(i).isLike(entry, keepsKindsApart) && open.get(i).draft.size() < PROPOSAL_BYTES) {
+                open.get(i).add(entry, listener);
+                return;
+            }
+        }
+        Proposal made = new Proposal(shared, entry, spare.isEmpty() ? new MessageWriter() : spare.pop());
+        made.add(entry, listener);
+        open.add(made);
+    }
+
+    public void endTurn() {
+        shared.forgetting.endTurn();
+        if (shared.stragglers.waitForNextTurn()) {
+            // So that there is a next turn, also if no client brings one about.
+            at.later(0, () -> {});
+            return;
+        }
+        for (int i = 0; i < open.size(); i++) {
+            open.get(i).begin();
+            if (spare.size() < 4) {
+                spare.push(open.get(i).draft.beginBare());
+            }
+        }
+        open.clear();
+    }
+
+}

@@ -1,0 +1,41 @@
+package io.ringtail.cluster.replication;
+
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.ring.RingView;
+
+/** A replica's answer to a proposal or to a step of an election. Its ordinal is a byte of the protocol. */
+public enum Verdict {
+    ACCEPTED(""),
+    DEPOSED("another leader has been elected"),
+    OTHER_EPOCH("the topology is changing"),
+    UNWRITABLE("a replica's disk takes no writes"),
+    CLOCK("this node's clock is too far ahead"),
+    /** The replica holds the proposal, and its log may take it later. */
+    UNLOGGED("a replica's log could not take it"),
+    /** The replica lacks the base of a difference, and asks for the whole proposal. */
+    NO_BASE("a replica needs the whole entry"),
+    /** The replica has accepted the proposal, and could not store it: it lacks a patched value in memory. */
+    UNSTORED("");
+
+    private static final Verdict[] ALL = values();
+
+    public final String reason;
+
+    Verdict(String reason) {
+        this.reason = reason;
+    }
+
+    boolean isAcceptance() {
+        return this == ACCEPTED || this == UNSTORED;
+    }
+
+    /** Reads how an answer begins, and passes on what it tells of a later epoch. */
+    public static Verdict read(long memberId, MessageReader in, RingView ringView) {
+        Verdict verdict = ALL[in.readVarint(ALL.length - 1)];
+        long epoch = in.readLong();
+        if (verdict == OTHER_EPOCH) {
+            ringView.heardOfEpoch(memberId, epoch);
+        }
+        return verdict;
+    }
+}

@@ -1,0 +1,266 @@
+package io.ringtail.cluster.shard;
+
+import io.ringtail.cluster.ring.AlikeKeyspaces;
+import io.ringtail.cluster.ring.ReplicaSet;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.ring.SlotStretches;
+import io.ringtail.cluster.stamp.SlotStamp;
+import io.ringtail.cluster.stamp.StampLayout;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.topology.Topology;
+import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.Key;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link Shard}s of one ring, their replicas, and which levels go through their leaders. Immutable. */
+public final class Shards {
+
+    /**
+     * A shard on this ring.
+     *
+     * @param council one object for all shards with the same replicas
+     * @param candidates ids of the replicas, the preferred leader first
+     */
+    public record Seat(Shard shard, ReplicaSet replicas, Council council, List<Long> candidates) {}
+
+    /** The shards of keyspaces that replicate alike, by partition. A plain write touches no object of its shard. */
+    public static final class Table {
+        public final long firstId;
+        final Terms terms;
+        public final Seat[] seats;
+        public final Council[] councils;
+
+        private final List<Keyspace> strict;
+
+        private Table(Seat[] seats, List<Keyspace> strict) {
+            this.strict = strict;
+            this.seats = seats;
+            firstId = seats[0].shard.id;
+            terms = seats[0].shard.terms;
+            councils = Arrays.stream(seats).map(Seat::council).toArray(Council[]::new);
+        }
+
+        /** The term in which this node grants the locks of a partition; 0 when it grants none. */
+        public long servingTerm(int partition) {
+            return terms.serving.get(partition);
+        }
+    }
+
+    public final StampLayout stamps;
+
+    public final Ring ring;
+    public final List<Seat> seats = new ArrayList<>();
+
+    private final IdentityHashMap<Keyspace, Table> byKeyspace = new IdentityHashMap<>();
+
+    private final List<Table> tables = new ArrayList<>();
+    /** Of all shards. */
+    private final boolean isQuorumPlain;
+
+    private final long selfId;
+
+    Shards(Ring ring, long selfId, LongFunction<Shard> shardOfId, StampLayout stamps) {
+        this.selfId = selfId;
+        this.stamps = stamps;
+        this.ring = ring;
+        Map<Council, Council> councils = new HashMap<>();
+        List<SlotStretches.Range> stretches = stretches(ring);
+        for (AlikeKeyspaces alike : AlikeKeyspaces.of(ring)) {
+            String prefix = alike.keyspaces().getFirst().prefix();
+            long name = new Key().set(0, prefix.getBytes(StandardCharsets.UTF_8)).token();
+            Seat[] table = new Seat[alike.replicas().size()];
+            Arrays.setAll(table, partition -> seat(shardOfId.apply(name << Shard.PARTITION_BITS | partition),
+                    alike.replicas().get(partition), selfId, stretches, councils));
+            tables.add(new Table(table, alike.strict()));
+            seats.addAll(Arrays.asList(table));
+            alike.keyspaces().forEach(keyspace -> byKeyspace.put(keyspace, tables.getLast()));
+        }
+        isQuorumPlain = seats.stream().allMatch(seat -> isPlain(seat.replicas, ConsistencyLevel.QUORUM));
+    }
+
+    /** With several data centers each has stretches of its own, and none decides who leads. */
+    private static List<SlotStretches.Range> stretches(Ring ring) {
+        Topology topology = ring.topology();
+        int[][] held = SlotStretches.held(ring);
+        List<Integer> staying = IntStream.range(0, ring.datacenters().areSeveral() ? 0 : held.length)
+                .filter(i -> held[i].length > 0 && !topology.transition().isLeaving(topology.members().get(i).id()))
+                .boxed()
+                .toList();
+        return SlotStretches.stretches(ring, staying, held);
+    }
+
+    private Seat seat(
+            Shard shard, ReplicaSet set, long selfId,
+                    List<SlotStretches.Range> stretches, Map<Council, Council> known) {
+        int middle = firstSlot(shard) + slotsEach() / 2;
+        int master = stretches.stream().filter(range -> range.lastSlot() >= middle)
+                .mapToInt(SlotStretches.Range::master).findFirst().orElse(-1);
+        List<Long> ids = new ArrayList<>();
+        for (int i = 0; i < set.count(); i++) {
+            int member = set.preference()[i];
+            ids.add(member == master && set.isBefore(member) ? 0 : i, ring.topology().members().get(member).id());
+        }
+        int majority = set.required(ConsistencyLevel.QUORUM);
+        boolean isTrio = ids.size() == 3 && majority == 2 && ids.contains(selfId);
+        Council council = new Council(ids.stream().sorted().toList(), majority, isTrio);
+        return new Seat(shard, set, known.computeIfAbsent(council, same -> same), ids);
+    }
+
+    public int slotsEach() {
+        return HashSlot.COUNT >> Integer.numberOfTrailingZeros(ring.topology().partitions());
+    }
+
+    public int firstSlot(Shard shard) {
+        return shard.partition() * slotsEach();
+    }
+
+    public Keyspace keyspace(Key key) {
+        return ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
+    }
+
+    public Table table(Key key) {
+        return tables.size() == 1 ? tables.getFirst() : Objects.requireNonNull(byKeyspace.get(keyspace(key)));
+    }
+
+    /** Null when no keyspace of this ring has the shard. */
+    private @Nullable Table table(long shardId) {
+        for (int i = 0; i < tables.size(); i++) {
+            Table table = tables.get(i);
+            if (Long.compareUnsigned(shardId - table.firstId, table.councils.length) < 0) {
+                return table;
+            }
+        }
+        return null;
+    }
+
+    /** Null if keyspaces are replicated in several ways, so that it takes a key to find the table. */
+    public @Nullable Table soleTable() {
+        return tables.size() == 1 ? tables.getFirst() : null;
+    }
+
+    public int partition(Key key) {
+        return ring.topology().partitionOf(key.token());
+    }
+
+    public Seat seat(Key key) {
+        return table(key).seats[partition(key)];
+    }
+
+    Stream<Seat> seatsOf(int partition) {
+        return tables.stream().map(table -> table.seats[partition]);
+    }
+
+    public @Nullable Seat seat(long shardId) {
+        Table table = table(shardId);
+        return table == null ? null : table.seats[Shard.partitionOf(shardId)];
+    }
+
+    public @Nullable Council council(long shardId) {
+        Table table = table(shardId);
+        return table == null ? null : table.councils[Shard.partitionOf(shardId)];
+    }
+
+    /** See {@link Shard#isOver}. */
+    public boolean isOver(long shardId, long term) {
+        Table table = table(shardId);
+        return table != null && table.terms.promised.get(Shard.partitionOf(shardId)) > term;
+    }
+
+    public Shard of(Key key) {
+        return seat(key).shard;
+    }
+
+    public Shard of(Keyspace keyspace, int partition) {
+        return Objects.requireNonNull(byKeyspace.get(keyspace)).seats[partition].shard;
+    }
+
+    public Shard of(SlotStamp stamp) {
+        return of(stamps.keyspaceOf(stamp), stamp.slot() / slotsEach());
+    }
+
+    /** The shard of another slot in the same keyspaces; null unless it has the same replicas. */
+    @SuppressWarnings("ReferenceEquality") // equal councils are one object
+    public @Nullable Shard beside(Shard shard, int slot) {
+        Table table = table(shard.id);
+        int partition = slot / slotsEach();
+        return table != null && table.councils[partition] == table.councils[shard.partition()]
+                ? table.seats[partition].shard
+                : null;
+    }
+
+    /** Null if the shard is of no strict keyspace. */
+    public @Nullable SlotStamp stamp(long shardId, int slot) {
+        Table table = table(shardId);
+        return table == null || table.strict.isEmpty() ? null : stamps.of(table.strict.getFirst(), slot);
+    }
+
+    /** Whether a member is a replica of a shard that is not being handed over. */
+    public boolean isSteadyReplica(Shard shard, long memberId) {
+        Seat seat = seat(shard.id);
+        return seat != null && !seat.replicas.isJoint() && seat.candidates.contains(memberId);
+    }
+
+    /** Whether this node is a replica of a key. */
+    public boolean isReplicated(Key key) {
+        return seat(key).council().members().contains(selfId);
+    }
+
+    public @Nullable Shard of(long shardId) {
+        Seat seat = seat(shardId);
+        return seat == null ? null : seat.shard;
+    }
+
+    /** The level of a connection, or else that of the key's keyspace. */
+    public ConsistencyLevel level(Key key, @Nullable ConsistencyLevel asked, boolean writes) {
+        return level(keyspace(key), asked, writes);
+    }
+
+    private static ConsistencyLevel level(Keyspace keyspace, @Nullable ConsistencyLevel asked, boolean writes) {
+        return asked != null ? asked : writes ? keyspace.writeLevel() : keyspace.readLevel();
+    }
+
+    /** Whether a read or a write of a key is to be linearizable. */
+    public boolean isStrict(Key key, @Nullable ConsistencyLevel asked, boolean writes) {
+        Keyspace keyspace = keyspace(key);
+        ConsistencyLevel level = level(keyspace, asked, writes);
+        return !keyspace.sloppy() && (isUsual(level) || ring.replicas(keyspace, key.token()).isMajority(level));
+    }
+
+    /** Whether it is, and promises nothing about writes that went past the leader. */
+    public boolean isPlain(Key key, @Nullable ConsistencyLevel asked, boolean writes) {
+        Keyspace keyspace = keyspace(key);
+        ConsistencyLevel level = level(keyspace, asked, writes);
+        return !keyspace.sloppy() && (isUsual(level) || isPlain(ring.replicas(keyspace, key.token()), level));
+    }
+
+    private static boolean isPlain(ReplicaSet replicas, ConsistencyLevel level) {
+        return replicas.isMajority(level) && !replicas.meetsMinorities(level);
+    }
+
+    private boolean isUsual(ConsistencyLevel level) {
+        return isQuorumPlain && level.equals(ConsistencyLevel.QUORUM);
+    }
+
+    /** The shards of all keyspaces whose own write level is strict. */
+    public List<Shard> allStrict() {
+        return ring.topology().keyspaces().stream()
+                .filter(keyspace -> !keyspace.sloppy())
+                .flatMap(keyspace -> Arrays.stream(Objects.requireNonNull(byKeyspace.get(keyspace)).seats)
+                        .filter(seat -> seat.replicas.isMajority(keyspace.writeLevel())))
+                .map(Seat::shard)
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,71 @@
+package io.ringtail.cluster.shard;
+
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.topology.Topology;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What a member tells all others whenever it changes: the body of LEAD. Immutable.
+ *
+ * @param isFit whether it can lead: its disk and its clock work, and it is not about to stop
+ * @param isSlow whether it is warming up or lacks room, or its writes wait for a stalled disk, or for the time that
+ *     its versions have reached
+ * @param mayLackRoom whether it is slow because it lacks room, or is slow and too old to tell why
+ * @param demand how much its own clients write, as a logarithm
+ * @param linked how many other members it reaches that say they reach it
+ * @param reached ids of the members that it reaches, its own included
+ */
+public record Status(
+        boolean isFit, boolean isSlow, boolean mayLackRoom, int demand, int linked, Set<Long> reached,
+        List<Claim> claims) {
+
+    public static final Status UNKNOWN = new Status(false, false, false, 0, 0, Set.of(), List.of());
+
+    // The values of the byte "slow".
+    private static final int NOT_SLOW = 0;
+    private static final int SLOW = 1;
+    private static final int SLOW_WITH_ROOM = 2;
+
+    public Status withClaims(List<Claim> held) {
+        return new Status(isFit, isSlow, mayLackRoom, demand, linked, reached, held);
+    }
+
+    /** @param version of the protocol that the receiver speaks */
+    public MessageWriter write(MessageWriter out, int version) {
+        int slow = !isSlow ? NOT_SLOW : mayLackRoom || version < ProtocolVersion.SLOW_WITH_ROOM ? SLOW : SLOW_WITH_ROOM;
+        out.writeBoolean(isFit).writeByte(slow).writeByte(demand).writeVarint(linked).writeVarint(reached.size());
+        reached.forEach(out::writeLong);
+        out.writeVarint(claims.size());
+        for (Claim claim : claims) {
+            out.writeLong(claim.shardId()).writeLong(claim.term()).writeLong(claim.epoch());
+            out.writeLong(claim.sinceMillis()).writeBoolean(claim.isServing());
+        }
+        return out;
+    }
+
+    public static Status read(long memberId, MessageReader in) {
+        boolean isFit = in.readBoolean();
+        int slow = in.readVarint(SLOW_WITH_ROOM);
+        Status status = new Status(
+                isFit, slow != NOT_SLOW, slow == SLOW, in.readByte(), in.readVarint(Topology.MAX_MEMBERS),
+                new HashSet<>(), new ArrayList<>());
+        for (int left = in.readVarint(Topology.MAX_MEMBERS); left > 0; left--) {
+            status.reached.add(in.readLong());
+        }
+        for (int left = in.readVarint(in.remaining()); left > 0; left--) {
+            status.claims.add(
+                    new Claim(memberId, in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean()));
+        }
+        return status;
+    }
+
+    /** The replica with the highest rank leads, so that a cut link leaves no client without its leader. */
+    public int rank(Council council) {
+        return !isFit || !council.hasMajority(reached::contains) ? 0 : isSlow ? 1 : 2 + linked;
+    }
+}

@@ -1,0 +1,128 @@
+package io.ringtail.cluster.stamp;
+
+import io.ringtail.cluster.ring.AlikeKeyspaces;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.Key;
+import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link SlotStamp}s of one ring. Strict keyspaces that are replicated alike share a stamp for each slot; other
+ * keys have none. A stamp's <i>position</i> is its slot, plus 16,384 for each earlier group of keyspaces. Nodes of one
+ * epoch agree on it. Immutable.
+ */
+public final class StampLayout {
+
+    private static final SlotStamp[] NO_STAMPS = {};
+
+    public final Ring ring;
+
+    private final int selfIndex;
+    private final List<List<Keyspace>> groups;
+    private final IdentityHashMap<Keyspace, Integer> firstPositions = new IdentityHashMap<>();
+    private final SlotStamp[] stamps;
+    private final boolean hasOneKeyspace;
+
+    /** Has no stamps. */
+    public StampLayout(Ring ring) {
+        this(ring, -1, List.of(), NO_STAMPS);
+    }
+
+    private StampLayout(Ring ring, int selfIndex, List<List<Keyspace>> groups, SlotStamp[] stamps) {
+        this.ring = ring;
+        this.selfIndex = selfIndex;
+        this.groups = groups;
+        this.stamps = stamps;
+        for (int i = 0; i < groups.size(); i++) {
+            for (Keyspace keyspace : groups.get(i)) {
+                firstPositions.put(keyspace, i * HashSlot.COUNT);
+            }
+        }
+        hasOneKeyspace = ring.topology().keyspaces().size() == 1 && !groups.isEmpty();
+    }
+
+    /** The layout of the next ring. It keeps these stamps if they stand for the same keys there. */
+    StampLayout followedBy(Ring next, long selfId, SlotStamp.Keeper keeper) {
+        List<List<Keyspace>> nextGroups = next.hasOnly(selfId)
+                ? List.of()
+                : AlikeKeyspaces.of(next).stream()
+                        .map(AlikeKeyspaces::strict)
+                        .filter(group -> !group.isEmpty())
+                        .toList();
+        SlotStamp[] nextStamps = stamps;
+        if (!nextGroups.equals(groups) || !prefixes(next).equals(prefixes(ring))) {
+            forEach(SlotStamp::lose);
+            nextStamps = new SlotStamp[nextGroups.size() * HashSlot.COUNT];
+            Arrays.setAll(nextStamps, position -> new SlotStamp(position, keeper));
+        }
+        return new StampLayout(next, next.topology().indexOf(selfId), nextGroups, nextStamps);
+    }
+
+    private static List<String> prefixes(Ring of) {
+        return of.topology().keyspaces().stream().map(Keyspace::prefix).toList();
+    }
+
+    /** How many positions there are. */
+    public int size() {
+        return stamps.length;
+    }
+
+    public SlotStamp at(int position) {
+        return stamps[position];
+    }
+
+    public @Nullable SlotStamp of(Key key) {
+        if (hasOneKeyspace) {
+            return stamps[key.slot()];
+        }
+        return of(ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize()), key.slot());
+    }
+
+    public @Nullable SlotStamp of(Keyspace keyspace, int slot) {
+        Integer first = firstPositions.get(keyspace);
+        return first == null ? null : stamps[first + slot];
+    }
+
+    /** One of the keyspaces that a stamp stands for. */
+    public Keyspace keyspaceOf(SlotStamp stamp) {
+        return groups.get(stamp.position / HashSlot.COUNT).get(0);
+    }
+
+    /** Whether all keys have stamps. */
+    public boolean coversAll() {
+        return firstPositions.size() == ring.topology().keyspaces().size();
+    }
+
+    /** Whether this node is a replica of a stamp's keys, or is being handed them. */
+    public boolean isReplicated(SlotStamp stamp) {
+        return selfIndex >= 0
+                && ring.replicas(keyspaceOf(stamp), HashSlot.firstToken(stamp.slot()))
+                        .contains(selfIndex);
+    }
+
+    public void forEachOf(int slot, Consumer<SlotStamp> action) {
+        for (int position = slot; position < stamps.length; position += HashSlot.COUNT) {
+            action.accept(stamps[position]);
+        }
+    }
+
+    void forEach(Consumer<SlotStamp> action) {
+        for (SlotStamp stamp : stamps) {
+            action.accept(stamp);
+        }
+    }
+
+    /** How many of the slots that this node replicates are not in sync. */
+    public long outOfSyncCount() {
+        return Arrays.stream(stamps)
+                .filter(stamp -> stamp.readableCount() == SlotStamp.NOT_IN_SYNC && isReplicated(stamp))
+                .mapToInt(SlotStamp::slot)
+                .distinct()
+                .count();
+    }
+}

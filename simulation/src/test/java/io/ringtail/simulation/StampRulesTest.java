@@ -1,0 +1,255 @@
+package io.ringtail.simulation;
+
+import static io.ringtail.cluster.message.MessageType.COMPARE;
+import static io.ringtail.cluster.message.MessageType.CONFIRM;
+import static io.ringtail.cluster.message.MessageType.PROPOSE;
+import static io.ringtail.cluster.message.MessageType.READ;
+import static io.ringtail.cluster.message.MessageType.STAMPS;
+import static io.ringtail.cluster.message.MessageType.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.MessageType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
+
+/** Each rule of the stamps is needed: a story ends badly without it. All slots are in sync, and node A leads. */
+final class StampRulesTest {
+    private static final int A = 0;
+    private static final int B = 1;
+    private static final int C = 2;
+    private static final String WEAK = "RT.CONSISTENCY READ ONE WRITE ONE;";
+
+    /** The story gets keys that A leads, and returns what clients were told. */
+    private static String play(Set<Flaw> flaws, BiFunction<Stage, List<String>, String> story) {
+        try (Stage stage = new Stage(flaws)) {
+            List<String> keys = stage.keysLedBy(A);
+            stage.awaitSync();
+            return story.apply(stage, keys);
+        }
+    }
+
+    private static void needs(Flaw flaw, String right, String wrong, BiFunction<Stage, List<String>, String> story) {
+        assertThat(play(Set.of(), story)).as("as it is").matches(right);
+        assertThat(play(Set.of(flaw), story)).as("with " + flaw).matches(wrong);
+    }
+
+    /** Another key of the same slot. */
+    private static String beside(String key) {
+        return "{" + key + "}other";
+    }
+
+    private static void set(Stage stage, int node, String key) {
+        assertThat(stage.insist(node, "SET " + key + " 1")).isEqualTo("OK");
+    }
+
+    /** Neither proposals nor hints arrive. */
+    private static void keepBehind(Stage stage, int node) {
+        stage.lose((from, to, type) -> to == node && (type == PROPOSE || type == WRITE));
+    }
+
+    private static void loseHints(Stage stage) {
+        stage.lose((from, to, type) -> type == WRITE && from == A);
+    }
+
+    @Test
+    void aReplicaThatIsAheadConfirmsNoStamp() {
+        needs(Flaw.STAMP_UNCONFIRMED, "1", "nil", (stage, keys) -> {
+            keepBehind(stage, C);
+            set(stage, A, keys.getFirst());
+            return stage.ask(C, "GET " + keys.getFirst());
+        });
+    }
+
+    @Test
+    void aCountStopsAtAGap() {
+        needs(Flaw.GAP_IGNORED, "1", "nil", (stage, keys) -> {
+            keepBehind(stage, C);
+            set(stage, A, keys.getFirst());
+            stage.pass(30);
+            loseHints(stage);
+            set(stage, A, beside(keys.getFirst()));
+            stage.pass(30);
+            return stage.ask(C, "GET " + keys.getFirst());
+        });
+    }
+
+    @Test
+    void noSecondNodeIsAskedForTheElementsOfALargeSet() {
+        String requests = play(Set.of(), (stage, keys) -> {
+            String key = keys.getFirst();
+            assertThat(stage.ask(A, "SADD " + key + " a b c d e f g h i")).isEqualTo("9");
+            stage.pass(100);
+            // The first read has them packed.
+            String members = stage.ask(C, "SMEMBERS " + key);
+            stage.pass(1000);
+            List<MessageType> sent = new ArrayList<>();
+            stage.lose((from, to, type) -> from == C && !sent.add(type));
+            assertThat(stage.ask(C, "SMEMBERS " + key)).isEqualTo(members);
+            return sent.toString();
+        });
+        assertThat(requests).contains("CONFIRM").doesNotContain("SCAN");
+    }
+
+    /** C learns of the write from the replica that it asks, and has the proposal by then. */
+    @Test
+    void aReadThatAWriteHasOvertakenIsShownAgain() {
+        String reply = play(Set.of(), (stage, keys) -> {
+            stage.cut(A, C, true);
+            set(stage, A, keys.getFirst());
+            List<MessageType> requests = new ArrayList<>();
+            stage.lose((from, to, type) -> {
+                stage.cut(A, C, false);
+                return from == C && !requests.add(type);
+            });
+            String read = stage.ask(C, "GET " + keys.getFirst());
+            assertThat(requests).containsSubsequence(CONFIRM, CONFIRM).doesNotContain(READ);
+            return read;
+        });
+        assertThat(reply).isEqualTo("1");
+    }
+
+    @Test
+    void aLeaderKeepsAShardUntilItsSuccessorIsInSync() {
+        try (Stage stage = new Stage(Set.of())) {
+            String key = stage.keysLedBy(A).getFirst();
+            stage.awaitSync();
+            stage.holdUpComparisons(true);
+            stage.crash(A, 3000);
+            stage.pass(15_000);
+            assertThat(stage.keysLedBy(A)).isEmpty();
+
+            stage.holdUpComparisons(false);
+            stage.awaitSync();
+            stage.pass(1000);
+            assertThat(stage.keysLedBy(A)).contains(key);
+        }
+    }
+
+    @Test
+    void aWeakWriteTakesItsSlotOutOfSync() {
+        needs(Flaw.STRAY_KEEPS_SYNC, "1", "nil", (stage, keys) -> {
+            keepBehind(stage, C);
+            assertThat(stage.ask(A, WEAK + "SET " + keys.getFirst() + " 1")).isEqualTo("OK");
+            stage.pass(30);
+            return stage.ask(C, "GET " + keys.getFirst());
+        });
+    }
+
+    @Test
+    void aLeaderDoesNotTrustAStoreThatLacksTheEntryOfABorrower() {
+        needs(Flaw.LOAN_KEEPS_TRUST, "2", "1", (stage, keys) -> {
+            keepBehind(stage, A);
+            assertThat(stage.ask(B, "MSETNX " + keys.get(0) + " 1 " + keys.get(1) + " 1"))
+                    .isEqualTo("1");
+            return stage.ask(A, "INCR " + keys.getFirst());
+        });
+    }
+
+    /** Which of the two others follows A is not the story's business, so each of them is behind once. */
+    @Test
+    void aNewLeaderThatIsBehindGivesOutNoStampTwice() {
+        assertThat(List.of(B, C))
+                .allMatch(node -> readAfterFailover(Set.of(), node).equals("1"));
+        assertThat(List.of(B, C))
+                .anyMatch(node -> readAfterFailover(Set.of(Flaw.BASE_CONTINUED_UNTRUSTED), node)
+                        .equals("nil"));
+    }
+
+    private static String readAfterFailover(Set<Flaw> flaws, int behind) {
+        return play(flaws, (stage, keys) -> {
+            keepBehind(stage, behind);
+            set(stage, A, keys.getFirst());
+            stage.pass(100);
+            stage.lose((from, to, type) -> type == STAMPS);
+            stage.crash(A, 60_000);
+            stage.pass(1000);
+            set(stage, behind, beside(keys.getFirst()));
+            return stage.insist(behind, "GET " + keys.getFirst());
+        });
+    }
+
+    @Test
+    void aFollowerComparesBeforeItTakesTheStampOfItsLeader() {
+        needs(Flaw.SYNC_UNCOMPARED, "1", "nil", (stage, keys) -> {
+            keepBehind(stage, C);
+            assertThat(stage.ask(A, WEAK + "SET " + keys.getFirst() + " 1")).isEqualTo("OK");
+            set(stage, A, beside(keys.getFirst()));
+            stage.pass(30);
+            loseHints(stage);
+            set(stage, A, beside(keys.getFirst()));
+            stage.pass(1000);
+            return stage.ask(C, "GET " + keys.getFirst());
+        });
+    }
+
+    @Test
+    void aFollowerWaitsForWhatWasProposedDuringItsComparison() {
+        needs(Flaw.SYNC_WITHOUT_TAIL, "1", "nil", (stage, keys) -> {
+            AtomicBoolean isCompared = new AtomicBoolean();
+            stage.lose((from, to, type) -> {
+                isCompared.compareAndSet(false, from == C && type == COMPARE);
+                return false;
+            });
+            assertThat(stage.ask(A, WEAK + "SET " + beside(keys.getFirst()) + " 1"))
+                    .isEqualTo("OK");
+            stage.passUntil(isCompared::get);
+            stage.cut(C, A, true);
+            stage.pass(30);
+            keepBehind(stage, C);
+            set(stage, A, keys.getFirst());
+            stage.cut(C, A, false);
+            stage.pass(30);
+            return stage.ask(C, "GET " + keys.getFirst());
+        });
+    }
+
+    @Test
+    void aRecordThatComesLateIsMerged() {
+        needs(Flaw.REPLACED_OUT_OF_ORDER, "2", "1", (stage, keys) -> {
+            stage.repeat(PROPOSE, true);
+            keepBehind(stage, C);
+            assertThat(stage.ask(A, "HSET " + keys.getFirst() + " field 1")).isEqualTo("1");
+            stage.pass(30);
+            stage.repeat(PROPOSE, false);
+            stage.lose((from, to, type) -> type == STAMPS || type == WRITE);
+            assertThat(stage.ask(A, "HSET " + keys.getFirst() + " field 2")).isEqualTo("0");
+            stage.pass(2500);
+            return stage.ask(C, "HGET " + keys.getFirst() + " field");
+        });
+    }
+
+    /** B has shown the write. A reader that C has answered before C had it relies on A, which never stored it. */
+    @Test
+    void aReplicaFetchesWhatItHasAcceptedBeforeItForgetsIt() {
+        needs(Flaw.DROPPED_UNFETCHED, "1 1", "1 nil", (stage, keys) -> {
+            stage.lose((from, to, type) -> (to == A || from == A) && (type == WRITE || type == STAMPS));
+            stage.cut(B, A, true);
+            stage.cut(A, C, true);
+            var unused = stage.send(A, "SET " + keys.getFirst() + " 1");
+            stage.pass(30);
+            String shown = stage.ask(B, "GET " + keys.getFirst());
+            stage.crash(A, 1500);
+            stage.cut(B, A, false);
+            stage.cut(A, C, false);
+            stage.pass(6000);
+            return shown + " " + stage.ask(A, WEAK + "GET " + keys.getFirst());
+        });
+    }
+
+    @Test
+    void aFollowerThatRefusesAProposalKeepsItsAnswersBack() {
+        needs(Flaw.REPLY_BEFORE_ACCEPTANCE, "1 1|[A-Z].*", "1 nil", (stage, keys) -> {
+            stage.fillDisk(B);
+            keepBehind(stage, C);
+            String reply = stage.ask(B, "INCR " + keys.getFirst());
+            stage.crash(A, 60_000);
+            stage.pass(3000);
+            return reply + " " + stage.insist(B, "GET " + keys.getFirst());
+        });
+    }
+}
