@@ -23,7 +23,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
-/** What three nodes log for one operation of each mix, how often they write to each other, and what they keep. These are counts. */
+/**
+ * What three nodes log for one operation of each mix, how often they write to each other, and what they keep. These are
+ * counts.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ClusterBytesTest {
     private static final int NODES = 3;

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether the replica that is to take a shard over is in sync with this leader. One that is not would found new
- * bases, and all replicas would have to compare those slots. Confined to the campaign's loop.
+ * Finds out whether the replica that is to take a shard over is in sync with this leader. One that is not would found
+ * new bases, and all replicas would have to compare those slots. Confined to the campaign's loop.
  */
 final class Successors {
     private static final long REST_MILLIS = 200;

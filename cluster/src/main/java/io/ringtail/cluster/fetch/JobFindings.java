@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * What the runs of one job have found out: what it needs, and how often it has started again. The job owns it and
  * takes it along from queue to queue. Confined to the thread that runs the job.
  *
- * <p>Invariant: each finding is a step that is never taken back, and counts only grow. So no job can go round in a circle.
+ * <p>Invariant: each finding is a step that is never taken back, and counts only grow. So no job can go round in a
+ * circle.
  */
 public final class JobFindings {
     /** A millisecond apart. */

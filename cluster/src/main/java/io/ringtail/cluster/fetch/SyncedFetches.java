@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the records of a read from this node's own store, also from its disk, if their slots are in sync. Another replica confirms the
- * stamp, and does not have to read its disk too. Confined to the loop.
+ * Fetches the records of a read from this node's own store, also from its disk, if their slots are in sync. Another
+ * replica confirms the stamp, and does not have to read its disk too. Confined to the loop.
  */
 final class SyncedFetches {
     private final Peers peers;

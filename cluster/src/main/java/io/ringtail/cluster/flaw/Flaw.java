@@ -173,7 +173,9 @@ public enum Flaw {
     /** A replica forgets a proposal that it has not stored, without a read of its keys. */
     DROPPED_UNFETCHED,
 
-    /** A replica puts a whole record in the place of its own, although it has stored other proposals than the leader. */
+    /**
+     * A replica puts a whole record in the place of its own, although it has stored other proposals than the leader.
+     */
     REPLACED_OUT_OF_ORDER,
 
     /** A follower passes on the answers that came with a proposal, although it has not accepted the proposal. */

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the slot is in sync, its {@link SlotStamp} goes in place of the versions, and nobody looks up the key again.
  *
- * <p>In any other case the read is repeated, at last by {@link Reads}: versions differ, a replica would have to read its disk, is slow,
- * cannot be reached, or is in another epoch.
+ * <p>In any other case the read is repeated, at last by {@link Reads}: versions differ, a replica would have to read
+ * its disk, is slow, cannot be reached, or is in another epoch.
  *
  * <p>If {@code needed} replicas hold equal versions, {@link Reads} would come to the same answer: no replica is behind,
  * and every later read asks one of them.

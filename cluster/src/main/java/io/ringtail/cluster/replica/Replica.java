@@ -8,8 +8,8 @@ import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
 
 /**
- * Serves one loop's share of what other coordinators ask of this node as a replica. A request of another epoch than this
- * node's is refused as a whole, and whichever node is behind gets to know. Confined to the loop.
+ * Serves one loop's share of what other coordinators ask of this node as a replica. A request of another epoch than
+ * this node's is refused as a whole, and whichever node is behind gets to know. Confined to the loop.
  */
 public final class Replica implements AutoCloseable {
     /** Is told when a turn ends, and when the logs are durable. */

@@ -34,8 +34,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Serves READ, CONFIRM and SCAN for a {@link Replica}. For a key that is only on the disk, the coordinator is told that it
- * may ask again; that read is made on another thread. Confined to the loop.
+ * Serves READ, CONFIRM and SCAN for a {@link Replica}. For a key that is only on the disk, the coordinator is told that
+ * it may ask again; that read is made on another thread. Confined to the loop.
  */
 final class ReplicaReads {
     /**

@@ -14,9 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of a {@link Replica}. What a turn's requests wrote is handed to the commit log in one piece. The answers go
- * only then, and when the log is as durable as its policy asks for. With {@code appendfsync always} reads wait with them:
- * nobody is shown what may yet be lost in a power cut. Confined to the loop.
+ * The answers of a {@link Replica}. What a turn's requests wrote is handed to the commit log in one piece. The answers
+ * go only then, and when the log is as durable as its policy asks for. With {@code appendfsync always} reads wait with
+ * them: nobody is shown what may yet be lost in a power cut. Confined to the loop.
  */
 public final class ReplicaReplies {
     private static final int SPARES_MAX = 64;

@@ -13,7 +13,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers the entries of a turn into {@link Proposal}s, one for each set of replicas. One for each loop; confined to it.
+ * Gathers the entries of a turn into {@link Proposal}s, one for each set of replicas. One for each loop; confined to
+ * it.
  */
 public final class Proposer {
 

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Spares anti-entropy the slots in which this node has reached the stamp of the other replica. That says nothing of keys
- * without stamps, so a cluster that has a sloppy or a weak keyspace compares everything. Confined to its loop.
+ * Spares anti-entropy the slots in which this node has reached the stamp of the other replica. That says nothing of
+ * keys without stamps, so a cluster that has a sloppy or a weak keyspace compares everything. Confined to its loop.
  */
 public final class EqualStamps implements EqualSlots {
 

@@ -35,9 +35,9 @@ import org.slf4j.LoggerFactory;
  * One group of jobs, from the run of the first to the fate of all.
  *
  * <p>The first job gets its locks and records as any job does. When it has run, the jobs behind it run on its staged
- * changes, each with a savepoint. Then the jobs of other slots follow, as long as none of them has to wait for anything.
- * All commit as one {@link Group}. Jobs that arrive for these slots meanwhile make a later group. So a slot takes one
- * round trip for each group, not for each job.
+ * changes, each with a savepoint. Then the jobs of other slots follow, as long as none of them has to wait for
+ * anything. All commit as one {@link Group}. Jobs that arrive for these slots meanwhile make a later group. So a slot
+ * takes one round trip for each group, not for each job.
  *
  * <ol>
  *   <li>The jobs of a slot run in the order of their arrival. Only a waiting client may come between them.
