@@ -293,11 +293,6 @@ public final class DataLoop implements TransportListener, PeerRequests {
         leaders.awaitedLog.logged(position, failure);
     }
 
-    /** Whether {@link #endTurn} will send something, so that the requests had better go in the same writes. */
-    public boolean sendsAtTurnEnd() {
-        return leaders.awaitedLog.isAwaited() || replica.replies.hasRepliesInTurn();
-    }
-
     public void durable(long position) {
         replica.replies.durable(position);
         quorums.durable(position);

@@ -136,10 +136,6 @@ public final class ReplicaReplies {
 
     // ---- the turn
 
-    public boolean hasRepliesInTurn() {
-        return !replies.isEmpty();
-    }
-
     /** Whether an answer of this turn counts on hints that were left in it. */
     public boolean awaitsHints() {
         for (int i = 0; i < replies.size(); i++) {

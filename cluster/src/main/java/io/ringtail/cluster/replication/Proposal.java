@@ -548,7 +548,6 @@ final class Proposal {
     private void end(Fate fate, @Nullable Failure failure) {
         at.memory.add(-body.length);
         shared.pendingEntries -= parts.size();
-        shared.stragglers.ended(entryCount);
         for (int i = 0; i < parts.size(); i++) {
             parts.get(i).listener().ended(fate, failure);
         }

@@ -51,9 +51,8 @@ public final class Proposer {
         return new Draft(shards).begin(shards, level);
     }
 
-    /** Has an entry proposed when this turn or the next ends. The listener is not told from within this call. */
+    /** Has an entry proposed when this turn ends. The listener is not told from within this call. */
     public void propose(Draft entry, EntryListener listener) {
-        shared.stragglers.opened(entry.entryCount);
         boolean keepsKindsApart = entry.council == null || at.node.mayLackRoom(entry.council);
         if (entry.oldestHlc == Long.MAX_VALUE) {
             // An entry without changes needs no room, and must not fail with the writes that a full disk refuses.
@@ -74,11 +73,6 @@ public final class Proposer {
 
     public void endTurn() {
         shared.forgetting.endTurn();
-        if (shared.stragglers.waitForNextTurn()) {
-            // So that there is a next turn, also if no client brings one about.
-            at.later(0, () -> {});
-            return;
-        }
         for (int i = 0; i < open.size(); i++) {
             open.get(i).begin();
             if (spare.size() < 4) {

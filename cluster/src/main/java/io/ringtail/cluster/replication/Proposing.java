@@ -19,7 +19,6 @@ final class Proposing {
     final LongPredicate isDown;
     final Abridging abridging;
     final Forgetting forgetting;
-    final Stragglers stragglers = new Stragglers();
 
     /** A scratch object, which no step keeps. */
     final MessageWriter answer = new MessageWriter();

@@ -259,7 +259,6 @@ final class LoopTurns implements Turns, CurrentTurn {
         inTurn = false;
         long position = neededPosition;
         neededPosition = 0;
-        // On their way to other nodes while this one's log is written.
         data.sendRequests();
         String refusal = null;
         try {
@@ -296,9 +295,11 @@ final class LoopTurns implements Turns, CurrentTurn {
         }
         int clients = ended.size();
         ended.clear();
-        sendReady();
         data.endTurn(position, refusal);
+        sendReady();
         long took = System.nanoTime() - turnNanos;
+        // After a long turn the next one is likely to be long too, and other nodes would be idle meanwhile.
+        data.flush(took < turnNanosMax);
         services.latencyEvents().record("eventloop", took);
         busyNanos.setRelease(busyNanos.getPlain() + took);
         if (poll != null) {

@@ -34,15 +34,16 @@ final class ClusterLoopData implements LoopData {
     @Override
     public void sendRequests() {
         data.sendRequests();
-        if (!data.sendsAtTurnEnd()) {
-            links.flush();
-        }
     }
 
     @Override
     public void endTurn(long position, @Nullable String failure) {
         data.endTurn(position, failure);
-        links.endTurn();
+    }
+
+    @Override
+    public void flush(boolean isBrief) {
+        links.endTurn(isBrief);
     }
 
     @Override

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Turns.</b> What is sent waits for {@link #endTurn}, which gives each connection one write. Whoever has turns of
  * his own tells {@link #turnStarter} how one begins and calls {@link #endTurn} last in each; else a turn is one
- * iteration of the loop.
+ * iteration of the loop. The messages of a brief turn may {@linkplain Lingering linger}.
  *
  * <p><b>Time.</b> Silence is measured by a pulse of {@value #PULSE_MILLIS} ms that never goes on by more than twice
  * that: when this loop itself was held up, what the peers sent meanwhile is still to be read, and they are not called
@@ -47,6 +47,8 @@ public final class LoopLinks implements Transport {
     private final List<PeerSocket> atTurnEnd = new ArrayList<>();
     private final byte[] scratch = new byte[Frames.PING_SIZE];
     private final Runnable endTurn = this::endTurn;
+    private final Lingering lingering = new Lingering();
+    private final Runnable looked = this::looked;
     private Runnable turnStarter;
     private TransportListener listener = new Unheard();
     private boolean inTurn;
@@ -139,8 +141,29 @@ public final class LoopLinks implements Transport {
 
     /** Ends the turn: sends what was queued in it, one write for each connection. */
     public void endTurn() {
+        endTurn(false);
+    }
+
+    /** @param isBrief whether the turn was so brief that its messages may leave with those of the next one */
+    public void endTurn(boolean isBrief) {
         inTurn = false;
-        flush();
+        boolean mayLinger = isBrief && !eventLoop().isShuttingDown();
+        int queued = 0;
+        for (int i = 0; i < atTurnEnd.size(); i++) {
+            mayLinger &= atTurnEnd.get(i).hasRoomForMore();
+            queued += atTurnEnd.get(i).queuedMessages();
+        }
+        switch (lingering.endTurn(queued, mayLinger)) {
+            case SEND -> flush();
+            case LINGER -> loop.execute(looked);
+            case KEEP -> {}
+        }
+    }
+
+    private void looked() {
+        if (lingering.looked()) {
+            beginTurn();
+        }
     }
 
     @Override

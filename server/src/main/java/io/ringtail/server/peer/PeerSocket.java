@@ -373,12 +373,21 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
             fail("there is no memory for what it is sent");
             return false;
         }
-        if (isUnhurried && out.turnBytes() < UNHURRIED_BYTES_MAX) {
+        if (isUnhurried && hasRoomForMore()) {
             joinLaterTurn(out);
         } else {
             joinTurn();
         }
         return true;
+    }
+
+    /** Whether the next write is so small that it pays to wait for more. */
+    boolean hasRoomForMore() {
+        return queue != null && queue.turnBytes() < UNHURRIED_BYTES_MAX;
+    }
+
+    int queuedMessages() {
+        return queue == null ? 0 : queue.messages();
     }
 
     private void joinTurn() {

@@ -21,7 +21,7 @@ public interface LoopData {
         return false;
     }
 
-    /** Sends other nodes what this turn has for them; before the turn is handed to the log. */
+    /** Makes the messages of this turn for other nodes; before the turn is handed to the log. */
     default void sendRequests() {}
 
     /**
@@ -30,6 +30,13 @@ public interface LoopData {
      * @param failure why the log did not take the turn; null when it did
      */
     default void endTurn(long position, @Nullable String failure) {}
+
+    /**
+     * Writes the turn's messages to the sockets, after its clients have been answered.
+     *
+     * @param isBrief whether the turn was so brief that they may leave with those of the next one
+     */
+    default void flush(boolean isBrief) {}
 
     /** The log is durable up to {@code position}. */
     default void durable(long position) {}
