@@ -38,6 +38,7 @@ final class SyncedFetches {
                 && client.trace() == null
                 && !client.pending.mayLackWrite(key)
                 && shards.isPlain(key, client.recordLevel(), false)
+                && peers.isReplicaOf(shards.ring, key)
                 && shards.stamps.of(key) instanceof SlotStamp stamp
                 && stamp.readableCount() != SlotStamp.NOT_IN_SYNC;
         if (!isInSync) {

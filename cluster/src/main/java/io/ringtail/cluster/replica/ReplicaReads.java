@@ -32,6 +32,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves READ, CONFIRM and SCAN for a {@link Replica}. For a key that is only on the disk, the coordinator is told that
@@ -89,17 +90,24 @@ final class ReplicaReads {
         confirmer = new Confirmer(data);
     }
 
+    /** Begins the answer to a request; null if the request has been refused. A wrong clock hinders no read. */
+    private @Nullable Reply admit(ReplyPath from, MessageType type, long id, long epoch, long hlc) {
+        ReplyStatus refusal = replies.refusal(from, epoch, hlc);
+        if (refusal != null && refusal != ReplyStatus.CLOCK) {
+            replies.refuse(from, type, id, refusal, "");
+            return null;
+        }
+        clock.observe(hlc);
+        return replies.begin(from, type, id);
+    }
+
     void read(ReplyPath from, MessageReader body) {
         long id = body.readLong();
         long epoch = body.readLong();
-        long hlc = body.readLong();
-        ReplyStatus refusal = replies.refusal(from, epoch, hlc);
-        if (refusal != null && refusal != ReplyStatus.CLOCK) {
-            replies.refuse(from, MessageType.READ_REPLY, id, refusal, "");
+        Reply reply = admit(from, MessageType.READ_REPLY, id, epoch, body.readLong());
+        if (reply == null) {
             return;
         }
-        clock.observe(hlc);
-        Reply reply = replies.begin(from, MessageType.READ_REPLY, id);
         MessageWriter out = reply.message;
         out.writeByte(ReplyStatus.DONE.ordinal());
         int count = ReplicaFormat.count(body);
@@ -268,14 +276,10 @@ final class ReplicaReads {
     void confirm(ReplyPath from, MessageReader body) {
         long id = body.readLong();
         long epoch = body.readLong();
-        long hlc = body.readLong();
-        ReplyStatus refusal = replies.refusal(from, epoch, hlc);
-        if (refusal != null && refusal != ReplyStatus.CLOCK) {
-            replies.refuse(from, MessageType.CONFIRM_REPLY, id, refusal, "");
+        Reply reply = admit(from, MessageType.CONFIRM_REPLY, id, epoch, body.readLong());
+        if (reply == null) {
             return;
         }
-        clock.observe(hlc);
-        Reply reply = replies.begin(from, MessageType.CONFIRM_REPLY, id);
         MessageWriter out = reply.message;
         out.writeByte(ReplyStatus.DONE.ordinal());
         StampLayout layout = data.stamps().layout();
@@ -299,14 +303,10 @@ final class ReplicaReads {
         long hlc = body.readLong();
         ReplicaScan.Request request = ReplicaScan.Request.read(body);
         body.finish();
-        ReplyStatus refusal = replies.refusal(from, epoch, hlc);
-        if (refusal != null && refusal != ReplyStatus.CLOCK) {
-            replies.refuse(from, MessageType.SCAN_REPLY, id, refusal, "");
-            return;
+        Reply reply = admit(from, MessageType.SCAN_REPLY, id, epoch, hlc);
+        if (reply != null) {
+            whenApplied(reply, request.fromToken(), request.throughToken(), () -> page(reply, request));
         }
-        clock.observe(hlc);
-        Reply reply = replies.begin(from, MessageType.SCAN_REPLY, id);
-        whenApplied(reply, request.fromToken(), request.throughToken(), () -> page(reply, request));
     }
 
     private void page(Reply reply, ReplicaScan.Request request) {
