@@ -252,7 +252,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- The limits of inlining are the launcher's: the JVM's second compiler needs less time with them. -->
-            <argLine>${ringtail.jvm.flags} ${ringtail.test.jvm.flags} -Duser.language=${ringtail.test.language} -Djazzer.hooks=${jazzer.hooks} -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5 -XX:+UseSerialGC -Xmx2g -XX:+EnableDynamicAgentLoading</argLine>
+            <argLine>${ringtail.jvm.flags} ${ringtail.test.jvm.flags} -Duser.language=${ringtail.test.language} -Djazzer.hooks=${jazzer.hooks} -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5 -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -Xmx2g -XX:+EnableDynamicAgentLoading</argLine>
             <forkCount>${ringtail.test.forks}</forkCount>
             <!-- The same order on every machine. The long classes of the server come early enough that its JVMs end together. -->
             <runOrder>alphabetical</runOrder>

@@ -23,6 +23,8 @@ shared_flags+=(-XX:TargetSurvivorRatio=10)
 shared_flags+=(-XX:MetaspaceSize=128m)
 # The optimizing compiler inlines less. It needs far less time then, so that a node is fast much sooner.
 shared_flags+=(-XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5)
+# Smaller objects leave more of the processor's caches to the data.
+shared_flags+=(-XX:+UseCompactObjectHeaders)
 # The C library keeps what the compilers have freed, until it is asked for it. The JVM can ask only glibc, and would warn elsewhere.
 [[ $OSTYPE != linux-gnu* ]] || shared_flags+=(-XX:TrimNativeHeapInterval=5000)
 # Memory that has not been touched before costs a page fault for every 4 KiB, and a collection meets a lot of it at once. The JVM would warn where there are no huge pages to have.

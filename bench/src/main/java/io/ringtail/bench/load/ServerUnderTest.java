@@ -47,6 +47,7 @@ public final class ServerUnderTest implements Closeable {
             "-XX:MaxInlineLevel=5",
             "-XX:FreqInlineSize=80",
             "-XX:LoopOptsCount=5",
+            "-XX:+UseCompactObjectHeaders",
             "-XX:+ExitOnOutOfMemoryError");
 
     private static final long START_LIMIT_NANOS = 60_000_000_000L;
