@@ -16,8 +16,10 @@ enum Figure {
     RESIDENT("resident MB"),
     ABOVE_IDLE("MB above idle"),
     DRIVER_BUSY("driver busy"),
+    LOADED("ops/s of the fill"),
     SAVED("saved MB"),
-    FAILOVER("ms until served after the kill");
+    FAILOVER("ms until served after the kill"),
+    RATE_AFTER_KILL("ops/s from 10 s after it");
 
     private final String title;
 
@@ -31,7 +33,7 @@ enum Figure {
 
     /** Whether only some runs measure it. */
     boolean isOptional() {
-        return this == SAVED || this == FAILOVER;
+        return this == LOADED || this == SAVED || this == FAILOVER || this == RATE_AFTER_KILL;
     }
 
     /** Whether no peer has this figure. */
@@ -40,6 +42,7 @@ enum Figure {
                 || this == COMPILING
                 || this == PEER_WRITES
                 || this == ALLOCATED
-                || this == FAILOVER;
+                || this == FAILOVER
+                || this == RATE_AFTER_KILL;
     }
 }

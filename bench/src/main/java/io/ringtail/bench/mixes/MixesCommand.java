@@ -1,7 +1,6 @@
 package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.TextTable;
-import io.ringtail.bench.load.SystemUnderTest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -20,9 +19,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code ringtail bench mixes}: a {@link Trial} of each mix on each contestant, one after the other, so that no system
- * works in the background of another. A trial that fails does not end the run. Progress goes to the standard error, and
- * the report to the standard output. Confined to the main thread.
+ * {@code ringtail bench mixes}: a {@link Heat} for each mix. A contestant that fails does not end the run. Progress
+ * goes to the standard error, and the report to the standard output. Confined to the main thread.
  */
 @Command(
         name = "mixes",
@@ -42,7 +40,7 @@ public final class MixesCommand implements Callable<Integer> {
     @Option(
             names = "--repeats",
             paramLabel = "COUNT",
-            description = "measurements of each row on the same warm servers")
+            description = "measurements of each row, at which the warm systems take turns")
     private int repeats = 5;
 
     @Option(names = "--requests", paramLabel = "COUNT", description = "operations of each measurement at most")
@@ -51,7 +49,7 @@ public final class MixesCommand implements Callable<Integer> {
     @Option(names = "--rounds", paramLabel = "COUNT", description = "each with new servers; figures are medians")
     private int rounds = 1;
 
-    @Option(names = "--kill", description = "in the end kill the busiest node of Ringtail, and time the failover")
+    @Option(names = "--kill", description = "in the end kill the busiest node of Ringtail, and measure again")
     private boolean kills;
 
     @Spec
@@ -92,18 +90,17 @@ public final class MixesCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
-        Report report = new Report(contestants);
+        Report report = new Report(contestants, options.sharesCore());
         for (int round = 1; round <= rounds; round++) {
             for (Mix mix : mixes) {
-                for (Contestant contestant : round % 2 == 1 ? contestants : contestants.reversed()) {
-                    measure(plan, mix, contestant, report);
-                }
+                new Heat(plan, mix, new Recorder(mix, report))
+                        .run(round % 2 == 1 ? contestants : contestants.reversed(), repeats, kills);
             }
         }
         PrintWriter out = spec.commandLine().getOut();
         String count = requests == null ? "" : " or " + requests + " operations";
         String measurements =
-                String.format(Locale.ROOT, "%d measurements of %.1f s%s, rounds: %d", repeats, seconds, count, rounds);
+                String.format(Locale.ROOT, "%d turns of %.1f s%s, rounds: %d", repeats, seconds, count, rounds);
         out.println(options.conditions(versions, plan, measurements));
         out.println(report.rates());
         if (contestants.size() > 1) {
@@ -116,41 +113,39 @@ public final class MixesCommand implements Callable<Integer> {
         return failures.isEmpty() ? 0 : 1;
     }
 
-    private void measure(Trial.Plan plan, Mix mix, Contestant contestant, Report report) {
-        String title = mix.name() + ", " + contestant.name();
-        ErrorTally errors = new ErrorTally();
-        Map<Integer, Map<Figure, Double>> measured = Map.of();
-        try (SystemUnderTest system = contestant.starter().start(mix)) {
-            versions.put(contestant.name(), Info.of(system.servers().getFirst()).version());
-            try {
-                Trial trial = new Trial(plan, mix, system, errors);
-                measured = trial.run(repeats);
-                if (kills) {
-                    double millis = trial.failoverMillis(
-                            mix.pipelinesOf(plan.pipelines()).getLast());
-                    measured.values().forEach(figures -> figures.put(Figure.FAILOVER, millis));
-                }
-            } catch (IOException e) {
-                progress("The last output of " + contestant.name() + ":" + system.lastOutput());
-                throw e;
+    private final class Recorder implements Heat.Listener {
+        private final Mix mix;
+        private final Report report;
+
+        Recorder(Mix mix, Report report) {
+            this.mix = mix;
+            this.report = report;
+        }
+
+        @Override
+        public void started(Contestant contestant, String version) {
+            versions.put(contestant.name(), version);
+        }
+
+        @Override
+        public void failed(Contestant contestant, String reason, String lastOutput) {
+            if (!lastOutput.isEmpty()) {
+                progress("The last output of " + contestant.name() + ":" + lastOutput);
             }
-        } catch (IOException e) {
-            fail(title + ": " + e.getMessage());
+            failures.add(title(contestant) + ": " + reason);
+            progress(failures.getLast());
         }
-        if (errors.count() > 0) {
-            fail(title + ": " + errors.summary());
-        }
-        for (int pipeline : mix.pipelinesOf(plan.pipelines())) {
-            Map<Figure, Double> figures = measured.getOrDefault(pipeline, Map.of());
+
+        @Override
+        public void measured(Contestant contestant, int pipeline, Map<Figure, Double> figures) {
             report.add(new Report.Row(mix.name(), pipeline), contestant, figures);
             String rate = TextTable.number(figures.getOrDefault(Figure.RATE, Double.NaN));
-            progress(title + ", pipeline " + pipeline + ": " + rate + " ops/s");
+            progress(title(contestant) + ", pipeline " + pipeline + ": " + rate + " ops/s");
         }
-    }
 
-    private void fail(String failure) {
-        failures.add(failure);
-        progress(failure);
+        private String title(Contestant contestant) {
+            return mix.name() + ", " + contestant.name();
+        }
     }
 
     private void progress(String line) {

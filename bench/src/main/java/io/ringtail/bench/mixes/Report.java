@@ -23,10 +23,15 @@ final class Report {
     private record Column(String title, boolean isRatio, ToDoubleFunction<Row> value) {}
 
     private final List<Contestant> contestants;
+    private final boolean sharesCore;
     private final Map<Row, Map<Contestant, List<Map<Figure, Double>>>> rows = new LinkedHashMap<>();
 
-    /** @param contestants the first is set in ratio to the others */
-    Report(List<Contestant> contestants) {
+    /**
+     * @param contestants the first is set in ratio to the others
+     * @param sharesCore whether each has several processes, which take turns at one core
+     */
+    Report(List<Contestant> contestants, boolean sharesCore) {
+        this.sharesCore = sharesCore;
         this.contestants = contestants;
     }
 
@@ -76,6 +81,23 @@ final class Report {
         if (contestants.stream().filter(Contestant::isPeer).count() > 1) {
             columns.add(
                     new Column("ratio to the fastest peer", true, row -> own.applyAsDouble(row) / fastestPeer(row)));
+        }
+        if (sharesCore) {
+            columns.addAll(estimateColumns());
+        }
+        return columns;
+    }
+
+    /** With a core for each process, the busiest one would set the rate. */
+    private List<Column> estimateColumns() {
+        ToDoubleFunction<Row> own = row -> 1e6 / median(row, contestants.getFirst(), Figure.BUSIEST_CPU);
+        List<Column> columns = new ArrayList<>(List.of(new Column("estimate with a core each, ops/s", false, own)));
+        for (Contestant other : contestants.subList(1, contestants.size())) {
+            ToDoubleFunction<Row> rate = row -> 1e6 / median(row, other, Figure.BUSIEST_CPU);
+            columns.add(new Column(
+                    "estimated ratio to " + other.name(),
+                    true,
+                    row -> Double.isNaN(ownRate(row)) ? Double.NaN : own.applyAsDouble(row) / rate.applyAsDouble(row)));
         }
         return columns;
     }

@@ -18,9 +18,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
@@ -40,6 +40,14 @@ final class Trial {
     private static final int FILL_GENTLE_COUNT = 4096;
 
     private static final double WARM_UP_STEP_SECONDS = 0.5;
+
+    /** A system is warm when its compilers have taken less than this share of the time in some steps in a row. */
+    private static final double CALM_SHARE = 0.08;
+
+    private static final int CALM_STEPS = 3;
+    private static final double WARM_UP_FACTOR_MAX = 2;
+    private static final double LEAD_IN_SHARE = 0.15;
+    private static final double AFTER_KILL_SECONDS = 10;
     private static final double SETTLE_SECONDS = 2;
     private static final double COUNT_SECONDS = 0.3;
     private static final int COUNT_ATTEMPTS_MAX = 4;
@@ -48,7 +56,7 @@ final class Trial {
      * What is asked of every trial. Immutable.
      *
      * @param fillShare of the data that a mix starts with, 0 to 1
-     * @param warmupSeconds for Ringtail; a peer has no compiler, and gets one step of each pipeline
+     * @param warmupSeconds for Ringtail, at least; a peer has no compiler, and gets one step of each pipeline
      * @param operationsMax a measurement ends before its seconds when so many are done
      * @param waiting applies to systems whose clients must wait for replicas themselves
      */
@@ -71,22 +79,22 @@ final class Trial {
             double cpuMicros,
             double megabytesAboveIdle) {}
 
-    /** One measurement of so many operations. */
-    private record Timed(Map<Figure, Double> figures, long count) {}
-
     private final Plan plan;
     private final Mix mix;
     private final SystemUnderTest system;
+    private final List<ServerUnderTest> alive;
     private final ErrorTally errors;
     private final Draws draws = new Draws(1, System::currentTimeMillis);
     private boolean isRingtail;
     private double idleMegabytes;
     private double savedMegabytes = Double.NaN;
+    private double loadedPerSecond = Double.NaN;
 
     Trial(Plan plan, Mix mix, SystemUnderTest system, ErrorTally errors) {
         this.plan = plan;
         this.mix = mix;
         this.system = system;
+        this.alive = new ArrayList<>(system.servers());
         this.errors = errors;
     }
 
@@ -95,8 +103,11 @@ final class Trial {
         isRingtail = Info.of(system.servers().getFirst()).isRingtail();
         awaitLeaders();
         idleMegabytes = residentMegabytes();
+        long startNanos = System.nanoTime();
+        long loaded = 0;
         for (Operation fill : mix.fills()) {
-            fill(fill);
+            loaded += fill(fill);
+            loadedPerSecond = loaded * 1e9 / (System.nanoTime() - startNanos);
         }
         if (mix.saves()) {
             savedMegabytes = save() / 1e6;
@@ -159,17 +170,36 @@ final class Trial {
         }
     }
 
-    /**
-     * Prepares the system, and returns the figures of each depth of pipeline.
-     *
-     * @throws IOException when the system refuses a part of its data, closes a connection or stops answering
-     */
-    Map<Integer, Map<Figure, Double>> run(int repeats) throws IOException {
-        prepare();
-        Map<Integer, Map<Figure, Double>> rows = new LinkedHashMap<>();
-        for (int pipeline : mix.pipelinesOf(plan.pipelines)) {
-            rows.put(pipeline, timeRepeatedly(pipeline, repeats));
+    /** Stops the servers that are alive where they are. */
+    void pause() throws IOException {
+        for (ServerUnderTest server : alive) {
+            server.pause();
         }
+    }
+
+    void resume() throws IOException {
+        system.resume();
+    }
+
+    Series beginSeries(int pipeline) throws IOException {
+        return new Series(pipeline, infos());
+    }
+
+    /** Adds a measurement. A moment of load comes first, in which a system that was stopped catches up. */
+    void measure(Series series) throws IOException {
+        if (plan.warmupSeconds > 0) {
+            double seconds = plan.seconds * LEAD_IN_SHARE;
+            series.count(drive(series.pipeline, seconds, plan.operationsMax).requests());
+        }
+        series.add(time(series));
+    }
+
+    Map<Figure, Double> endSeries(Series series) throws IOException {
+        return series.end(infos());
+    }
+
+    /** Adds the bytes of an operation to the figures of each depth of pipeline. */
+    void countBytes(Map<Integer, Map<Figure, Double>> rows) throws IOException {
         try (Allocations allocations = new Allocations()) {
             if (isRingtail) {
                 for (ServerUnderTest server : system.servers()) {
@@ -182,22 +212,38 @@ final class Trial {
                                 row.getValue().merge(figure, count, (known, _) -> known.isNaN() ? count : known));
             }
         }
-        return rows;
     }
 
-    /** Kills the node that has worked most, which leads the key of a mix that has one. NaN for a peer. */
-    double failoverMillis(int pipeline) throws IOException {
+    /**
+     * Kills the node that has worked most, which leads the key of a mix that has one. Adds the time of the failover
+     * and the rates after it to the figures. Does nothing to a peer.
+     */
+    void killNode(Map<Integer, Map<Figure, Double>> rows, int repeats) throws IOException {
         if (!isRingtail) {
-            return Double.NaN;
+            return;
         }
+        List<Integer> pipelines = mix.pipelinesOf(plan.pipelines);
         double[] before = cpuSeconds();
-        drive(pipeline, plan.seconds);
+        drive(pipelines.getLast(), plan.seconds);
         double[] after = cpuSeconds();
         int busiest = IntStream.range(0, after.length)
                 .boxed()
                 .max(Comparator.comparingDouble(i -> after[i] - before[i]))
                 .orElseThrow();
-        return Failover.millis(system, busiest, mix, draws);
+        alive.remove(busiest);
+        double millis = Failover.millis(system, busiest, mix, draws);
+        double secondsLeft = Math.min(AFTER_KILL_SECONDS - millis / 1000, plan.warmupSeconds);
+        if (secondsLeft > 0) {
+            drive(pipelines.getLast(), secondsLeft);
+        }
+        for (int pipeline : pipelines) {
+            double[] rates = new double[repeats];
+            for (int i = 0; i < repeats; i++) {
+                rates[i] = highestRate(pipeline);
+            }
+            Objects.requireNonNull(rows.get(pipeline))
+                    .putAll(Map.of(Figure.FAILOVER, millis, Figure.RATE_AFTER_KILL, Median.of(rates)));
+        }
     }
 
     /** A new cluster refuses writes to the partitions that have not elected a leader yet. */
@@ -213,7 +259,8 @@ final class Trial {
         }
     }
 
-    private void fill(Operation fill) throws IOException {
+    /** Returns the number of operations. */
+    private long fill(Operation fill) throws IOException {
         int pipeline = Math.clamp(FILL_BATCH_BYTES / fill.template().sizeMax(), 1, FILL_PIPELINE_MAX);
         long count = (long) Math.ceil(fill.count() * plan.fillShare);
         Draws fromZero = new Draws(0, System::currentTimeMillis);
@@ -222,6 +269,7 @@ final class Trial {
         if (count > gentleCount) {
             fill(fill, pipeline, count - gentleCount, fromZero);
         }
+        return count;
     }
 
     private void fill(Operation fill, int pipeline, long count, Draws draws) throws IOException {
@@ -236,49 +284,23 @@ final class Trial {
         }
     }
 
+    /** Goes on beyond its seconds while the compilers are busy, but not for ever. */
     private void warmUp(List<Integer> pipelines, double seconds) throws IOException {
         long startNanos = System.nanoTime();
-        do {
+        double elapsed = 0;
+        for (int calmSteps = 0; ; ) {
+            double compilerBefore = system.compilerSeconds();
             for (int pipeline : pipelines) {
                 drive(pipeline, Math.min(WARM_UP_STEP_SECONDS, plan.warmupSeconds));
             }
             system.awaitCompiled();
-        } while (System.nanoTime() - startNanos < seconds * 1e9);
-    }
-
-    /** Times are medians. Bytes and writes are those of all measurements together, so that checkpoints count. */
-    private Map<Figure, Double> timeRepeatedly(int pipeline, int repeats) throws IOException {
-        long errorsBefore = errors.count();
-        List<Info> before = infos();
-        List<Map<Figure, Double>> measured = new ArrayList<>();
-        double count = 0;
-        for (int i = 0; i < repeats; i++) {
-            Timed timed = time(pipeline);
-            measured.add(timed.figures);
-            count += timed.count;
+            double stepSeconds = (System.nanoTime() - startNanos) / 1e9 - elapsed;
+            elapsed += stepSeconds;
+            calmSteps = system.compilerSeconds() - compilerBefore < CALM_SHARE * stepSeconds ? calmSteps + 1 : 0;
+            if (elapsed >= (calmSteps >= CALM_STEPS ? 1 : WARM_UP_FACTOR_MAX) * seconds) {
+                return;
+            }
         }
-        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-        for (Figure figure : measured.getFirst().keySet()) {
-            figures.put(
-                    figure,
-                    Median.of(measured.stream()
-                            .mapToDouble(each -> each.get(figure))
-                            .toArray()));
-        }
-        List<Info> after = infos();
-        for (int i = 0; i < after.size(); i++) {
-            figures.merge(Figure.LOGGED, after.get(i).loggedBytesSince(before.get(i)) / count, Double::sum);
-            figures.merge(
-                    Figure.PEER_WRITES, after.get(i).growth("peer_socket_writes", before.get(i)) / count, Double::sum);
-            figures.merge(
-                    Figure.PEER_BYTES,
-                    after.get(i).growth("total_net_repl_output_bytes", before.get(i)) / count,
-                    Double::sum);
-        }
-        if (errors.count() > errorsBefore) {
-            figures.put(Figure.RATE, Double.NaN);
-        }
-        return figures;
     }
 
     private List<Info> infos() throws IOException {
@@ -298,11 +320,12 @@ final class Trial {
     }
 
     /** A load with error replies has no rate: a refusal is faster than the work. */
-    private Timed time(int pipeline) throws IOException {
+    private Map<Figure, Double> time(Series series) throws IOException {
         long errorsBefore = errors.count();
         double compilerBefore = system.compilerSeconds();
         double[] cpuBefore = cpuSeconds();
-        LoadResult result = drive(pipeline, plan.seconds, plan.operationsMax);
+        LoadResult result = drive(series.pipeline, plan.seconds, plan.operationsMax);
+        series.count(result.requests());
         double[] cpu = cpuSeconds();
         Arrays.setAll(cpu, i -> cpu[i] - cpuBefore[i]);
         double cpuSeconds = Arrays.stream(cpu).sum();
@@ -320,7 +343,8 @@ final class Trial {
         figures.put(Figure.ABOVE_IDLE, Math.max(0, megabytes - idleMegabytes));
         figures.put(Figure.DRIVER_BUSY, result.driverBusy());
         figures.put(Figure.SAVED, savedMegabytes);
-        return new Timed(figures, result.requests());
+        figures.put(Figure.LOADED, loadedPerSecond);
+        return figures;
     }
 
     private double residentMegabytes() throws IOException {
@@ -355,7 +379,10 @@ final class Trial {
 
     private LoadResult drive(int pipeline, double seconds, long operationsMax) throws IOException {
         Extent extent = new Extent(plan.clients, pipeline, operationsMax, seconds);
-        return new LoadGenerator().run(system.ports(), extent, _ -> client(pipeline));
+        int[] ports = Arrays.stream(system.ports())
+                .filter(port -> alive.stream().anyMatch(server -> server.port() == port))
+                .toArray();
+        return new LoadGenerator().run(ports, extent, _ -> client(pipeline));
     }
 
     private Waits driveOnSchedule(int pipeline, double rate, double seconds) throws IOException {

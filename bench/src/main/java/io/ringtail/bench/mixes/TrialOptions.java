@@ -35,7 +35,7 @@ final class TrialOptions {
     @Option(
             names = "--warmup-seconds",
             paramLabel = "SECONDS",
-            description = "for Ringtail, before each mix (default: 12, and 40 for a cluster)")
+            description = "for Ringtail; up to twice as long while it compiles (default: 12, and 40 for a cluster)")
     private @Nullable Double warmupSeconds;
 
     @Option(names = "--fill", paramLabel = "SHARE", description = "of the data that a mix starts with, up to 1")
@@ -56,6 +56,11 @@ final class TrialOptions {
 
     int nodes() {
         return lineup.nodes();
+    }
+
+    /** Whether several processes of each system take turns at one core. After {@link #takePlaces}. */
+    boolean sharesCore() {
+        return lineup.nodes() > 1 && serverCore >= 0;
     }
 
     /** Returns the contestants, and moves this process to the driver's core. */

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
 /**
@@ -137,15 +137,15 @@ final class ClusterBytesTest {
 
     /** A turn writes once to each peer. The count falls as turns grow, so a busy machine does not raise it. */
     @ParameterizedTest
-    @ValueSource(strings = {"cache", "sessions", "counters", "hot-counter"})
-    void fiftyClientsShareTheSocketWritesBetweenNodes(String name) throws IOException {
+    @CsvSource({"cache,1", "sessions,1", "hot-counter,1", "sessions,16", "counters,16"})
+    void fiftyClientsShareTheSocketWritesBetweenNodes(String name, int pipeline) throws IOException {
         SmallMix mix = new SmallMix(name, 100, cluster.node(0).port());
         long before = ofEachNode("peer_socket_writes").sum();
 
-        mix.runAt(cluster.nodes().stream().mapToInt(Ringtail::port).toArray(), CLIENTS, OPERATIONS);
+        mix.runAt(cluster.nodes().stream().mapToInt(Ringtail::port).toArray(), CLIENTS, pipeline, OPERATIONS);
 
         double writes = (double) (ofEachNode("peer_socket_writes").sum() - before) / OPERATIONS;
-        System.out.printf("%-15s takes %.3f socket writes for an operation%n", name, writes);
+        System.out.printf("%-15s by %2d takes %.3f socket writes for an operation%n", name, pipeline, writes);
         assertThat(writes).isLessThanOrEqualTo(SOCKET_WRITES_MAX);
     }
 

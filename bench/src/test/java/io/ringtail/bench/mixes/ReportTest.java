@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ReportTest {
     private final List<Contestant> contestants =
             List.of(contestant("Ringtail", false), contestant("A", true), contestant("B", true));
-    private final Report report = new Report(contestants);
+    private final Report report = new Report(contestants, false);
 
     @Test
     void ratiosHaveGeometricMeans() {
@@ -41,6 +41,16 @@ class ReportTest {
         addRates("two", 100, 100, Double.NaN);
 
         assertThat(report.rates()).endsWith("| geometric mean | all |  |  | 2.00 |  | 2.00 | 1.41 |\n");
+    }
+
+    @Test
+    void theBusiestProcessSetsTheEstimateForACoreEach() {
+        Report ofClusters = new Report(contestants.subList(0, 2), true);
+        Report.Row row = new Report.Row("one", 1);
+        ofClusters.add(row, contestants.get(0), Map.of(Figure.RATE, 100.0, Figure.BUSIEST_CPU, 4000.0));
+        ofClusters.add(row, contestants.get(1), Map.of(Figure.RATE, 200.0, Figure.BUSIEST_CPU, 5000.0));
+
+        assertThat(ofClusters.rates()).contains("| `one` | 1 | 100 | 200 | 0.50 | 250 | 1.25 |");
     }
 
     private void addRates(String mix, double... rates) {

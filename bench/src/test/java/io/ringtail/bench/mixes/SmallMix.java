@@ -58,16 +58,16 @@ final class SmallMix {
     }
 
     /** Many clients send the operations, in whatever order. */
-    void runAt(int[] ports, int clients, int count) throws IOException {
-        send(ports, clients, mix.operations(), count, draws);
+    void runAt(int[] ports, int clients, int pipeline, int count) throws IOException {
+        send(ports, clients, pipeline, mix.operations(), count, draws);
     }
 
     private void send(List<Operation> operations, int count, Draws from) throws IOException {
-        send(new int[] {port}, 1, operations, count, from);
+        send(new int[] {port}, 1, Math.min(PIPELINE, mix.pipelineMax()), operations, count, from);
     }
 
-    private void send(int[] ports, int clients, List<Operation> operations, int count, Draws from) throws IOException {
-        int pipeline = Math.min(PIPELINE, mix.pipelineMax());
+    private void send(int[] ports, int clients, int pipeline, List<Operation> operations, int count, Draws from)
+            throws IOException {
         new LoadGenerator()
                 .run(
                         ports,
