@@ -154,7 +154,7 @@ public final class MessageReader {
             return into.clear();
         }
         try {
-            return into.wrap(bytes, from, count);
+            return into.wrap(bytes, from, count).keepEncoded(bytes, from, count);
         } catch (IllegalArgumentException e) {
             throw new MalformedMessageException(String.valueOf(e.getMessage()));
         }
@@ -168,12 +168,12 @@ public final class MessageReader {
             return into.clear();
         }
         if (bytes[from] != Record.KIND_ELEMENTS) {
-            return into.wrapOwn(bytes, from, count);
+            return into.wrapOwn(bytes, from, count).keepEncoded(bytes, from, count);
         }
         // Elements stay packed only at the start of an array.
         byte[] own = into.ownArray(count);
         System.arraycopy(bytes, from, own, 0, count);
-        return into.wrapOwn(own, 0, count);
+        return into.wrapOwn(own, 0, count).keepEncoded(own, 0, count);
     }
 
     /** A register of whose value there is no more than the beginning, as {@link #readRecord}. */

@@ -484,7 +484,8 @@ public final class Changes {
         } else if (change.kind == Kind.CLEAR) {
             to.clear(change.key().database(), change.register.hlc());
         } else {
-            to.write(change.key(), recordOf(change), change.kind == Kind.WHOLE_RECORD);
+            Record record = recordOf(change).keepEncoded(change.encoded, 0, change.size);
+            to.write(change.key(), record, change.kind == Kind.WHOLE_RECORD);
         }
     }
 

@@ -268,12 +268,15 @@ public final class Record {
         clear();
         CausalRoom room = room();
         CausalFormat.decode(room.state, room.source.set(source, offset + 1, size - 1), source[offset], isChecked);
-        Record wrapped = settle();
-        if (!isChecked && causal && source[offset] == KIND_ELEMENTS) {
-            // Such a header comes from another node, and is about to be stored. Each state has one form.
-            room.keepEncoded(source, offset, size);
+        return settle();
+    }
+
+    /** For a record that has just been made of these bytes, and is about to be written. Each state has one form. */
+    public Record keepEncoded(byte[] source, int offset, int size) {
+        if (causal && !state().isPacked()) {
+            room().keepEncoded(source, offset, size);
         }
-        return wrapped;
+        return this;
     }
 
     /**
