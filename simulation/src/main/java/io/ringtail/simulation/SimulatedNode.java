@@ -92,12 +92,12 @@ public interface SimulatedNode {
     Map<String, Held> contents();
 
     /**
-     * Whether this node knows that all replicas are past what a record of this kind could hide, so that some may have
-     * it and some not.
+     * Whether replicas that have settled through a time are past what a record of this kind could hide, so that some
+     * may have it and some not.
      *
      * @param header of a member of a set, what is held of the set's key where it is held; null when nothing is
      */
-    boolean forgets(String key, Held held, @Nullable Held header);
+    boolean forgets(long settledHlc, String key, Held held, @Nullable Held header);
 
     /**
      * The hybrid time up to which all replicas of a key are past whatever could be hidden, as far as this node knows; 0

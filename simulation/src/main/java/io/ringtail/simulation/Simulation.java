@@ -98,6 +98,7 @@ public final class Simulation {
     private int strictCommands;
     private int steps;
     private boolean hasUnequalStamps;
+    private final Map<String, Long> everSettled = new HashMap<>();
 
     public Simulation(long seed, SimulationOptions options, NodeFactory factory) {
         this(seed, options, factory, SyncPolicy.ALWAYS);
@@ -514,23 +515,15 @@ public final class Simulation {
         return seed % 2 != 0 ? Mending.HINTS : seed % 6 == 0 ? Mending.REPAIR : Mending.HINTS_AND_REPAIR;
     }
 
-    private boolean isForgotten(String key, Held held, @Nullable Held header) {
-        for (int i = 0; i < cluster.size(); i++) {
-            SimulatedNode node = cluster.isGone(i) ? null : cluster.node(i);
-            if (node != null && node.forgets(key, held, header)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     private long settledThroughHlc(String key) {
-        long latest = 0;
+        // Nodes begin to settle anew when a partition moves, but what one of them has forgotten stays forgotten.
+        long latest = everSettled.getOrDefault(key, 0L);
         for (int i = 0; i < cluster.size(); i++) {
             SimulatedNode node = cluster.isGone(i) ? null : cluster.node(i);
             long known = node == null ? 0 : node.settledThroughHlc(key);
             latest = Long.compareUnsigned(known, latest) > 0 ? known : latest;
         }
+        everSettled.put(key, latest);
         return latest;
     }
 
@@ -549,9 +542,10 @@ public final class Simulation {
         Map<String, Held> held = node.contents();
         held.forEach((key, ofKey) -> {
             Held header = Held.isMember(key) ? held.get(Held.keyOf(key)) : null;
-            if (!isForgotten(key, ofKey, header)) {
+            long settledHlc = settledThroughHlc(key);
+            if (!node.forgets(settledHlc, key, ofKey, header)) {
                 String value = ofKey.value();
-                Held left = node.beyond(settledThroughHlc(key), ofKey, header);
+                Held left = node.beyond(settledHlc, ofKey, header);
                 contents.put(key, left.withValue(value == null ? null : Padding.remove(value)).above(cleared));
             }
         });

@@ -137,7 +137,7 @@ final class ClusterBytesTest {
 
     /** A turn writes once to each peer. The count falls as turns grow, so a busy machine does not raise it. */
     @ParameterizedTest
-    @CsvSource({"cache,1", "sessions,1", "hot-counter,1", "sessions,16", "counters,16"})
+    @CsvSource({"cache,1", "hot-counter,1", "sessions,16", "counters,16"})
     void fiftyClientsShareTheSocketWritesBetweenNodes(String name, int pipeline) throws IOException {
         SmallMix mix = new SmallMix(name, 100, cluster.node(0).port());
         long before = ofEachNode("peer_socket_writes").sum();

@@ -504,13 +504,13 @@ final class RunningNode implements SimulatedNode {
     }
 
     @Override
-    public boolean forgets(String key, Held held, @Nullable Held header) {
-        Key of = new Key().set(0, Held.keyOf(key).getBytes(StandardCharsets.UTF_8));
+    public boolean forgets(long settledHlc, String key, Held held, @Nullable Held header) {
         SettledTimes times = node.settledTimes();
-        return Held.isMember(key) && held.causal() != null
-                ? times.byPartition().isForgotten(
-                        of.token(), times.forgottenThrough(HeldRecords.record(header), HeldRecords.record(held)))
-                : times.isForgotten(of, HeldRecords.record(held));
+        Record record = HeldRecords.record(held);
+        long through = Held.isMember(key) && held.causal() != null
+                ? times.forgottenThrough(HeldRecords.record(header), record)
+                : times.forgottenThrough(record);
+        return !record.isEmpty() && Long.compareUnsigned(through, settledHlc) <= 0;
     }
 
     @Override

@@ -40,7 +40,7 @@ class MemberChangesTest {
 
     @Test
     void aPartitionHandedOverWithoutJointQuorumsIsFound() {
-        isFound(Flaw.HANDOVER_WITHOUT_JOINT_QUORUMS, 12);
+        isFound(Flaw.HANDOVER_WITHOUT_JOINT_QUORUMS, 45);
     }
 
     @Test
