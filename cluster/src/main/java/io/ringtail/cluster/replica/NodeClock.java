@@ -112,14 +112,15 @@ public final class NodeClock implements ReplicaClock {
 
     @Override
     public long tick() {
-        return tick(wallClock.millis());
+        long wallMillis = wallClock.millis();
+        // The clock may have jumped since the caller has asked for its refusal. It then adds nothing to what is known.
+        return tick(refusal(wallMillis) == null || flaws.contains(Flaw.WALL_CLOCK_VERSIONS) ? wallMillis : 0);
     }
 
     @Override
     public long tickAbove(long hlc) {
         clock.observe(hlc);
-        // A wall clock that no versions are to be made by adds nothing to what has been heard.
-        return tick(refusal() == null || flaws.contains(Flaw.WALL_CLOCK_VERSIONS) ? wallClock.millis() : 0);
+        return tick();
     }
 
     @Override
