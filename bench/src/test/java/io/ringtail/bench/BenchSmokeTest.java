@@ -50,8 +50,8 @@ class BenchSmokeTest {
     void systemsTakeTurnsAtAMix() {
         Run run = bench(
                 "mixes", "--only", "hot-counter", "--seconds", "0.05", "--warmup-seconds", "0", "--repeats", "2",
-                "--pipeline", "1", "--peers", "none", "--also-java=-Xss1m", "--server-core", "-1", "--driver-core", "-1",
-                "--memory-limit", "64");
+                "--pipeline", "1", "--peers", "none", "--also-java=-Xss1m", "--server-core", "-1",
+                "--driver-core", "-1", "--memory-limit", "64");
         assertThat(run.code).as(run.output).isZero();
         assertThat(run.output).containsPattern("(?m)^\\| `hot-counter` \\| 1( \\| [0-9][0-9,.]*){3} \\|$");
     }

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * What one event loop has of the cluster: its requests to others, its share of theirs, and the execution through which
  * its clients' commands reach the data.
  *
- * <p>The loop runs turns: it hands in messages and commands, then calls {@link #sendRequests}, hands what was written
+ * <p>The loop runs turns: it hands in messages and commands, then calls {@link #makeMessages}, hands what was written
  * to the log, calls {@link #endTurn} with what came of that, and flushes its transport. Confined to the loop.
  */
 public final class DataLoop implements TransportListener, PeerRequests {
@@ -257,16 +257,16 @@ public final class DataLoop implements TransportListener, PeerRequests {
 
     // ---- turns
 
-    /** Whether {@link #sendRequests} would have something for other nodes, but little. */
+    /** Whether {@link #makeMessages} would have something for other nodes, but little. */
     public boolean hasFewRequests() {
         return quorums.hasFewRequests() || leaders.hasFewRequests();
     }
 
     /**
-     * Sends other nodes what this turn has for them, and hands the turn's hints to their log; before any reply goes,
+     * Makes this turn's messages for other nodes, and hands the turn's hints to their log; before any reply goes,
      * since in a sloppy keyspace a hint may be all that a replica has of a write.
      */
-    public void sendRequests() {
+    public void makeMessages() {
         leaders.endTurn();
         quorums.endTurn();
         long position = 0;

@@ -259,7 +259,7 @@ final class LoopTurns implements Turns, CurrentTurn {
         inTurn = false;
         long position = neededPosition;
         neededPosition = 0;
-        data.sendRequests();
+        data.makeMessages();
         String refusal = null;
         try {
             position = Math.max(position, execution.endTurn());

@@ -32,8 +32,8 @@ final class ClusterLoopData implements LoopData {
     }
 
     @Override
-    public void sendRequests() {
-        data.sendRequests();
+    public void makeMessages() {
+        data.makeMessages();
     }
 
     @Override

@@ -128,8 +128,8 @@ final class NodeClients {
             }
 
             @Override
-            public void sendRequests() {
-                data.sendRequests();
+            public void makeMessages() {
+                data.makeMessages();
             }
 
             @Override

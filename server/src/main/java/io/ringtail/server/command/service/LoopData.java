@@ -22,7 +22,7 @@ public interface LoopData {
     }
 
     /** Makes the messages of this turn for other nodes; before the turn is handed to the log. */
-    default void sendRequests() {}
+    default void makeMessages() {}
 
     /**
      * Ends the turn: answers other nodes once the log is durable up to {@code position} (0: as it is).
