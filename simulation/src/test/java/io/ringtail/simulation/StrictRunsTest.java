@@ -44,6 +44,22 @@ class StrictRunsTest {
         assertThat(result.isGood()).as(result::report).isTrue();
     }
 
+    /** With two replicas, one of them with amnesia, an entry of all shards is left open. */
+    @Test
+    void aNodeWithAmnesiaHelpsToFinishAnEntryThatAlsoHasOtherShards() {
+        SimulationResult result = run(125_100, BRIEF.withNodes(5));
+
+        assertThat(result.isGood()).as(result::report).isTrue();
+    }
+
+    /** Another leader finishes an entry in chunks. Its proposer then changes the same tree at the level ONE. */
+    @Test
+    void aWeakWriteFollowsTheChunksThatItsNodeHasProposed() {
+        SimulationResult result = run(131_461, BRIEF);
+
+        assertThat(result.isGood()).as(result::report).isTrue();
+    }
+
     /** As {@code --nodes 1 --fault-seconds 2}. */
     @Test
     void aSingleNodeIsLinearizable() {

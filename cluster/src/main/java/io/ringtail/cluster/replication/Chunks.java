@@ -1,6 +1,7 @@
 package io.ringtail.cluster.replication;
 
 import io.ringtail.cluster.memory.MemoryBudget;
+import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.shard.ShardLoop;
@@ -35,10 +36,14 @@ public final class Chunks implements AutoCloseable {
 
     private static final long RETRY_MILLIS = 10;
 
+    /** The state of a collection, or of a key with siblings. */
+    record State(Key key, Digest versions) {}
+
     private final MemoryBudget memory;
     private final @Nullable Spill spill;
     private final List<byte[]> staged = new ArrayList<>();
     private final Set<Long> tokens = new LinkedHashSet<>();
+    private final List<State> states = new ArrayList<>();
     private MessageWriter open = new MessageWriter().beginBare();
     private boolean touchesAllKeys;
     private long oldestHlc = Long.MAX_VALUE;
@@ -56,6 +61,9 @@ public final class Chunks implements AutoCloseable {
 
     public void write(Key key, Record record) {
         change(ChangeCursor.RECORD, key, record.maxHlc(), record.size()).writeRecord(record);
+        if (record.isCausal() && !key.hasSubkey()) {
+            states.add(new State(new Key().setEncoded(key.bytes(), 0, key.size()), new Digest().set(record)));
+        }
     }
 
     public void patch(Key key, ValuePatch patch) {
@@ -93,6 +101,10 @@ public final class Chunks implements AutoCloseable {
 
     long oldestHlc() {
         return oldestHlc;
+    }
+
+    List<State> states() {
+        return states;
     }
 
     /** Of the keys that it changes; empty for all keys. */

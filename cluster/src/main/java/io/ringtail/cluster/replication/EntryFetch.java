@@ -57,17 +57,32 @@ final class EntryFetch {
                 }
             }
         }
+        // This node's next state of such a key claims to know this one, also if it is written without a leader.
+        for (Chunks.State state : held.ownStates) {
+            if (node.isActive() && shards.isReplicated(state.key()) && !isStored(state)) {
+                missing.add(state.key());
+            }
+        }
         readNext();
+    }
+
+    private boolean readOwn(Key key, Record into) {
+        try {
+            return at.data.readVersions(key, into);
+        } catch (UncheckedIOException e) {
+            // The read at a majority asks other replicas.
+            return false;
+        }
+    }
+
+    private boolean isStored(Chunks.State state) {
+        Record own = new Record();
+        return readOwn(state.key(), own) && new Digest().set(own).covers(state.versions());
     }
 
     private boolean isStored(ChangeCursor change) {
         Record own = new Record();
-        try {
-            if (!at.data.readVersions(change.key, own)) {
-                return false;
-            }
-        } catch (UncheckedIOException e) {
-            // The read at a majority asks other replicas.
+        if (!readOwn(change.key, own)) {
             return false;
         }
         if (change.kind == ChangeCursor.RECORD) {

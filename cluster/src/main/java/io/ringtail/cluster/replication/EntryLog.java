@@ -57,6 +57,10 @@ public final class EntryLog {
 
         boolean wasTold;
 
+        /** Those that this node has made for its chunks. The body does not name them. */
+        volatile List<Chunks.State> ownStates = List.of();
+
+
         /** Whether this node has stored it from this copy. */
         volatile boolean isStored;
 
@@ -187,7 +191,7 @@ public final class EntryLog {
                 if (shards.isOver(entry.shardId(i), entry.term(i))) {
                     return !node.has(Flaw.OLD_TERM_ACCEPTED);
                 }
-                if (!amnesia.isNone() && mayBeOver(amnesia, shards.of(entry.shardId(i)), entry.term(i))) {
+                if (!amnesia.isNone() && mayBeOver(amnesia, shards.seat(entry.shardId(i)), entry.term(i))) {
                     return true;
                 }
             }
@@ -195,9 +199,16 @@ public final class EntryLog {
         return false;
     }
 
-    /** An old copy of the data lacks later promises. So only the terms from an election after the start are safe. */
-    private static boolean mayBeOver(Amnesia amnesia, @Nullable Shard shard, long term) {
-        return shard != null && amnesia.covers(shard.partition()) && !shard.isReelected() && term != shard.granted();
+    /**
+     * An old copy of the data lacks later promises. So only the terms from an election after the start are safe. That
+     * holds for this node's own shards: it has no vote in the others of an entry, and counts toward no majority there.
+     */
+    private boolean mayBeOver(Amnesia amnesia, Shards.@Nullable Seat seat, long term) {
+        if (seat == null || !seat.council().members().contains(node.selfId)) {
+            return false;
+        }
+        Shard shard = seat.shard();
+        return amnesia.covers(shard.partition()) && !shard.isReelected() && term != shard.granted();
     }
 
     // ---- proposals

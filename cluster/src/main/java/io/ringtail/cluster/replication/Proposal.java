@@ -209,6 +209,9 @@ final class Proposal {
             Verdict verdict =
                     shared.follower.accept(node.selfId, shards.ring.epoch(), id, body, abridged, entries, kindHere());
             held = held == null ? shared.log.find(id) : held;
+            if (held != null && parts.getFirst().listener().chunks() instanceof Chunks chunks) {
+                held.ownStates = chunks.states();
+            }
             if (isQuick && node.has(Flaw.STORED_BEFORE_COMMITTED)) {
                 boolean ignored = shared.follower.applier.apply(id, entries, stamps, null, at.data);
             }
