@@ -396,14 +396,13 @@ public final class Memtable implements AutoCloseable {
      */
     public void prefetch(Key[] keys, int count, boolean values, Prefetch scratch) {
         long touched = 0;
-        // A loop of a few instructions, so that the processor has all of its misses under way at once.
         for (int i = 0; i < count; i++) {
-            touched += region.getInt(index.tableSlot(keys[i].token()));
+            long nest = keys[i].hasSubkey() ? lookupInTable(keys[i]) : 0;
+            scratch.nodes[i] = nest == 0 ? index.tableSlot(keys[i].token()) : nest + NodeIndex.RECORD;
+            scratch.bits[i] = nest == 0 ? index.tableBits() : NodeIndex.NEST_BITS;
+            scratch.wanted[i] = nest == 0 ? keys[i].token() : keys[i].subkeyPlace();
         }
-        for (int i = 0; i < count; i++) {
-            scratch.nodes[i] = firstNear(keys[i]);
-            scratch.wanted[i] = keys[i].hasSubkey() ? keys[i].subkeyPlace() : keys[i].token();
-        }
+        index.firstNear(scratch.nodes, scratch.bits, scratch.wanted, count, scratch.heads);
         int found = findCells(count, values && scratch.areBehindNodes, scratch);
         long[] cells = scratch.cells;
         // To wait for each record's size would take one more round. So the records before these tell how far to read.
@@ -461,21 +460,14 @@ public final class Memtable implements AutoCloseable {
         return found;
     }
 
-    private long firstNear(Key key) {
-        long token = key.token();
-        if (!key.hasSubkey()) {
-            return index.firstNear(index.tableSlot(token), index.tableBits(), token);
-        }
-        long nest = index.lookup(index.tableSlot(token), index.tableBits(), token, key.bytes(), Key.DATABASE_OFFSET, tableNameSize(key));
-        return nest == 0 ? 0 : index.firstNear(nest + NodeIndex.RECORD, NodeIndex.NEST_BITS, key.subkeyPlace());
-    }
-
     /** Room for one thread's {@link #prefetch}. */
     public static final class Prefetch {
         private final long[] nodes = new long[PREFETCH_MAX];
         private final long[] wanted = new long[PREFETCH_MAX];
         private final long[] cells = new long[PREFETCH_MAX];
         private final long[] places = new long[PREFETCH_MAX];
+        private final int[] bits = new int[PREFETCH_MAX];
+        private final int[] heads = new int[PREFETCH_MAX];
 
         // Guesses from the last call. A record that has grown is not behind its node any more.
         private boolean areBehindNodes;
@@ -527,9 +519,15 @@ public final class Memtable implements AutoCloseable {
         return same && (sequence & 1) == 0 && region.getInt(cell) == sequence;
     }
 
-    private long lookup(Key key) {
+    /** The node of a key, or the nest of a member; 0 if there is none. */
+    private long lookupInTable(Key key) {
         long token = key.token();
-        long node = index.lookup(index.tableSlot(token), index.tableBits(), token, key.bytes(), Key.DATABASE_OFFSET, tableNameSize(key));
+        return index.lookup(
+                index.tableSlot(token), index.tableBits(), token, key.bytes(), Key.DATABASE_OFFSET, tableNameSize(key));
+    }
+
+    private long lookup(Key key) {
+        long node = lookupInTable(key);
         return node == 0 || !key.hasSubkey()
                 ? node
                 : index.lookup(
@@ -643,11 +641,7 @@ public final class Memtable implements AutoCloseable {
     /** The same with at least a part of each value. */
     public RecordCursor cursorBehind(Key behind, long throughToken, ValuePart part) {
         MemtableCursor cursor = new MemtableCursor(this, index, behind.token(), throughToken, part);
-        long nest = 0;
-        if (behind.hasSubkey()) {
-            nest = index.lookup(
-                    index.tableSlot(behind.token()), index.tableBits(), behind.token(), behind.bytes(), Key.DATABASE_OFFSET, tableNameSize(behind));
-        }
+        long nest = behind.hasSubkey() ? lookupInTable(behind) : 0;
         cursor.passTo(behind.bytes(), Key.DATABASE_OFFSET, tableNameSize(behind));
         if (nest != 0) {
             cursor.passIn(nest, behind.subkeyPlace(), behind.bytes(), nestNameOffset(behind), nestNameSize(behind));

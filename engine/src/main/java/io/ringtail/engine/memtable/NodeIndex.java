@@ -173,17 +173,29 @@ final class NodeIndex {
     }
 
     /**
-     * The first node of the chain that a place below a slot leads to, or 0; towers apart, whose nodes are warm. For
-     * those who bring memory closer.
+     * Replaces each slot by the first node of the chain that its place leads to, or by 0; towers apart, whose nodes are
+     * warm. For those who bring memory closer: it goes down all branches side by side, so that the misses overlap.
+     *
+     * @param bits of each place, which choose among what is below its slot; used up
+     * @param heads room for what the slots hold
      */
-    long firstNear(long root, int rootBits, long place) {
-        int bits = rootBits;
-        int head = region.getIntAcquire(root);
-        while (head < 0 && bits > 0) {
-            bits = Math.max(bits - BRANCH_BITS, 0);
-            head = region.getIntAcquire(branchSlot(head, place, bits));
+    void firstNear(long[] slots, int[] bits, long[] places, int count, int[] heads) {
+        for (boolean descends = true; descends; ) {
+            for (int i = 0; i < count; i++) {
+                heads[i] = region.getIntAcquire(slots[i]);
+            }
+            descends = false;
+            for (int i = 0; i < count; i++) {
+                if (heads[i] < 0 && bits[i] > 0) {
+                    bits[i] = Math.max(bits[i] - BRANCH_BITS, 0);
+                    slots[i] = branchSlot(heads[i], places[i], bits[i]);
+                    descends = true;
+                }
+            }
         }
-        return head < 0 ? 0 : bytes(head);
+        for (int i = 0; i < count; i++) {
+            slots[i] = heads[i] < 0 ? 0 : bytes(heads[i]);
+        }
     }
 
     long place(long node) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class Leaf extends Node {
     static final int SLOT_SIZE = 4;
 
+    private static final int STEPS_AHEAD = 3;
+
     int count;
 
     /** Of the entries and their slots, without garbage. */
@@ -33,6 +35,9 @@ final class Leaf extends Node {
     private Region region;
     private int capacity;
     private int entriesOffset;
+
+    @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
+    private int touched;
 
     /** A leaf of the entries {@code bytes[from, to)}, with at least a capacity. */
     Leaf(byte[] bytes, int from, int to, int capacityMin, TreeMemory memory) {
@@ -77,7 +82,10 @@ final class Leaf extends Node {
     int search(byte[] key, int offset, int size) {
         int low = 0;
         int high = count - 1;
-        while (low <= high) {
+        for (int step = 0; low <= high; step++) {
+            if (step % STEPS_AHEAD == 0) {
+                touchProbes(low, high);
+            }
             int middle = (low + high) >>> 1;
             int at = offsetOf(middle);
             int order = region.compare(
@@ -92,6 +100,24 @@ final class Leaf extends Node {
             }
         }
         return ~low;
+    }
+
+    /** Reads the entries that the next three steps of a search may come to, so that their cache misses overlap. */
+    private void touchProbes(int low, int high) {
+        int middle = (low + high) >>> 1;
+        touched = touch(middle) + touchTwoSteps(low, middle - 1) + touchTwoSteps(middle + 1, high);
+    }
+
+    private int touchTwoSteps(int low, int high) {
+        if (low >= high) {
+            return low == high ? touch(low) : 0;
+        }
+        int middle = (low + high) >>> 1;
+        return touch(middle) + touch((low + Math.max(low, middle - 1)) >>> 1) + touch((middle + 1 + high) >>> 1);
+    }
+
+    private int touch(int index) {
+        return region.getInt(offsetOf(index));
     }
 
     int sizeOf(int index) {

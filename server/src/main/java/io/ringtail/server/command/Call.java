@@ -48,6 +48,7 @@ public final class Call {
     private final CommandLimits limits = new CommandLimits();
     private final StringEditor strings;
     private final ExpectedKeys expected;
+    private final KeyRun keyRun;
     private Key[] elementKeys = {new Key()};
     private TypeSettings typeSettings = TypeSettings.USUAL;
     private KeyUses uses = _ -> null;
@@ -67,6 +68,7 @@ public final class Call {
         this.trees = new OpenTrees(data, elements());
         this.otherTrees = new OpenTrees(data, elements());
         this.expected = new ExpectedKeys(execution, collection);
+        this.keyRun = new KeyRun(execution.ahead());
         this.strings = new StringEditor(data, limits);
     }
 
@@ -76,6 +78,7 @@ public final class Call {
         this.request = request;
         this.reply = reply;
         this.database = database;
+        keyRun.clear();
         return this;
     }
 
@@ -242,6 +245,12 @@ public final class Call {
         return known != null ? known : key(index, key);
     }
 
+    /** {@link #key(int)} for a command that goes through all its keys in their order, {@code step} arguments apart. */
+    public Key nextKey(int index, int step) {
+        Key known = keyRun.take(request, database, index, step);
+        return known != null ? known : key(index);
+    }
+
     /** {@link #key(int)} into a key of the caller's. */
     public Key key(int index, Key into) {
         return key(database, index, into);
@@ -378,6 +387,7 @@ public final class Call {
                 }
             }
             collection.expect(elements, count);
+            execution.ahead().prefetch(elements, Math.min(count, Execution.PREFETCH_MAX));
         }
         return found;
     }

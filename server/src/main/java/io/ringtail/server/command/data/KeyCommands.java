@@ -106,7 +106,7 @@ final class KeyCommands {
     private static void del(Call call) {
         int deleted = 0;
         for (int i = 1; i < call.count(); i++) {
-            Key key = call.key(i);
+            Key key = call.nextKey(i, 1);
             if (call.data().read(key, call.record(), ValuePart.NONE)) {
                 call.data().deleteFound(key, call.record());
                 call.changed(KeyEvent.DEL, i);
@@ -119,7 +119,7 @@ final class KeyCommands {
     private static void exists(Call call) {
         int found = 0;
         for (int i = 1; i < call.count(); i++) {
-            if (call.data().exists(call.key(i))) {
+            if (call.data().exists(call.nextKey(i, 1))) {
                 found++;
             }
         }

@@ -277,7 +277,7 @@ final class StringCommands {
         ReplyWriter reply = call.reply();
         reply.arrayHeader(count - 1);
         for (int i = 1; i < count; i++) {
-            bulkOrNull(reply, record, call.data().read(call.key(i), record) && !record.showsCollection());
+            bulkOrNull(reply, record, call.data().read(call.nextKey(i, 1), record) && !record.showsCollection());
         }
     }
 
@@ -290,7 +290,7 @@ final class StringCommands {
     private static void msetnx(Call call) {
         checkPairs(call, "msetnx");
         for (int i = 1; i < call.count(); i += 2) {
-            if (call.data().exists(call.key(i))) {
+            if (call.data().exists(call.nextKey(i, 2))) {
                 call.reply().integer(0);
                 return;
             }
@@ -309,7 +309,7 @@ final class StringCommands {
     private static void storePairs(Call call) {
         for (int i = 1; i < call.count(); i += 2) {
             Request request = call.request();
-            call.data().write(call.key(i), request.array(), request.offset(i + 1), request.size(i + 1), 0);
+            call.data().write(call.nextKey(i, 2), request.array(), request.offset(i + 1), request.size(i + 1), 0);
             call.changed(KeyEvent.SET, i);
         }
     }

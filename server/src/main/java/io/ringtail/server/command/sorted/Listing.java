@@ -21,7 +21,7 @@ enum Listing {
     }
 
     void add(ReplyWriter reply, OpenSortedSet at) {
-        add(reply, at.memberArray(), at.memberOffset(), at.memberSize(), at.score());
+        add(reply, at.memberArray(), at.memberOffset(), at.memberSize(), this == NAMES ? 0 : at.score());
     }
 
     void add(ReplyWriter reply, byte[] member, int offset, int size, double score) {

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.server.command.CommandTester;
 import io.ringtail.server.command.MemoryStore;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StringCommandsTest {
     private static final String SYNTAX = "-ERR syntax error";
@@ -161,6 +165,25 @@ class StringCommandsTest {
                 "MGET x y", "[\"1\" \"1\"]");
     }
 
+    /** Keys are prefetched 32 at a time. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 32, 33, 34, 70})
+    void manyKeysKeepTheirValuesAndTheirOrder(int count) {
+        tester.expect(
+                "MSETNX " + each(count, "k# v#"), ":1",
+                "GET k" + (count - 1), "\"v" + (count - 1) + "\"",
+                "MGET " + each(count, "k#"), "[" + each(count, "\"v#\"") + "]",
+                "EXISTS " + each(count, "k# none#"), ":" + count,
+                "DEL " + each(count, "none# k#"), ":" + count,
+                "MGET " + each(count, "k#"), "[" + each(count, "nil") + "]");
+    }
+
+    private static String each(int count, String pattern) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> pattern.replace("#", Integer.toString(i)))
+                .collect(Collectors.joining(" "));
+    }
+
     @Test
     void aKeyThatIsTooLongIsRefusedBeforeAnythingIsWritten() {
         String longKey = "k".repeat(64 * 1024 + 1);
@@ -170,6 +193,7 @@ class StringCommandsTest {
                 "MSET a 1 " + longKey + " 2", error,
                 "GET " + longKey, error,
                 "DEL a " + longKey, error,
+                "MGET a b " + longKey + " c d", error,
                 "EXISTS a", ":0",
                 "SET " + longKey.substring(1) + " v", "OK",
                 "GET " + longKey.substring(1), "\"v\"");
