@@ -50,6 +50,9 @@ public final class CollectionView implements ElementTracker {
     /** The header that is being changed, when it need not be read again. */
     private @Nullable Record knownHeader;
 
+    /** The same of the record of the only element that is being changed. */
+    private @Nullable Record knownElement;
+
     private boolean mayLeaveHeader;
 
     public CollectionView(
@@ -258,11 +261,16 @@ public final class CollectionView implements ElementTracker {
      * @param begins whether there was no such collection: whatever else was there is void, and elements are only added
      */
     public void change(Key key, @Nullable Record read, ElementChanges changes, boolean begins) {
+        change(key, read, null, changes, begins);
+    }
+
+    /** @param element what the command has read of the only element that changes, used up; null to read it again */
+    void change(Key key, @Nullable Record read, @Nullable Record element, ElementChanges changes, boolean begins) {
         boolean mayHold = overlay.commit().mayHoldElements(changes.type());
         overlay.commit().checkState(key);
-        knownHeader = null;
         mayLeaveHeader = overlay.isAlone() || (!begins && growth.moveOut(key, read, place));
         knownHeader = isAsHeld(key) ? read : null;
+        knownElement = knownHeader == null ? null : element;
         writer.change(section.nowMillis(), key, changes, begins, mayHold, place);
         if (overlay.isAlone()) {
             // Should the change be dropped, no header has the new version, and what is known counts for nothing.
@@ -312,11 +320,21 @@ public final class CollectionView implements ElementTracker {
     private final class OverlayPlace implements CollectionWriter.Place {
         @Override
         public Record readHeader(Key key, Context seen, Record spare) {
-            if (knownHeader == null) {
-                return CollectionWriter.Place.super.readHeader(key, seen, spare);
+            return readUnlessKnown(knownHeader, key, seen, spare);
+        }
+
+        @Override
+        public Record readElement(Key key, Context seen, Record spare) {
+            return readUnlessKnown(knownElement, key, seen, spare);
+        }
+
+        private Record readUnlessKnown(@Nullable Record known, Key key, Context seen, Record spare) {
+            if (known == null) {
+                read(key, seen, spare);
+                return spare;
             }
-            seen.of(knownHeader);
-            return knownHeader;
+            seen.of(known);
+            return known;
         }
 
         @Override

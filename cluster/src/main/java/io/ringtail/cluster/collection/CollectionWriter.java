@@ -32,7 +32,8 @@ public final class CollectionWriter {
     private final int heldMax;
     private final Record ownHeader = new Record();
     private Record header = ownHeader;
-    private final Record element = new Record();
+    private final Record ownElement = new Record();
+    private Record element = ownElement;
     private final Record held = new Record();
     private final Record moved = new Record();
     private final Key elementKey = new Key();
@@ -64,10 +65,10 @@ public final class CollectionWriter {
         void write(Key key, Record record, boolean isWhole);
 
         /** {@link #read} of the header; which record has it now. */
-        default Record readHeader(Key key, Context seen, Record spare) {
-            read(key, seen, spare);
-            return spare;
-        }
+        Record readHeader(Key key, Context seen, Record spare);
+
+        /** The same of an element, before anything is written. */
+        Record readElement(Key key, Context seen, Record spare);
 
         /** Writes a header that was made of the state that {@link #readHeader} has found. */
         void writeHeader(Key key, Record whole);
@@ -119,10 +120,11 @@ public final class CollectionWriter {
         long outside = isThere ? shown.outside() : 0;
         long end = isThere ? shown.outsideEndMillis() : 0;
         long latest = latestOfHeader;
+        element = ownElement;
         if (hasOutside) {
             place.expect(key, changes);
             for (int i = 0; i < changes.count(); i++) {
-                place.read(changes.key(i, elementKey, key), seenOfElement, element);
+                element = place.readElement(changes.key(i, elementKey, key), seenOfElement, ownElement);
                 latest = later(latest, element.maxHlc());
             }
         }

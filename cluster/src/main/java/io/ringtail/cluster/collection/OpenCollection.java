@@ -43,6 +43,9 @@ public final class OpenCollection {
     private boolean isThere;
     private boolean hasOutside;
 
+    /** Whether {@link #element} is just what was read at {@link #elementKey} since the collection was opened. */
+    private boolean isElementAsRead;
+
     private byte[] valueArray = EMPTY;
     private int valueOffset;
     private int valueSize;
@@ -68,6 +71,7 @@ public final class OpenCollection {
     public Found open(Key of, CollectionType wanted) {
         type = wanted;
         changes.begin(wanted);
+        isElementAsRead = false;
         pointer.clear();
         key = pointer.resume(of, wanted) instanceof Key inode ? inode : of;
         boolean ignored = kept.read(key);
@@ -140,13 +144,15 @@ public final class OpenCollection {
             return false;
         }
         MemberKeys.set(elementKey, key, type.id(), name, offset, size);
+        isElementAsRead = true;
         if (!data.readRecord(elementKey, element) || !header.hasMember(element, data.nowMillis())) {
             return false;
         }
+        int incrementers = element.incrementerCount();
         if (isHeld && heldElement.ofElement(header, type, name, offset, size)) {
             element.merge(heldElement);
         }
-        Record ignored = header.withoutVoidCounts(element);
+        isElementAsRead = header.withoutVoidCounts(element).incrementerCount() == incrementers && !isHeld;
         return element.isLive(data.nowMillis());
     }
 
@@ -355,7 +361,9 @@ public final class OpenCollection {
             }
             FieldCount counted =
                     hasOutside && !begins ? elements.fields.beginChange(key, header, changes, expiryOf) : null;
-            elements.change(key, header, changes, begins);
+            boolean hasElement = isElementAsRead && changes.areOnlyOf(elementKey);
+            isElementAsRead = false;
+            elements.change(key, header, hasElement ? element : null, changes, begins);
             CountedFields.end(counted, elements.changedHeader());
         }
         pointer.changed(begins);

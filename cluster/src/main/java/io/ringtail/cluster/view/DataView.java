@@ -282,13 +282,33 @@ public final class DataView {
 
     /** Changes when a key ends and nothing else; 0 is never. Only for keys that exist. */
     public void expire(Key key, long expireAtMillis) {
-        overlay.read(key, probe, ValuePart.NONE);
-        if (keepsSiblings(key) || (probe.isLive(nowMillis()) && probe.showsCollection())) {
-            readState(key);
-            elements.expire(key, siblings.state(), () -> writeState(key, siblings.expire(nowMillis(), expireAtMillis)));
-        } else {
-            overlay.write(key, outgoing.setExpiry(versionOfExpiry(key, probe), actor, expireAtMillis), false);
+        overlay.read(key, siblings.state(), ValuePart.NONE);
+        expireRead(key, expireAtMillis);
+    }
+
+    /** The same for any key. Returns whether it exists. */
+    public boolean expireIfThere(Key key, long expireAtMillis) {
+        boolean exists = readRecord(key, siblings.state(), ValuePart.NONE) && !isEmptied(key, siblings.state());
+        if (exists) {
+            expireRead(key, expireAtMillis);
         }
+        return exists;
+    }
+
+    private void expireRead(Key key, long expireAtMillis) {
+        Record read = siblings.state();
+        if (!keepsSiblings(key) && !(read.isLive(nowMillis()) && read.showsCollection())) {
+            overlay.write(key, outgoing.setExpiry(versionOfExpiry(key, read), actor, expireAtMillis), false);
+            return;
+        }
+        // A store has no parts of causal records. Other replicas may have sent only the versions.
+        if (read.isCausal() && overlay.isAlone()) {
+            overlay.commit().checkState(key);
+            siblings.begin(null);
+        } else {
+            readState(key);
+        }
+        elements.expire(key, read, () -> writeState(key, siblings.expire(nowMillis(), expireAtMillis)));
     }
 
     /**

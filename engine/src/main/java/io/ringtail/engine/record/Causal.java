@@ -1002,7 +1002,14 @@ public final class Causal {
             }
         }
         context.vector.raise(actor, hlc);
-        reduce();
+        if (!isPacked()) {
+            reduce();
+        }
+    }
+
+    /** Whether {@link #expire} would change only the end of the collection, so that its elements may stay packed. */
+    boolean onlyEndChanges(long nowMillis) {
+        return !hasOthersThanBeginnings() && hasBegun(nowMillis);
     }
 
     private boolean hasBegun(long nowMillis) {

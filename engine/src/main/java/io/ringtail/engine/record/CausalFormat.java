@@ -73,13 +73,23 @@ final class CausalFormat {
 
     /** No less than {@link #size}, and found out sooner. */
     static long sizeMax(Causal record) {
+        return headSizeMax(record) + ElementsFormat.sizeMax(record);
+    }
+
+    /** The same without the elements. */
+    static long headSizeMax(Causal record) {
         Context context = record.context;
         long size = FIXED_MAX + ENTRY_MAX * (long) (context.vector.size() + context.counts.size() + context.members.size() + record.cleared().size());
         for (int i = 0; i < record.siblingCount(); i++) {
             Sibling sibling = record.sibling(i);
             size += ENTRY_MAX * (2L + sibling.expiries.size() + sibling.superseded.size()) + sibling.size;
         }
-        return size + ElementsFormat.sizeMax(record);
+        return size;
+    }
+
+    /** Where a header has the type of its collection. */
+    static int typeOffset(Causal header) {
+        return 2 + (header.hasExpiry ? 24 : 0) + bodySize(header.context);
     }
 
     private static int kind(Causal record) {
@@ -148,9 +158,15 @@ final class CausalFormat {
 
     /** @param values whether with the siblings' bytes, or with their sizes only */
     static int encode(Causal record, byte[] target, int offset, boolean values) {
+        int kind = kind(record);
+        int at = encodeHead(record, kind, target, offset, values);
+        return (kind == Record.KIND_ELEMENTS ? ElementsFormat.encode(record, target, at, values) : at) - offset;
+    }
+
+    /** Writes all but the elements; returns where they begin. */
+    static int encodeHead(Causal record, int kind, byte[] target, int offset, boolean values) {
         Context context = record.context;
         int at = offset;
-        int kind = kind(record);
         target[at++] = (byte) kind;
         target[at++] = (byte) ((context.hasFloor ? FLAG_FLOOR : 0) | (record.hasExpiry ? FLAG_EXPIRY : 0));
         at = putFloor(context, target, at);
@@ -168,7 +184,7 @@ final class CausalFormat {
         for (int i = 0; i < record.siblingCount(); i++) {
             at = putSibling(context, record.sibling(i), target, at, values);
         }
-        return (kind == Record.KIND_ELEMENTS ? ElementsFormat.encode(record, target, at, values) : at) - offset;
+        return at;
     }
 
     static int encodeContext(Context context, byte[] target, int offset) {

@@ -234,6 +234,14 @@ public final class ElementChanges {
         return MemberKeys.set(into, header, type.id(), change.nameArray, change.nameOffset, change.nameSize);
     }
 
+    /** Whether there is one change, and it is about the element of a member's key. */
+    public boolean areOnlyOf(Key member) {
+        return count == 1
+                && Arrays.equals(
+                        changes[0].nameArray, changes[0].nameOffset, changes[0].nameOffset + changes[0].nameSize,
+                        member.bytes(), MemberKeys.memberOffset(member), member.size());
+    }
+
     /** A copy of the name of the element that a change is about. */
     public byte[] name(int index) {
         Change change = get(index);

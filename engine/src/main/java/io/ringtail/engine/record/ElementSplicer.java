@@ -8,8 +8,8 @@ import static io.ringtail.engine.record.ElementsFormat.SAME_EVENT;
 import java.util.Arrays;
 
 /**
- * Puts elements into a {@link PackedHeader}: it copies the bytes around each new element, and decodes no other
- * element. The result has the bytes that {@link Causal#changeElements} leads to.
+ * Changes a {@link PackedHeader}: it copies the bytes around each element that comes or goes, and decodes no other
+ * element. The result has the bytes that the same change of the decoded header leads to.
  *
  * <p>Belongs to one record. It writes to two arrays of its own by turns, and never to the array that it was given,
  * because a command may still hold slices of that array. Confined to one thread at a time.
@@ -21,7 +21,7 @@ final class ElementSplicer {
     /** Bounds the arrays that are kept. */
     private static final int HEADER_BYTES_MAX = 1 << 14;
 
-    /** What a header grows by beside a name and a value: flags, two versions, two sizes and a longer count. */
+    /** What a header grows by beside a name and a value: flags, two versions, two sizes or a gap, and a count. */
     private static final int GROWTH_BYTES_MAX = 1 + 2 * ElementsFormat.VERSION_MAX + 2 * 5 + 1;
 
     private final PackedCursor cursor = new PackedCursor();
@@ -44,7 +44,7 @@ final class ElementSplicer {
      *
      * @return false, and nothing done, when the elements have to be decoded for these changes
      */
-    boolean put(Causal header, long hlc, long actor, ElementChanges changes) {
+    boolean change(Causal header, long hlc, long actor, ElementChanges changes) {
         if (!takes(header.packed, changes)) {
             return false;
         }
@@ -55,21 +55,27 @@ final class ElementSplicer {
             ElementChanges.Change change = changes.get(i);
             made.begin(cursor);
             isVersionUsed = i > 0;
-            if (change.kind != ElementChanges.Kind.PUT
+            if (change.kind == ElementChanges.Kind.ADD
                     || change.endMillis != 0
                     || members.size() > 1 && cursor.isRepeated(change.nameArray, change.nameOffset, change.nameSize)) {
                 return false;
             }
-            int spare = made.bytes == arrays[0] ? 1 : 0;
-            beginTarget(spare, made.size + change.nameSize + change.valueSize + GROWTH_BYTES_MAX);
-            if (made.findAgain(cursor, change.nameArray, change.nameOffset, change.nameSize)) {
+            beginTarget(made.bytes, made.size + change.nameSize + change.valueSize + GROWTH_BYTES_MAX);
+            boolean isFound = made.findAgain(cursor, change.nameArray, change.nameOffset, change.nameSize);
+            if (change.kind == ElementChanges.Kind.REMOVE) {
+                // A header without elements is not packed.
+                if (!isFound || made.count == 1) {
+                    return false;
+                }
+                remove();
+            } else if (isFound) {
                 replace(change);
             } else {
                 append(change);
             }
             made.set(target, targetSize, made.typeOffset, made.countOffset, made.count);
         }
-        header.context.type |= Context.ADDS;
+        header.context.type = header.type() | (changes.leavesAny() ? Context.ADDS : 0);
         members.raise(actor, hlc);
         int ignored = CausalFormat.putMembers(header.context, target, made.typeOffset);
         header.packed.copy(made);
@@ -83,7 +89,22 @@ final class ElementSplicer {
                 && (changes.count() == 1 || (packed.bytes != arrays[0] && packed.bytes != arrays[1]));
     }
 
-    private void beginTarget(int index, int capacity) {
+    /** Encodes anew what stands before the elements, after a change that has left their versions as they are. */
+    void renewHead(Causal header) {
+        PackedHeader packed = header.packed;
+        beginTarget(packed.bytes, (int) CausalFormat.headSizeMax(header) + packed.size);
+        int countOffset = CausalFormat.encodeHead(header, Record.KIND_ELEMENTS, target, 0, true);
+        targetSize = countOffset;
+        copy(packed.bytes, packed.countOffset, packed.size);
+        packed.set(target, targetSize, CausalFormat.typeOffset(header), countOffset, packed.count);
+    }
+
+    static boolean takes(PackedHeader packed) {
+        return packed.count > 0 && packed.size <= HEADER_BYTES_MAX;
+    }
+
+    private void beginTarget(byte[] source, int capacity) {
+        int index = source == arrays[0] ? 1 : 0;
         if (arrays[index].length < capacity) {
             arrays[index] = new byte[2 * capacity];
         }
@@ -105,12 +126,32 @@ final class ElementSplicer {
             return;
         }
         // The next element may have shared the old version, or may share the new one.
-        boolean isSameEvent = isNewVersion(cursor.versionOffset);
-        target[targetSize++] = (byte) (source[cursor.offset] & ~SAME_EVENT | (isSameEvent ? SAME_EVENT : 0));
-        if (!isSameEvent) {
-            copy(source, cursor.versionOffset, PackedCursor.behindVersion(source, cursor.versionOffset));
-        }
+        moveBehind(isNewVersion(cursor.versionOffset), source[cursor.offset]);
         copy(source, cursor.bodyOffset, made.size);
+    }
+
+    /** The cursor is at the element. The next one takes over its gap, and perhaps its version. */
+    private void remove() {
+        byte[] source = made.bytes;
+        copy(source, 0, made.countOffset);
+        targetSize = ElementsFormat.putCount(target, targetSize, made.count - 1, true);
+        copy(source, made.firstOffset(), cursor.offset);
+        made.count--;
+        long gap = cursor.gap();
+        int previousVersionOffset = cursor.previousVersionOffset;
+        if (cursor.next()) {
+            moveBehind(cursor.hasVersionAt(previousVersionOffset), source[cursor.offset] & ~NEXT);
+            targetSize = ElementsFormat.putVarlong(target, targetSize, gap + 1 + cursor.gap());
+            copy(source, cursor.nameSizeOffset(), made.size);
+        }
+    }
+
+    /** Writes the flags and the version of the cursor's element, which now follows another element. */
+    private void moveBehind(boolean isSameEvent, int flags) {
+        target[targetSize++] = (byte) (flags & ~SAME_EVENT | (isSameEvent ? SAME_EVENT : 0));
+        if (!isSameEvent) {
+            copy(made.bytes, cursor.versionOffset, PackedCursor.behindVersion(made.bytes, cursor.versionOffset));
+        }
     }
 
     /** The cursor has passed all elements. */

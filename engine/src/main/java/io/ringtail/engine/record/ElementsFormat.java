@@ -158,7 +158,7 @@ final class ElementsFormat {
         return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
-    private static int putVarlong(byte[] target, int offset, long value) {
+    static int putVarlong(byte[] target, int offset, long value) {
         int at = offset;
         long rest = value;
         while ((rest & ~0x7FL) != 0) {

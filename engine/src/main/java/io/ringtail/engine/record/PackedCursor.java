@@ -49,7 +49,7 @@ final class PackedCursor {
         rewind();
     }
 
-    private void rewind() {
+    void rewind() {
         endOffset = firstOffset;
         versionOffset = NONE;
     }
@@ -105,6 +105,27 @@ final class PackedCursor {
     /** Whether several elements have a name. Moves this cursor. */
     boolean isRepeated(byte[] name, int from, int size) {
         return find(name, from, size) && findNext(name, from, size);
+    }
+
+    /** How many places are left out before the element. */
+    long gap() {
+        long gap = 0;
+        for (int at = nameSizeOffset() - 1; at >= bodyOffset; at--) {
+            gap = gap << 7 | (bytes[at] & 0x7F);
+        }
+        return gap;
+    }
+
+    int nameSizeOffset() {
+        return nameOffset - CausalFormat.varintSize(nameSize);
+    }
+
+    /** Whether the element has the version that stands at an offset, which may be {@link #NONE}. */
+    boolean hasVersionAt(int other) {
+        return other != NONE
+                && Arrays.equals(
+                        bytes, other, behindVersion(bytes, other),
+                        bytes, versionOffset, behindVersion(bytes, versionOffset));
     }
 
     int valueOffset() {

@@ -447,7 +447,12 @@ public final class Record {
 
     /** The same of what may be a collection, at a moment: what an end before it has ended is not brought back. */
     public Record expire(long hlc, long actor, long expireAtMillis, long nowMillis) {
-        causalState().expire(hlc, actor, expireAtMillis, nowMillis);
+        if (causal && ElementSplicer.takes(state().packed) && state().onlyEndChanges(nowMillis)) {
+            state().expire(hlc, actor, expireAtMillis, nowMillis);
+            room().splicer().renewHead(state());
+        } else {
+            causalState().expire(hlc, actor, expireAtMillis, nowMillis);
+        }
         return settle();
     }
 
@@ -493,7 +498,7 @@ public final class Record {
                 && !begins
                 && state().isPacked()
                 && state().goesOnAsItIs(hlc, actor, changes.type().id(), seen, nowMillis)
-                && room().splicer().put(state(), hlc, actor, changes);
+                && room().splicer().change(state(), hlc, actor, changes);
         if (!isSpliced) {
             causalState().changeElements(hlc, actor, changes, seen, begins, nowMillis);
         } else if (shown == SHOWN_FOR_GOOD && showsCollection) {

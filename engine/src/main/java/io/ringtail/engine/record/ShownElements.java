@@ -14,16 +14,27 @@ import org.jspecify.annotations.Nullable;
 public final class ShownElements {
     private static final byte[] EMPTY = new byte[0];
 
+    /** Where a header may have several elements of one name. */
+    private enum Repeats {
+        NONE,
+        /** At one place: a value, and what was added to it. */
+        ADJACENT,
+        /** Several actors have written the header. A walk finds out first, because a search for each name is slow. */
+        UNKNOWN,
+        ANYWHERE
+    }
+
     private @Nullable Causal header;
     private long nowMillis;
     private long collectionEnd;
-    private boolean mayRepeat;
+    private Repeats repeats = Repeats.NONE;
     private int next;
     /** Whether {@link #packed} is what moves, and not {@link #next}. */
     private boolean isPacked;
 
     private int packedCount;
     private final PackedCursor packed = new PackedCursor();
+    private final SeenNames names = new SeenNames();
 
     private byte[] nameArray = EMPTY;
     private int nameOffset;
@@ -41,18 +52,60 @@ public final class ShownElements {
         nowMillis = moment;
         collectionEnd = causal.collectionEndMillis();
         next = 0;
-        // An actor replaces what it has written itself, so that alone it leaves each name once, but for sums.
-        mayRepeat = causal.context.members.size() > 1;
         isPacked = causal.showsPacked(moment);
+        // An actor replaces what it has written itself, so that alone it leaves each name at one place.
+        repeats = causal.context.members.size() > 1 ? Repeats.UNKNOWN : isPacked ? Repeats.NONE : Repeats.ADJACENT;
         if (isPacked) {
             causal.packed.begin(packed);
             packedCount = causal.packed.count;
-            return this;
-        }
-        for (int i = 0; !mayRepeat && i < causal.elements().size(); i++) {
-            mayRepeat = causal.elements().get(i).kind == Element.ADDEND;
-        }
+            }
         return this;
+    }
+
+    /** Comes before a walk. Returns whether it can go over the packed elements. */
+    private boolean walksPacked() {
+        if (repeats == Repeats.UNKNOWN) {
+            repeats = isPacked ? repeatsOfPacked() : repeatsOf(header().elements());
+        }
+        return isPacked && repeats == Repeats.NONE;
+    }
+
+    private Repeats repeatsOfPacked() {
+        names.begin(packedCount);
+        boolean areNew = true;
+        for (packed.rewind(); areNew && packed.next(); ) {
+            areNew = names.add(packed.bytes, packed.nameOffset, packed.nameSize);
+        }
+        packed.rewind();
+        return areNew ? Repeats.NONE : Repeats.ANYWHERE;
+    }
+
+    private Repeats repeatsOf(Elements elements) {
+        names.begin(elements.size());
+        for (int i = 0; i < elements.size(); i++) {
+            Element element = elements.get(i);
+            boolean repeatsLast = i > 0 && elements.get(i - 1).position == element.position && isNamesake(i - 1, i);
+            if (!repeatsLast && !names.add(element.nameArray, element.nameOffset, element.nameSize)) {
+                return Repeats.ANYWHERE;
+            }
+        }
+        return Repeats.ADJACENT;
+    }
+
+    private boolean isNamesake(int index, int of) {
+        Elements elements = header().elements();
+        Element element = elements.get(of);
+        return elements.get(index).isNamed(element.type, element.nameArray, element.nameOffset, element.nameSize);
+    }
+
+    /** Whether an index lies where another element of the same name may be. */
+    private boolean isInReach(int index, Element of) {
+        Elements elements = header().elements();
+        return index >= 0
+                && index < elements.size()
+                && (repeats == Repeats.UNKNOWN
+                        || repeats == Repeats.ANYWHERE
+                        || elements.get(index).position == of.position);
     }
 
     private Causal header() {
@@ -69,7 +122,7 @@ public final class ShownElements {
 
     /** Moves on to the next; false at the end. */
     public boolean next() {
-        if (isPacked && !mayRepeat) {
+        if (walksPacked()) {
             return packed.next() && showPacked();
         }
         isPacked = false;
@@ -77,7 +130,7 @@ public final class ShownElements {
         while (next < elements.size()) {
             int index = next++;
             Element element = elements.get(index);
-            if (isShown(element) && (!mayRepeat || !isNamedBefore(index))) {
+            if (isShown(element) && !isNamedBefore(index)) {
                 show(index);
                 return true;
             }
@@ -99,8 +152,8 @@ public final class ShownElements {
     private boolean isNamedBefore(int index) {
         Elements elements = header().elements();
         Element element = elements.get(index);
-        for (int i = 0; i < index; i++) {
-            if (elements.get(i).isNamed(element.type, element.nameArray, element.nameOffset, element.nameSize) && isShown(elements.get(i))) {
+        for (int i = index - 1; isInReach(i, element); i--) {
+            if (isNamesake(i, index) && isShown(elements.get(i))) {
                 return true;
             }
         }
@@ -109,7 +162,7 @@ public final class ShownElements {
 
     /** Moves to the element of a name; false when there is none. A walk has to begin anew with {@link #of} then. */
     public boolean find(byte[] name, int offset, int size) {
-        if (isPacked && !(mayRepeat && packed.isRepeated(name, offset, size))) {
+        if (isPacked && (repeats == Repeats.NONE || !packed.isRepeated(name, offset, size))) {
             if (!packed.find(name, offset, size)) {
                 return false;
             }
@@ -144,7 +197,7 @@ public final class ShownElements {
 
     /** How many there are. */
     public int count() {
-        if (isPacked && !mayRepeat) {
+        if (walksPacked()) {
             return packedCount;
         }
         int count = 0;
@@ -189,16 +242,16 @@ public final class ShownElements {
         nameArray = shown.nameArray;
         nameOffset = shown.nameOffset;
         nameSize = shown.nameSize;
-        if (!mayRepeat) {
+        if (shown.kind == Element.VALUE && !isInReach(first + 1, shown)) {
             value(shown);
             return;
         }
         Element latest = shown.kind == Element.VALUE ? shown : null;
         long sum = shown.kind == Element.ADDEND ? shown.sum : 0;
         boolean isNumber = shown.kind == Element.ADDEND;
-        for (int i = first + 1; i < elements.size(); i++) {
+        for (int i = first + 1; isInReach(i, shown); i++) {
             Element other = elements.get(i);
-            if (!other.isNamed(shown.type, nameArray, nameOffset, nameSize) || !isShown(other)) {
+            if (!isNamesake(i, first) || !isShown(other)) {
                 continue;
             }
             if (other.kind == Element.ADDEND) {

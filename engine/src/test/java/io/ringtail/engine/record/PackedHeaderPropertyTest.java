@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,7 +51,24 @@ class PackedHeaderPropertyTest {
         assertThat(spliced).as("changes that left the header packed").isGreaterThan(HISTORIES * STEPS / 10);
     }
 
-    private byte[] step(int actor, byte[][] replicas, boolean putsOnly, String where) {
+    @Test
+    void aRemovalAndAnExpiryLeaveAHeaderPacked() {
+        ElementChanges changes = new ElementChanges().begin(CollectionType.SET);
+        for (int i = 2; i < 5; i++) {
+            changes.put(name(i), 0, name(i).length, name(0), 0, 0, 0, false);
+        }
+        byte[] source = bytes(new Record().changeElements(1, 0, changes, new Context(), true, 0));
+        packed.wrapOwn(source, 0, source.length);
+
+        changes.begin(CollectionType.SET).remove(name(3), 0, name(3).length);
+        packed.changeElements(2, 0, changes, new Context().of(packed), false, 0).expire(3, 0, 1000, 0);
+
+        assertThat(packed.isPacked()).isTrue();
+        assertThat(packed.expireAtMillis()).isEqualTo(1000);
+        assertThat(new ShownElements().of(packed, 0).count()).isEqualTo(2);
+    }
+
+    private byte[] step(int actor, byte[][] replicas, boolean staysPlain, String where) {
         byte[] before = replicas[actor];
         byte[] source = before.clone();
         Record decoded = decoded(before);
@@ -59,9 +77,9 @@ class PackedHeaderPropertyTest {
             nowMillis += random.nextInt(3);
             hlc = Math.max(hlc + 1, nowMillis + (random.nextInt(30) == 0 ? 40 : 0) << 16);
             byte[] other = replicas[random.nextInt(replicas.length)];
-            Consumer<Record> change = putsOnly && random.nextInt(8) > 0
+            Consumer<Record> change = staysPlain && random.nextInt(8) > 0
                     ? changeOfElements(actor, decoded, decoded, true)
-                    : anyChange(actor, decoded, other, putsOnly);
+                    : anyChange(actor, decoded, other, staysPlain);
             change.accept(decoded);
             change.accept(packed);
             assertThat(bytes(packed)).as(where).isEqualTo(bytes(decoded));
@@ -94,8 +112,8 @@ class PackedHeaderPropertyTest {
     }
 
     /** @param read what the writer has seen */
-    private Consumer<Record> changeOfElements(int actor, Record held, Record read, boolean putsOnly) {
-        CollectionType type = !putsOnly && random.nextInt(20) == 0 ? CollectionType.SET : CollectionType.HASH;
+    private Consumer<Record> changeOfElements(int actor, Record held, Record read, boolean staysPlain) {
+        CollectionType type = !staysPlain && random.nextInt(20) == 0 ? CollectionType.SET : CollectionType.HASH;
         boolean begins = !held.isLive(nowMillis) || held.collectionType() != type;
         ElementChanges changes = new ElementChanges().begin(type);
         int count = random.nextBoolean() ? 1 : 1 + random.nextInt(Math.min(10, names));
@@ -104,7 +122,8 @@ class PackedHeaderPropertyTest {
             byte[] value = new byte[1 + (random.nextInt(20) == 0 ? 120 : 0) + random.nextInt(12)];
             random.nextBytes(value);
             boolean isThere = !begins && new ShownElements().of(held, nowMillis).find(name, 0, name.length);
-            int kind = putsOnly ? -1 : random.nextInt(8);
+            // Removals leave the elements plain, as puts do.
+            int kind = !staysPlain ? random.nextInt(8) : random.nextInt(5) == 0 ? 7 : -1;
             if (kind > 2 && isThere) {
                 changes.remove(name, 0, name.length);
             } else if (kind == 0) {
@@ -132,13 +151,19 @@ class PackedHeaderPropertyTest {
         ShownElements elements = new ShownElements().of(record, moment);
         shown.add(List.of(record.hlc(), record.actor(), record.valueSize(), record.causal().context().toString()));
         shown.add(List.of(record.causal().elementCount(), record.causal().tellsOfElements(), elements.outside()));
+        List<String> found = new ArrayList<>();
         for (int i = 0; i < names; i++) {
-            shown.add(elements.find(name(i), 0, name(i).length) ? text(elements) : "none");
+            if (elements.find(name(i), 0, name(i).length)) {
+                found.add(text(elements));
+            }
         }
-        shown.add(elements.of(record, moment).count());
+        assertThat(elements.of(record, moment).count()).isEqualTo(found.size());
+        List<String> walked = new ArrayList<>();
         while (elements.next()) {
-            shown.add(text(elements));
+            walked.add(text(elements));
         }
+        assertThat(walked).containsExactlyInAnyOrderElementsOf(found);
+        shown.add(walked);
         return shown;
     }
 

@@ -2,6 +2,7 @@ package io.ringtail.server.command.data;
 
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.READONLY;
+import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.view.DataView;
@@ -29,15 +30,15 @@ final class ExpiryCommands {
     static void register(CommandTable table) {
         String options = " [NX|XX|GT|LT]";
         table.add("expire", -3, call -> expire(call, true, true, "expire"))
-                .flags(WRITE, FAST)
+                .flags(WRITE, FAST, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs("generic", "1.0.0", "O(1)", "Has a key end after some seconds.", "key seconds" + options);
         table.add("pexpire", -3, call -> expire(call, false, true, "pexpire"))
-                .flags(WRITE, FAST)
+                .flags(WRITE, FAST, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs("generic", "2.6.0", "O(1)", "Has a key end after some milliseconds.", "key milliseconds" + options);
         table.add("expireat", -3, call -> expire(call, true, false, "expireat"))
-                .flags(WRITE, FAST)
+                .flags(WRITE, FAST, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs(
                         "generic",
@@ -46,7 +47,7 @@ final class ExpiryCommands {
                         "Has a key end at a time, in seconds since 1970.",
                         "key unix-time-seconds" + options);
         table.add("pexpireat", -3, call -> expire(call, false, false, "pexpireat"))
-                .flags(WRITE, FAST)
+                .flags(WRITE, FAST, READS_FIRST)
                 .keys(1, 1, 1)
                 .docs(
                         "generic",
@@ -82,16 +83,20 @@ final class ExpiryCommands {
         DataView data = call.data();
         Key key = call.key(1);
         Record record = call.record();
-        boolean found = data.read(key, record, ValuePart.NONE)
-                && (options == 0 || allows(options, record.expireAtMillis(), expireAtMillis));
-        if (found) {
-            if (expireAtMillis <= data.nowMillis()) {
+        boolean isPast = expireAtMillis <= data.nowMillis();
+        boolean found;
+        if (options == 0 && !isPast) {
+            found = data.expireIfThere(key, expireAtMillis);
+        } else {
+            found = data.read(key, record, ValuePart.NONE) && allows(options, record.expireAtMillis(), expireAtMillis);
+            if (found && isPast) {
                 data.deleteFound(key, record);
-                call.changed(KeyEvent.DEL, 1);
-            } else {
+            } else if (found) {
                 data.expire(key, expireAtMillis);
-                call.changed(KeyEvent.EXPIRE, 1);
             }
+        }
+        if (found) {
+            call.changed(isPast ? KeyEvent.DEL : KeyEvent.EXPIRE, 1);
         }
         call.reply().integer(found ? 1 : 0);
     }

@@ -198,7 +198,8 @@ final class HashCommands {
         }
         Request request = call.request();
         Call.checkElement(call.key(1), request.size(2));
-        if (ActorCounts.mayCount(value, sum)) {
+        // Only other nodes can add at the same time. A plain value is smaller, and leaves a header packed.
+        if (!call.data().isAlone() && ActorCounts.mayCount(value, sum)) {
             hash.add(request.array(), request.offset(2), request.size(2), increment, found);
         } else {
             byte[] digits = new byte[Numbers.MAX_LONG_DIGITS];
