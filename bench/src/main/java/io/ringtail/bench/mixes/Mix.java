@@ -38,7 +38,9 @@ record Mix(
 
     /** The built-in ones, and those that are measured only when they are named. */
     static List<Mix> known() throws IOException {
-        return Stream.concat(builtIn().stream(), read("by-name.txt").stream()).toList();
+        return Stream.of(builtIn(), read("assorted.txt"), read("by-name.txt"))
+                .flatMap(List::stream)
+                .toList();
     }
 
     static List<Mix> read(String resource) throws IOException {
