@@ -209,7 +209,7 @@ final class Compactor {
         synchronized (taskLock) {
             rotateWhenOld();
             // In turns, so that neither starves the other.
-            boolean reclaimed = reclaimOnce();
+            boolean reclaimed = reclaimForRoom();
             View view = store.retainView();
             try {
                 Horizon horizon = store.horizon(view, null);
@@ -218,7 +218,7 @@ final class Compactor {
                         && (thorough ? voidMembers.lookIntoAll(view.tables, horizon) : voidMembers.look(view.tables, horizon))) {
                     task = pick(view, horizon);
                 }
-                return (task.isPresent() && execute(task.get(), view, horizon)) || reclaimed;
+                return (task.isPresent() ? execute(task.get(), view, horizon) : reclaimAtRest(view)) || reclaimed;
             } finally {
                 store.releaseView(view);
             }
@@ -226,7 +226,7 @@ final class Compactor {
     }
 
     /** Looks at the next table of a tight disk, and writes it again if that makes room. False when none is due. */
-    private boolean reclaimOnce() throws IOException {
+    private boolean reclaimForRoom() throws IOException {
         DiskPressure pressure = store.pressure();
         if (pressure == null || !pressure.isOn()) {
             return false;
@@ -234,19 +234,39 @@ final class Compactor {
         View view = store.retainView();
         try {
             Sstable table = reclaimPass.next(view.tables, pressure.isShort());
-            if (table == null) {
-                return false;
-            }
-            Horizon horizon = store.horizon(view, null);
-            Optional<CompactionTask> task =
-                    reclaimPass.taskFor(table, view.tables, horizon, pressure.isShort(), pressure.roomForTable());
-            if (task.isPresent() && execute(task.get(), view, horizon)) {
+            if (table != null && reclaim(table, view, pressure.isShort())) {
                 pressure.reclaimed();
             }
-            return true;
+            return table != null;
         } finally {
             store.releaseView(view);
         }
+    }
+
+    /** The same for a store at rest. */
+    private boolean reclaimAtRest(View view) throws IOException {
+        Rest rest = store.rest();
+        boolean begins = reclaimPass.isBetweenPasses();
+        if (!rest.allowsReclaim() || !view.full.isEmpty() || (begins && !rest.wantsPass())) {
+            return false;
+        }
+        Sstable table = reclaimPass.next(view.tables, false);
+        if (table == null) {
+            return false;
+        }
+        if (begins) {
+            rest.passBegun();
+        }
+        boolean ignored = reclaim(table, view, false);
+        return true;
+    }
+
+    /** Returns whether the table was written again. */
+    private boolean reclaim(Sstable table, View view, boolean isDiskShort) throws IOException {
+        Horizon horizon = store.horizon(view, null);
+        long roomBytes = store.pressure() instanceof DiskPressure pressure ? pressure.roomForTable() : Long.MAX_VALUE;
+        Optional<CompactionTask> task = reclaimPass.taskFor(table, view.tables, horizon, isDiskShort, roomBytes);
+        return task.isPresent() && execute(task.get(), view, horizon);
     }
 
     private boolean execute(CompactionTask task, View view, Horizon horizon) throws IOException {

@@ -93,11 +93,12 @@ public final class DiskReserve {
     /** Options whose memtables and tables the reserve has room for. */
     StoreOptions fit(StoreOptions options) {
         long unit = bytesMax / UNITS;
-        return options.withSizes(
+        StoreOptions fitting = options.withSizes(
                 Math.min(options.memtableBytes(), unit),
                 options.blockCacheBytes(),
                 Math.min(options.tableBytes(), unit),
                 Math.min(options.logSegmentBytes(), unit / 2));
+        return fitting.withResidentBytes(options.residentBytes());
     }
 
     /** What has failed for want of room; null unless the disk is short. */

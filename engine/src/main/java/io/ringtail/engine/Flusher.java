@@ -88,6 +88,7 @@ final class Flusher {
     /** One flush that is due, for a store without threads; whether there was one. */
     boolean runOnce() {
         store.lookAtDisk();
+        store.rest().look();
         synchronized (this) {
             if (lastFailure != null && nanos.getAsLong() - retryAtNanos < 0) {
                 return false;
@@ -121,7 +122,12 @@ final class Flusher {
         DiskPressure pressure = store.pressure();
         try {
             long begunNanos = nanos.getAsLong();
-            Maintenance left = store.residents().maintain(pressure != null && pressure.isShort());
+            boolean rests = store.rest().wantsWriteBack();
+            Maintenance left = store.residents().maintain(pressure != null && pressure.isShort(), rests);
+            if (rests && left == Maintenance.DONE) {
+                store.rest().writtenBack();
+                return true;
+            }
             if (left == Maintenance.PACED && thread != null && store.view().full.isEmpty()) {
                 LockSupport.parkNanos(Math.min(REST_NANOS_MAX, REST * (nanos.getAsLong() - begunNanos)));
             } else {
@@ -178,6 +184,7 @@ final class Flusher {
         while (awaitWork()) {
             try {
                 store.lookAtDisk();
+                store.rest().look();
                 store.prepareSpare();
                 maybeShortenLog();
                 finishStart();

@@ -133,6 +133,7 @@ public final class Store implements Closeable {
     private final StoppedClocks stoppedClocks = new StoppedClocks();
     private final Residents residents;
     private final Writability writability;
+    private final Rest rest;
     private final long recoveryNanos;
 
     // Guarded by writeLock.
@@ -221,6 +222,7 @@ public final class Store implements Closeable {
         notes = new Notes(noted, writers);
         spills = new Spills(this, options);
         writability = new Writability(log, listener, pressure);
+        rest = new Rest(this, options, log.bytes());
         replaying = false;
         try {
             apply(deltas);
@@ -507,6 +509,15 @@ public final class Store implements Closeable {
 
     long loggedBytes() {
         return log.appendedBytes();
+    }
+
+    /** Says that clients are using the store, if only to read. It then does not {@linkplain Rest rest} for a while. */
+    public void noteUse() {
+        rest.noteUse();
+    }
+
+    Rest rest() {
+        return rest;
     }
 
     /** Null when the store keeps no reserve. */

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * from forgetting anything that is no older
  * @param cores that write at the same time. With more than one the write lock is striped, and a flush or a compaction
  *     is shared among several threads
+ * @param residentBytes the budget of the collections that stay in memory in their working form
  */
 public record StoreOptions(
         FileSystem fileSystem,
@@ -45,7 +46,8 @@ public record StoreOptions(
         StoreSources sources,
         TombstoneRule tombstoneRule,
         long memtableAgeMillis,
-        int cores) {
+        int cores,
+        long residentBytes) {
 
     public StoreOptions {
         if (memtableBytes < 64 << 10 || memtableBytes > 16L << 30) {
@@ -70,11 +72,6 @@ public record StoreOptions(
         return Math.clamp(16 * usedBytes, 4 * logSegmentBytes, Math.max(8 * memtableBytes, 4 * logSegmentBytes));
     }
 
-    /** The budget of the collections that stay in memory in their working form. */
-    public long residentBytes() {
-        return 2 * blockCacheBytes;
-    }
-
     /** Defaults for a store in {@code directory} of the machine's own file system. */
     public static StoreOptions of(Path directory) {
         return new StoreOptions(
@@ -92,13 +89,14 @@ public record StoreOptions(
                 StoreSources.SYSTEM,
                 TombstoneRule.ALONE,
                 600_000,
-                1);
+                1,
+                128 << 20);
     }
 
     /**
      * Divides a memory limit: three eighths for memtables (the active one and two full ones; of a prepared one only the
      * bucket table is touched), an eighth for the block cache, a quarter for resident collections, the rest for all
-     * else.
+     * else. Larger memtables would only make a start slow, so the block cache gets what they leave of their share.
      */
     public StoreOptions withMemoryLimit(long bytes) {
         long memtable = Math.clamp(bytes / 8, 1 << 20, 256 << 20);
@@ -108,52 +106,67 @@ public record StoreOptions(
                 syncPolicy,
                 memtable,
                 fullMemtablesMax,
-                bytes / 8,
+                Math.max(bytes / 8, bytes / 2 - 3 * memtable),
                 compression,
                 tableBytes,
-                Math.clamp(memtable / 2, 1 << 20, 64 << 20),
+                Math.clamp(memtable / 2, 1 << 20, 32 << 20),
                 compactionScaling,
                 threads,
                 sources,
                 tombstoneRule,
-                memtableAgeMillis, cores);
+                memtableAgeMillis,
+                cores,
+                bytes / 4);
     }
 
     public StoreOptions withFileSystem(FileSystem other) {
         return new StoreOptions(
                 other, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores);
+                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores,
+                residentBytes);
     }
 
     public StoreOptions withSyncPolicy(SyncPolicy other) {
         return new StoreOptions(
                 fileSystem, directory, other, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores);
+                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores,
+                residentBytes);
     }
 
     public StoreOptions withCompression(Compression other) {
         return new StoreOptions(
                 fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, other, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores);
+                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores,
+                residentBytes);
     }
 
+    /** Resident collections get twice as much as the block cache. */
     public StoreOptions withSizes(long newMemtableBytes, long newBlockCacheBytes, long newTableBytes, long newSegmentBytes) {
         return new StoreOptions(
                 fileSystem, directory, syncPolicy, newMemtableBytes, fullMemtablesMax, newBlockCacheBytes, compression,
                 newTableBytes, newSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
-                cores);
+                cores, 2 * newBlockCacheBytes);
+    }
+
+    StoreOptions withResidentBytes(long other) {
+        return new StoreOptions(
+                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
+                tableBytes, logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
+                cores, other);
     }
 
     public StoreOptions withCompactionScaling(int other) {
         return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, other, threads, sources, tombstoneRule, memtableAgeMillis, cores);
+                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
+                tableBytes, logSegmentBytes, other, threads, sources, tombstoneRule, memtableAgeMillis, cores,
+                residentBytes);
     }
 
     public StoreOptions withThreads(ThreadFactory other) {
         return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, other, sources, tombstoneRule, memtableAgeMillis, cores);
+                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
+                tableBytes, logSegmentBytes, compactionScaling, other, sources, tombstoneRule, memtableAgeMillis, cores,
+                residentBytes);
     }
 
     /**
@@ -162,38 +175,43 @@ public record StoreOptions(
      */
     public StoreOptions withoutThreads() {
         return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, null, sources, tombstoneRule, memtableAgeMillis, cores);
+                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
+                tableBytes, logSegmentBytes, compactionScaling, null, sources, tombstoneRule, memtableAgeMillis, cores,
+                residentBytes);
     }
 
     public StoreOptions withSources(StoreSources other) {
         return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, other, tombstoneRule, memtableAgeMillis, cores);
+                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
+                tableBytes, logSegmentBytes, compactionScaling, threads, other, tombstoneRule, memtableAgeMillis, cores,
+                residentBytes);
     }
 
     public StoreOptions withTombstoneRule(TombstoneRule other) {
         return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, other, memtableAgeMillis, cores);
+                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
+                tableBytes, logSegmentBytes, compactionScaling, threads, sources, other, memtableAgeMillis, cores,
+                residentBytes);
     }
 
     public StoreOptions withDirectory(Path other) {
         return new StoreOptions(
-                fileSystem, other, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores);
+                fileSystem, other, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
+                tableBytes, logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
+                cores, residentBytes);
     }
 
     public StoreOptions withMemtableAge(long millis) {
         return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, millis, cores);
+                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
+                tableBytes, logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, millis, cores,
+                residentBytes);
     }
 
     public StoreOptions withCores(int other) {
         return new StoreOptions(
                 fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
                 tableBytes, logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
-                other);
+                other, residentBytes);
     }
 }

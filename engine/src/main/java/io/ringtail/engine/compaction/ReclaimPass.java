@@ -9,8 +9,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through the tables of a tight disk, oldest first, and finds those that are worth writing again alone. The counts
- * of a table do not tell what other tables have deleted of it, so each table is read whole. A rest follows each pass.
+ * Goes through the tables of a tight disk or of a store at rest, oldest first, and finds those that are worth writing
+ * again alone. The counts of a table do not tell what other tables have deleted of it, so each table is read whole. A
+ * rest follows each pass.
  *
  * <p>One for each store; confined to the thread that compacts.
  */
@@ -41,9 +42,13 @@ public final class ReclaimPass {
         endedNanos = nanos.getAsLong() - REST_NANOS_MIN;
     }
 
+    public boolean isBetweenPasses() {
+        return doneId == lastId;
+    }
+
     /** The table to look at now; null during a rest. */
     public @Nullable Sstable next(List<Sstable> tables, boolean isShort) {
-        if (doneId == lastId) {
+        if (isBetweenPasses()) {
             long restNanos = readBytes * (isShort ? REST_NANOS_PER_BYTE_WHEN_SHORT : REST_NANOS_PER_BYTE);
             if (nanos.getAsLong() - endedNanos < Math.max(REST_NANOS_MIN, restNanos)) {
                 return null;

@@ -254,7 +254,7 @@ final class ResidentStripe {
     // ---- maintenance
 
     /** See {@link Residents#maintain}. Takes the lock. */
-    Maintenance maintain(boolean lacksDisk) {
+    Maintenance maintain(boolean isAllDue) {
         boolean hasEvicted;
         boolean isPressed;
         lock();
@@ -264,11 +264,11 @@ final class ResidentStripe {
             hasEvicted = !dirty.isWriting() && evictSome();
             freeRetired();
             report();
-            isPressed = lacksDisk || needsEviction();
+            isPressed = isAllDue || needsEviction();
         } finally {
             unlock();
         }
-        boolean hasWritten = dirty.writeBackSome(lacksDisk);
+        boolean hasWritten = dirty.writeBackSome(isAllDue);
         if (packer.packNext() || hasEvicted || (hasWritten && isPressed)) {
             return Maintenance.URGENT;
         }

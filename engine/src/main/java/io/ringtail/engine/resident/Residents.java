@@ -152,11 +152,12 @@ public final class Residents implements AutoCloseable {
      * Does a short step of what is due in the next stripe that has work: evicts, writes trees back, and packs elements.
      *
      * @param isDiskShort only records let the log go, so trees take no changes while the disk is nearly full
+     * @param isAllDue whether all trees are to be written back now, even if the disk has room
      */
-    public Maintenance maintain(boolean isDiskShort) {
+    public Maintenance maintain(boolean isDiskShort, boolean isAllDue) {
         lacksDisk = isDiskShort;
         for (int i = 0; i < stripes.length; i++) {
-            Maintenance left = at(++maintained).maintain(isDiskShort);
+            Maintenance left = at(++maintained).maintain(isDiskShort || isAllDue);
             if (left != Maintenance.DONE) {
                 return left;
             }

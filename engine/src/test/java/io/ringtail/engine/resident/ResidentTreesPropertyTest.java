@@ -94,7 +94,7 @@ class ResidentTreesPropertyTest {
         store.flush();
         assertThat(stored()).isEqualTo(models.toString());
         IntStream.range(0, TREES).forEach(tree -> locked(() -> delete(tree)));
-        var ignored = store.residents().maintain(false);
+        var ignored = store.residents().maintain(false, false);
         assertThat(store.residents().bytes()).isZero();
         close();
     }

@@ -368,6 +368,11 @@ public final class ClusterDataSource implements DataSource {
     }
 
     @Override
+    public void noteUse() {
+        store.noteUse();
+    }
+
+    @Override
     public void metrics(Metrics counted) {
         load.metrics(counted);
     }

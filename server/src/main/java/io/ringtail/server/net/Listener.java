@@ -58,6 +58,9 @@ import org.slf4j.LoggerFactory;
 public final class Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
     private static final int ACCEPTED_AT_ONCE_MAX = 64;
+
+    /** Monitoring and health checks stay below this. */
+    private static final int BUSY_COMMANDS_PER_SECOND = 100;
     private static final byte[] TOO_MANY = ascii("-ERR max number of clients reached\r\n");
     private static final byte[] PROTECTED = ascii("-DENIED Redis protocol is served to this machine only, because protected-mode is on and there is"
             + " no password. Set requirepass, or protected-mode no where the network is trusted, to serve other"
@@ -251,6 +254,9 @@ public final class Listener {
             commands += services.metrics().calls(command.index());
         }
         services.metrics().tick(commands);
+        if (services.metrics().commandsPerSecond() >= BUSY_COMMANDS_PER_SECOND) {
+            services.data().noteUse();
+        }
     }
 
     private void accept(Channel channel, @Nullable String socketPath) {

@@ -76,6 +76,9 @@ public interface DataSource extends AutoCloseable {
      */
     default void metrics(Metrics counted) {}
 
+    /** Says once a second that clients are busy, so that the store does not rest. */
+    default void noteUse() {}
+
     /** Ends what joins this node with others, while the event loops still run. */
     default void leave(long timeoutMillis) {}
 
