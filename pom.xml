@@ -422,6 +422,13 @@
       <id>long</id>
       <properties>
         <surefire.includesFile>${project.basedir}/../checks/long-tests.txt</surefire.includesFile>
+        <surefire.excludesFile>${project.basedir}/../checks/scenario-tests.txt</surefire.excludesFile>
+      </properties>
+    </profile>
+    <profile>
+      <id>scenarios</id>
+      <properties>
+        <surefire.includesFile>${project.basedir}/../checks/scenario-tests.txt</surefire.includesFile>
       </properties>
     </profile>
     <profile>

@@ -117,6 +117,7 @@ tests() {
   case ${1:-} in
     --checks) checks "${@:2}" ;;
     --long) test_tools; long_tests "${@:2}" ;;
+    --scenarios) test_tools; suite scenarios "${@:2}" ;;
     --quick) test_tools; suite quick "${@:2}" ;;
     *) test_tools; suite quick "$@" ;;
   esac

@@ -23,9 +23,10 @@ class RepairCommandsTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
+        // In a strict keyspace the leaders would bring a replica its missed writes too, a moment after the cut.
         cluster = LocalCluster.start(
                 directory, 3, "partitions", "32", "hint-bytes-max", "0", "repair-interval", "0", "repair-rate", "100mb",
-                "peer-timeout", "500");
+                "peer-timeout", "500", "quorum", "sloppy");
     }
 
     @AfterAll

@@ -32,7 +32,7 @@ import redis.clients.jedis.HostAndPort;
  * back: clients of the others are told of no error beyond what was in flight, the change goes on, and nothing that was
  * acknowledged is lost.
  *
- * <p>{@code ./ringtail test --long} does one round, in which the newcomer dies;
+ * <p>{@code ./ringtail test --scenarios} does one round, in which the newcomer dies;
  * {@code ./ringtail soak moving ROUNDS} does more, each with another victim at another moment.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
