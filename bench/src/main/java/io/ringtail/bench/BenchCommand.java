@@ -17,6 +17,7 @@ import io.ringtail.bench.mixes.CoresCommand;
 import io.ringtail.bench.mixes.DiskCommand;
 import io.ringtail.bench.mixes.LargeCommand;
 import io.ringtail.bench.mixes.LatencyCommand;
+import io.ringtail.bench.mixes.LoadingCommand;
 import io.ringtail.bench.mixes.MixesCommand;
 import io.ringtail.bench.mixes.PresetMixes;
 import io.ringtail.bench.mixes.TrainCommand;
@@ -52,7 +53,7 @@ import picocli.CommandLine.Spec;
             ClusterBenchCommand.class, LoadCommand.class, EngineComparison.class, MicroCommand.class,
             GossipCommand.class, ChangesCommand.class, RepairBenchCommand.class, MigrationBenchCommand.class,
             TypeSizesCommand.class, SiblingsBenchCommand.class, TlsBenchCommand.class, ValuesBenchCommand.class,
-            ScriptsCommand.class, TrainCommand.class,
+            ScriptsCommand.class, LoadingCommand.class, TrainCommand.class,
             PresetMixes.HashSizes.class, PresetMixes.Sets.class, PresetMixes.Types.class
         },
         description = {

@@ -103,6 +103,15 @@ class BenchSmokeTest {
     }
 
     @Test
+    void theLoadingOfANewServerIsTimed() {
+        Run run = bench(
+                "loading", "--only", "whole-hashes", "--fill", "0.001", "--rounds", "1", "--peers", "none",
+                "--server-core", "-1", "--driver-core", "-1");
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).containsPattern("(?m)^whole-hashes +Ringtail +[1-9]");
+    }
+
+    @Test
     void scriptsAndMessagesAreMeasured() {
         Run run = bench(
                 "scripts", "--unpinned", "--rounds", "1", "--seconds", "0.002", "--warmup-seconds", "0", "--keys",

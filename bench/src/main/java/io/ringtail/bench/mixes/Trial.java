@@ -98,8 +98,8 @@ final class Trial {
         this.errors = errors;
     }
 
-    /** Fills the system and warms it up. */
-    void prepare() throws IOException {
+    /** Fills the system, and returns the operations a second of that; NaN if the mix starts without data. */
+    double load() throws IOException {
         isRingtail = Info.of(system.servers().getFirst()).isRingtail();
         awaitLeaders();
         idleMegabytes = residentMegabytes();
@@ -109,6 +109,12 @@ final class Trial {
             loaded += fill(fill);
             loadedPerSecond = loaded * 1e9 / (System.nanoTime() - startNanos);
         }
+        return loadedPerSecond;
+    }
+
+    /** Fills the system and warms it up. */
+    void prepare() throws IOException {
+        double ignored = load();
         if (mix.saves()) {
             savedMegabytes = save() / 1e6;
         }
