@@ -22,7 +22,7 @@ shared_flags+=(-XX:TargetSurvivorRatio=10)
 # Else the classes that the first minutes load cause a full collection, which stops all clients for 60 ms.
 shared_flags+=(-XX:MetaspaceSize=128m)
 # The optimizing compiler inlines less. It needs far less time then, so that a node is fast much sooner.
-shared_flags+=(-XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5)
+shared_flags+=(-XX:InlineSmallCode=1000 -XX:MaxInlineLevel=15 -XX:FreqInlineSize=150 -XX:LoopOptsCount=5)
 # Smaller objects leave more of the processor's caches to the data.
 shared_flags+=(-XX:+UseCompactObjectHeaders)
 # The C library keeps what the compilers have freed, until it is asked for it. The JVM can ask only glibc, and would warn elsewhere.

@@ -59,6 +59,7 @@ final class StoreDirectory implements Closeable {
     private final AtomicLong nextFileId;
     private final long place;
     private final long mount;
+    private final long nodeId;
     private final long incarnation;
     /** Whether this run has acknowledged no write before its sync. Written under the manifest lock, as is the next. */
     private volatile boolean isAllSynced;
@@ -78,6 +79,7 @@ final class StoreDirectory implements Closeable {
         this.nextFileId = new AtomicLong(manifest.state().nextFileId());
         this.place = files.place(path);
         this.mount = files.mount(path);
+        this.nodeId = attribute(ATTRIBUTE_NODE_ID, 0);
         this.incarnation = nextIncarnation(randoms);
         this.isAllSynced = isAllSynced;
         this.mayHaveForgotten = attribute(ATTRIBUTE_AMNESIA, 0) != 0 || isCopy() || hasLostPower();
@@ -237,12 +239,12 @@ final class StoreDirectory implements Closeable {
 
     /** Node id and incarnation, as every version of this run carries them. */
     long actor() {
-        return attribute(ATTRIBUTE_NODE_ID, 0) << 16 | (incarnation & MAX_INCARNATION);
+        return nodeId << 16 | (incarnation & MAX_INCARNATION);
     }
 
     /** The node id alone, the same for as long as the directory lives. */
     long nodeId() {
-        return attribute(ATTRIBUTE_NODE_ID, 0);
+        return nodeId;
     }
 
     /** The greatest hybrid time noted in the manifest. */

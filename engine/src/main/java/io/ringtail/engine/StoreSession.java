@@ -10,6 +10,7 @@ import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.sstable.Lookup;
 import io.ringtail.engine.sstable.Sstable;
+import io.ringtail.engine.sstable.TablePrefetch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,12 +46,16 @@ public final class StoreSession implements AutoCloseable {
     /** After a cold read, the keys of so many batches of requests are read ahead. */
     private static final int READ_AHEAD_BATCHES = 16;
 
+    /** A batch of keys is prefetched from the tables if the one before has found so many records there. */
+    private static final int TABLE_HITS_MIN = 2;
+
     private final Store store;
     private final Record older = new Record();
     private final Record expiry = new Record();
     private final Record patchBase = new Record();
     private final Record patched = new Record();
     private final Memtable.Prefetch prefetch = new Memtable.Prefetch();
+    private final TablePrefetch tablePrefetch = new TablePrefetch(Memtable.PREFETCH_MAX);
     private @Nullable View held;
     private @Nullable CopiedValue copied;
     private int readsAheadFor;
@@ -58,6 +63,9 @@ public final class StoreSession implements AutoCloseable {
     private long refusedActor;
     /** Since the last {@link #prefetch}. Then the next keys are likely to be written, too. */
     private boolean hasWritten;
+
+    /** Records that were found in tables since the last {@link #prefetch}. */
+    private int tableHits;
 
     @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
     private long touched;
@@ -96,7 +104,28 @@ public final class StoreSession implements AutoCloseable {
             hasWritten = false;
             touched = store.prefetchMarks(keys, count);
         }
-        view().active.memtable.prefetch(keys, count, values, prefetch);
+        View view = view();
+        view.active.memtable.prefetch(keys, count, values, prefetch);
+        if (tableHits >= TABLE_HITS_MIN) {
+            prefetchFromTables(view, keys, count);
+        }
+        tableHits = 0;
+    }
+
+    private void prefetchFromTables(View view, Key[] keys, int count) {
+        for (int i = 0; i < count; i++) {
+            // Members share their token, so finding their block would cost as much as it saves.
+            if (prefetch.hasFound(i) || keys[i].hasSubkey()) {
+                continue;
+            }
+            tablePrefetch.add(keys[i]);
+            for (int table = 0; table < view.tableArray.length; table++) {
+                if (view.spans(table, keys[i].token()) && !tablePrefetch.addTable(view.tableArray[table])) {
+                    break;
+                }
+            }
+        }
+        tablePrefetch.run();
     }
 
     /** Asked once for each batch of requests: whether keys have been cold lately, so that reading ahead pays. */
@@ -327,7 +356,7 @@ public final class StoreSession implements AutoCloseable {
             if (isSettled(found, into, view.maxHlcs[i])) {
                 break;
             }
-            if (Long.compareUnsigned(token, view.minTokens[i]) < 0 || Long.compareUnsigned(token, view.maxTokens[i]) > 0) {
+            if (!view.spans(i, token)) {
                 continue;
             }
             if (filterHash == 0) {
@@ -339,6 +368,7 @@ public final class StoreSession implements AutoCloseable {
                 return Lookup.COLD;
             }
             if (lookup == Lookup.FOUND) {
+                tableHits++;
                 if (found) {
                     if (into.isCutShortBy(older)) {
                         return getUncleared(view, key, into, ValuePart.ALL, mayBlock);
@@ -507,7 +537,7 @@ public final class StoreSession implements AutoCloseable {
         long token = key.token();
         long filterHash = key.filterHash();
         for (int i = 0; i < view.tableArray.length && Long.compareUnsigned(view.maxHlcs[i], hlc) >= 0; i++) {
-            if (Long.compareUnsigned(token, view.minTokens[i]) < 0 || Long.compareUnsigned(token, view.maxTokens[i]) > 0) {
+            if (!view.spans(i, token)) {
                 continue;
             }
             Lookup lookup = view.tableArray[i].get(key, filterHash, older, mayBlock);

@@ -146,6 +146,11 @@ final class View {
         return min;
     }
 
+    /** Whether a token lies in the range of the table at an index. */
+    boolean spans(int table, long token) {
+        return Long.compareUnsigned(token, minTokens[table]) >= 0 && Long.compareUnsigned(token, maxTokens[table]) <= 0;
+    }
+
     /** Takes a reference; false when the view has been given up already, and a newer one stands in its place. */
     boolean tryRetain() {
         while (true) {

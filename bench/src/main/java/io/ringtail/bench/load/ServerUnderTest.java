@@ -43,9 +43,9 @@ public final class ServerUnderTest implements Closeable {
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "-XX:+UseSerialGC",
             "-XX:TargetSurvivorRatio=10",
-            "-XX:InlineSmallCode=500",
-            "-XX:MaxInlineLevel=5",
-            "-XX:FreqInlineSize=80",
+            "-XX:InlineSmallCode=1000",
+            "-XX:MaxInlineLevel=15",
+            "-XX:FreqInlineSize=150",
             "-XX:LoopOptsCount=5",
             "-XX:+UseCompactObjectHeaders",
             "-XX:+ExitOnOutOfMemoryError");

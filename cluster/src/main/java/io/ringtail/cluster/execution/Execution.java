@@ -91,7 +91,7 @@ public final class Execution implements AutoCloseable {
                 section, reader.residents(), node.store().spills(), node.bulkOptions(), storeSource, storeCommit);
         context = new RunContext(node.store(), node.clock(), node::keepsSiblings, reader, storeCommit, overlay);
         readCheck = new ReadCheck(node, peers, context);
-        ahead = new WorkAhead(context, store, storeSource);
+        ahead = new WorkAhead(context, store, reader.residents(), storeSource);
         elements = new CollectionView(
                 node.collections(),
                 overlay,

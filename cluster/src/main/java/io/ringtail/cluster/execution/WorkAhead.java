@@ -6,6 +6,7 @@ import io.ringtail.cluster.store.StoreSource;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.resident.ResidentSession;
 
 /**
  * Work that is done for a job before it enters the exclusive section. All but {@link #prefetch} is long, and is for the
@@ -14,11 +15,13 @@ import io.ringtail.engine.record.Record;
 public final class WorkAhead {
     private final RunContext context;
     private final StoreSession store;
+    private final ResidentSession residents;
     private final StoreSource storeSource;
 
-    WorkAhead(RunContext context, StoreSession store, StoreSource storeSource) {
+    WorkAhead(RunContext context, StoreSession store, ResidentSession residents, StoreSource storeSource) {
         this.context = context;
         this.store = store;
+        this.residents = residents;
         this.storeSource = storeSource;
     }
 
@@ -27,6 +30,7 @@ public final class WorkAhead {
         // Writes that go to a leader reach the store in a later turn.
         if (!context.client().hasFetched() && context.client().openSubmission() == null) {
             store.prefetch(keys, count, true);
+            residents.prefetch(keys, count);
         }
     }
 

@@ -26,6 +26,7 @@ public final class BlockPool implements AutoCloseable {
     /** A new slab has this part of the bytes that are in use in blocks of its size. */
     private static final int GROWTH_SHARE = 4;
 
+    private static final int BARELY_TOUCHED_BYTES = 16 << 10;
     private static final int NO_BLOCK = -1;
 
     private static final class SizeClass {
@@ -131,13 +132,19 @@ public final class BlockPool implements AutoCloseable {
         slab.freeOffset = offset(block);
         size.usedBytes -= size.blockBytes;
         usedBytes -= size.blockBytes;
-        // One slab with room stays, or a queue at the edge of a slab would map and unmap it for each block.
-        if (--slab.usedCount == 0
-                && (size.withRoom.size() > 1 || size.usedBytes + SLAB_BYTES_MIN < slab.region.size())) {
+        if (--slab.usedCount == 0 && !mayStayEmpty(slab)) {
             size.withRoom.remove(slab);
             slabs[slab.number] = null;
             slab.region.close();
         }
+    }
+
+    /** Some room stays, or a queue at the edge of a slab would map and unmap it for each block. */
+    private static boolean mayStayEmpty(Slab slab) {
+        SizeClass size = slab.size;
+        boolean isBarelyTouched = slab.untouchedOffset <= Math.max(BARELY_TOUCHED_BYTES, size.blockBytes);
+        return slab.region.size() <= size.usedBytes + SLAB_BYTES_MIN + size.blockBytes
+                && (isBarelyTouched || (size.usedBytes > 0 && size.withRoom.size() == 1));
     }
 
     private Slab slabOf(long block) {

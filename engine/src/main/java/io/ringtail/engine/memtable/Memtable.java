@@ -401,7 +401,9 @@ public final class Memtable implements AutoCloseable {
             scratch.nodes[i] = nest == 0 ? index.tableSlot(keys[i].token()) : nest + NodeIndex.RECORD;
             scratch.bits[i] = nest == 0 ? index.tableBits() : NodeIndex.NEST_BITS;
             scratch.wanted[i] = nest == 0 ? keys[i].token() : keys[i].subkeyPlace();
+            scratch.keyIndexes[i] = i;
         }
+        scratch.foundKeys = 0;
         index.firstNear(scratch.nodes, scratch.bits, scratch.wanted, count, scratch.heads);
         int found = findCells(count, values && scratch.areBehindNodes, scratch);
         long[] cells = scratch.cells;
@@ -449,9 +451,11 @@ public final class Memtable implements AutoCloseable {
                 if (places[i] == wanted[i] && !index.isNest(node)) {
                     long cell = NodeIndex.bytes(region.getIntAcquire(node + NodeIndex.RECORD));
                     scratch.cells[found++] = cell;
+                    scratch.foundKeys |= 1 << scratch.keyIndexes[i];
                     scratch.areBehindNodes = cell - node < 2 * NodeIndex.CACHE_LINE_BYTES;
                 } else {
                     nodes[left] = index.nextNear(node);
+                    scratch.keyIndexes[left] = scratch.keyIndexes[i];
                     wanted[left++] = wanted[i];
                 }
             }
@@ -468,6 +472,10 @@ public final class Memtable implements AutoCloseable {
         private final long[] places = new long[PREFETCH_MAX];
         private final int[] bits = new int[PREFETCH_MAX];
         private final int[] heads = new int[PREFETCH_MAX];
+        private final int[] keyIndexes = new int[PREFETCH_MAX];
+
+        /** A bit for each key. */
+        private int foundKeys;
 
         // Guesses from the last call. A record that has grown is not behind its node any more.
         private boolean areBehindNodes;
@@ -475,6 +483,11 @@ public final class Memtable implements AutoCloseable {
 
         @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
         private long touched;
+
+        /** Whether the last call has come to a record for one of its keys. */
+        public boolean hasFound(int keyIndex) {
+            return (foundKeys >>> keyIndex & 1) != 0;
+        }
     }
 
     /** Copies into {@code into} what {@code key} holds; false, and {@code into} untouched, when there is nothing. */

@@ -83,7 +83,8 @@ public final class Difference {
             }
             if (equal < LONG_COPY_BYTES && at - longCopyEnd >= BYTES_BEFORE_INDEX) {
                 // Entries of one size resemble each other at any multiple of that size, so a short copy may mislead.
-                for (int probed = at; probed < at + Math.max(1, equal); probed++) {
+                int probedEnd = Math.min(at + Math.max(1, equal), size - LONG_COPY_BYTES + 1);
+                for (int probed = at; probed < probedEnd; probed++) {
                     int found = findShift(base, baseSize, target, size, probed);
                     int equalThere = equalSize(base, baseSize, target, size, probed, found);
                     if (equalThere >= LONG_COPY_BYTES) {

@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class DirtyTrees {
     /** The oldest tree is written back when the log has grown by so many times the residents' bytes, within bounds. */
-    private static final int LOG_TIMES = 4;
+    private static final int LOG_TIMES = 8;
 
-    private static final long LOG_BYTES_MIN = 128 << 20;
+    private static final long LOG_BYTES_MIN = 256 << 20;
 
     /** A start replays about this much more. */
-    private static final long LOG_BYTES_MAX = 512 << 20;
+    private static final long LOG_BYTES_MAX = 1 << 30;
 
     private static final long AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 

@@ -35,11 +35,13 @@ public final class ResidentSession implements ResidentCursor.Meter {
 
     private final TreeJournal.Sink<Resident> toLog = this::log;
     private final Key key = new Key();
+    private final ResidentPrefetch prefetch = new ResidentPrefetch();
 
     /** The stripes whose trees the command has asked for. */
     private long usedStripes;
 
     private boolean hasLocked;
+    private boolean hasUsedTrees;
     private long spentBytes;
     private byte[] copies = {};
     private int copiedBytes;
@@ -48,6 +50,14 @@ public final class ResidentSession implements ResidentCursor.Meter {
         this.all = residents;
         this.records = records;
         this.patience = patience;
+    }
+
+    /** Brings the trees of the next keys closer to the processor, if commands have used trees since the last call. */
+    public void prefetch(Key[] keys, int count) {
+        if (hasUsedTrees) {
+            hasUsedTrees = false;
+            prefetch.run(all, keys, count);
+        }
     }
 
     /** Returns the residents of a key's stripe, which stays locked until {@link #end}. */
@@ -59,6 +69,7 @@ public final class ResidentSession implements ResidentCursor.Meter {
             }
         }
         usedStripes |= Stripes.of(of);
+        hasUsedTrees = true;
         assert all.lock.holds(usedStripes);
         return all.of(of);
     }

@@ -114,6 +114,12 @@ final class ResidentStripe {
         return found;
     }
 
+    /** See {@link ResidentTable#guess}. */
+    @Nullable
+    Resident guess(long token) {
+        return table.guess(token);
+    }
+
     private boolean isCleared(Resident resident) {
         return resident.isClearedBy(host.floor(resident.database()));
     }

@@ -35,6 +35,13 @@ final class ResidentTable {
         return (int) (token * multiplier >>> shift);
     }
 
+    /** The first resident of a token's bucket, or of another bucket while the table grows. Needs no lock. */
+    @Nullable
+    Resident guess(long token) {
+        @Nullable Resident[] seen = buckets;
+        return seen[bucketOf(token) & seen.length - 1];
+    }
+
     /** The resident that a key, or the key of a member, belongs to. */
     @Nullable
     Resident find(Key key) {

@@ -94,15 +94,25 @@ final class BlockRing implements AutoCloseable {
 
     /** The position of a block, or {@link #ABSENT}. */
     long find(long id) {
+        long position = guess(id);
+        // A writer may have changed the slot between the two reads.
+        return isIntact(position) && region.getLong(entryOffset(position)) == id ? position : ABSENT;
+    }
+
+    /** The position that the index has for a block, which may be overwritten or another block's; or {@link #ABSENT}. */
+    long guess(long id) {
         long bucket = bucketOf(id);
         for (long slot = bucket; slot < bucket + BUCKET_BYTES; slot += SLOT_BYTES) {
             if (region.getLong(slot) == id) {
-                long position = region.getLong(slot + Long.BYTES);
-                // A writer may have changed the slot between the two reads.
-                return isIntact(position) && region.getLong(entryOffset(position)) == id ? position : ABSENT;
+                return region.getLong(slot + Long.BYTES);
             }
         }
         return ABSENT;
+    }
+
+    /** Reads the bucket of a block. The result means nothing. */
+    long touchBucket(long id) {
+        return region.getLong(bucketOf(id)) + region.getLong(bucketOf(id) + BUCKET_BYTES - SLOT_BYTES);
     }
 
     /** Whether no writer has begun to overwrite the entry at a position. */

@@ -31,8 +31,17 @@ final class BloomFilter {
         this.lines = lines;
     }
 
+    private long lineOf(long hash) {
+        return offset + Math.unsignedMultiplyHigh(hash, lines) * LINE_BYTES;
+    }
+
+    /** Reads the line of a hash. The result means nothing. */
+    long touch(long hash) {
+        return region.getLong(lineOf(hash));
+    }
+
     boolean mayContain(long hash) {
-        long line = offset + Math.unsignedMultiplyHigh(hash, lines) * LINE_BYTES;
+        long line = lineOf(hash);
         long bits = hash * MIX;
         for (int probe = 0; probe < PROBES; probe++) {
             // 3 bits choose the word, 6 the bit: a shift of a long takes the lowest 6 bits of its count.

@@ -13,6 +13,9 @@ import io.ringtail.engine.record.ValuePart;
 final class CachedBlock {
     private static final int MISSING = -1;
     private static final int UNREADABLE = -2;
+    private static final int CACHE_LINE_BYTES = 64;
+    private static final int TOUCHED_TOKEN_BYTES = 3 * CACHE_LINE_BYTES;
+    private static final int TOUCHED_ENTRY_BYTES = 8 * CACHE_LINE_BYTES;
 
     private CachedBlock() {}
 
@@ -26,7 +29,7 @@ final class CachedBlock {
         Region region = ring.region();
         long block = ring.offset(position);
         int count = region.getInt(block);
-        if (count < 0 || Integer.BYTES + count * (size >= Block.WIDE_FROM ? 12L : 10L) > size) {
+        if (count < 0 || !fits(count, size)) {
             return Lookup.COLD;
         }
         int index = find(region, block, size, count, key);
@@ -44,6 +47,43 @@ final class CachedBlock {
             ring.hit(id, position, size);
         }
         return lookup;
+    }
+
+    /** Reads the beginning of the block at a position that was guessed. The result means nothing. */
+    static long touchTokens(BlockRing ring, long position) {
+        return position == BlockRing.ABSENT ? 0 : touch(ring.region(), ring.offset(position), TOUCHED_TOKEN_BYTES);
+    }
+
+    /** Reads the entry of a token in that block. The result means nothing. */
+    static long touchEntry(BlockRing ring, long position, long token) {
+        Region region = ring.region();
+        long block = ring.offset(position);
+        int size = ring.size(position);
+        int count = size < Integer.BYTES ? 0 : region.getInt(block);
+        if (count <= 0 || !fits(count, size)) {
+            return 0;
+        }
+        int index = 0;
+        for (int left = count; left > 1; left -= left >>> 1) {
+            int middle = index + (left >>> 1);
+            boolean isReached = Long.compareUnsigned(region.getLong(block + Integer.BYTES + 8L * middle), token) <= 0;
+            index = isReached ? middle : index;
+        }
+        int start = Math.clamp(entryOffset(region, block, size, count, index), 0, size);
+        int end = entryOffset(region, block, size, count, index + 1);
+        return touch(region, block + start, Math.min(end - start, TOUCHED_ENTRY_BYTES));
+    }
+
+    private static long touch(Region region, long offset, int bytes) {
+        long touched = 0;
+        for (int at = 0; at < bytes; at += CACHE_LINE_BYTES) {
+            touched += region.getByte(Math.min(offset + at, region.size() - 1));
+        }
+        return touched;
+    }
+
+    private static boolean fits(int count, int size) {
+        return Integer.BYTES + count * (size >= Block.WIDE_FROM ? 12L : 10L) <= size;
     }
 
     /** The index of the entry with a key, {@link #MISSING} or {@link #UNREADABLE}. */

@@ -23,6 +23,9 @@ import io.ringtail.engine.record.Key;
 final class SparseIndex {
     private static final int GUESSES = 2;
 
+    /** On each side of a guess: half a cache line of tokens. */
+    private static final int TOUCHED_BLOCKS = 4;
+
     private final Region region;
     private final long tokens;
     private final long offsets;
@@ -88,6 +91,16 @@ final class SparseIndex {
         return token == 0 ? 0 : Math.max(0, floor(token - 1));
     }
 
+    /** Reads the tokens around the first guess of a search. The result means nothing. */
+    long touch(long token) {
+        int guess = guess(token);
+        return token(Math.max(0, guess - TOUCHED_BLOCKS)) + token(Math.min(blocks - 1, guess + TOUCHED_BLOCKS));
+    }
+
+    private int guess(long token) {
+        return Math.min((int) (unsigned(token - firstToken) * blocksPerToken), blocks - 1);
+    }
+
     /** The last block whose first token is not greater than {@code token}, or -1. */
     private int floor(long token) {
         if (Long.compareUnsigned(token, firstToken) < 0) {
@@ -99,7 +112,7 @@ final class SparseIndex {
         // From here on token(low) <= token < token(high).
         int low = 0;
         int high = blocks - 1;
-        int guess = Math.min((int) (unsigned(token - firstToken) * blocksPerToken), blocks - 1);
+        int guess = guess(token);
         if (Long.compareUnsigned(token(guess), token) <= 0) {
             low = guess;
             for (int step = 4; low + step < high; step <<= 1) {

@@ -45,10 +45,10 @@ public final class Sstable {
     private final long fileId;
     private final Region region;
     private final SstableProperties properties;
-    private final SparseIndex index;
-    private final BloomFilter filter;
+    final SparseIndex index;
+    final BloomFilter filter;
     private final Residency residency;
-    private final BlockRing ring;
+    final BlockRing ring;
     private final long minToken;
     private final long maxToken;
     private final AtomicInteger references = new AtomicInteger(1);

@@ -20,6 +20,9 @@ final class Inner extends Node {
 
     private final int height;
 
+    /** The result of the last {@link #childOf}. */
+    private int lastFound;
+
     Inner(int height, int capacity) {
         this.height = height;
         children = new Node[capacity];
@@ -48,8 +51,9 @@ final class Inner extends Node {
     int childOf(long prefix, byte[] key, int offset, int size) {
         int low = 0;
         int high = childCount - 1;
+        // Lists and streams grow at their ends, so an end that was found last is tried first.
+        int middle = lastFound == 0 ? 1 : lastFound >= high ? high : (high + 1) >>> 1;
         while (low < high) {
-            int middle = (low + high + 1) >>> 1;
             int order = Long.compareUnsigned(prefixes[middle], prefix);
             if (order == 0) {
                 order = Arrays.compareUnsigned(lows[middle], 0, lows[middle].length, key, offset, offset + size);
@@ -59,8 +63,26 @@ final class Inner extends Node {
             } else {
                 high = middle - 1;
             }
+            middle = (low + high + 1) >>> 1;
         }
+        lastFound = low;
         return low;
+    }
+
+    /** See {@link ResidentTree#touch(int)}. Another thread may be changing this node, or may just have made it. */
+    long touch(int step) {
+        Node[] nodes = children;
+        long[] sizes = counts;
+        long[] firstBytes = prefixes;
+        if (step == 0 || nodes == null || sizes == null || firstBytes == null) {
+            return childCount;
+        }
+        if (step == 1) {
+            return nodes.length + sizes.length + firstBytes.length;
+        }
+        Node first = nodes[0];
+        Node last = nodes[Math.clamp(childCount - 1, 0, nodes.length - 1)];
+        return (first == null ? 0 : first.indexHint) + (last == null ? 0 : last.indexHint);
     }
 
     int indexOf(Node child) {

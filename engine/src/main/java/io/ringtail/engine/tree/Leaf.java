@@ -17,6 +17,7 @@ final class Leaf extends Node {
     static final int SLOT_SIZE = 4;
 
     private static final int STEPS_AHEAD = 3;
+    private static final int ENTRIES_AHEAD = 20;
 
     int count;
 
@@ -80,6 +81,13 @@ final class Leaf extends Node {
 
     /** The index of a key; {@code ~index} of its place if it is not there. */
     int search(byte[] key, int offset, int size) {
+        // Lists and streams go on growing at the end where they have grown last.
+        if (count > 0 && lastAdded == 0 && compare(0, key, offset, size) > 0) {
+            return ~0;
+        }
+        if (count > 0 && lastAdded >= count - 1 && compare(count - 1, key, offset, size) < 0) {
+            return ~count;
+        }
         int low = 0;
         int high = count - 1;
         for (int step = 0; low <= high; step++) {
@@ -87,9 +95,7 @@ final class Leaf extends Node {
                 touchProbes(low, high);
             }
             int middle = (low + high) >>> 1;
-            int at = offsetOf(middle);
-            int order = region.compare(
-                    (long) at + Entries.HEAD_SIZE, Entries.keySize(region.getInt(at)), key, offset, size);
+            int order = compare(middle, key, offset, size);
             if (order == 0) {
                 return middle;
             }
@@ -100,6 +106,22 @@ final class Leaf extends Node {
             }
         }
         return ~low;
+    }
+
+    private int compare(int index, byte[] key, int offset, int size) {
+        int at = offsetOf(index);
+        return region.compare((long) at + Entries.HEAD_SIZE, Entries.keySize(region.getInt(at)), key, offset, size);
+    }
+
+    /** Reads the entries from an index on that a scan will come to soon. Returns the index behind them. */
+    int touchFrom(int from) {
+        int to = Math.min(count, from + ENTRIES_AHEAD);
+        int sum = 0;
+        for (int index = from; index < to; index++) {
+            sum += touch(index);
+        }
+        touched = sum;
+        return to;
     }
 
     /** Reads the entries that the next three steps of a search may come to, so that their cache misses overlap. */

@@ -51,6 +51,9 @@ public final class ResidentCursor<T> extends Tree {
 
     private int moveCount;
 
+    /** A scan has had the leaf's entries before this index brought into the processor's caches. */
+    private int touchedEnd;
+
     public ResidentCursor(TreeJournal<T> journal, PageReader pages, Meter meter) {
         this.journal = journal;
         this.pages = pages;
@@ -151,6 +154,9 @@ public final class ResidentCursor<T> extends Tree {
         Objects.checkIndex(rank, count());
         if (leafRank < 0 || moveCount != of.moveCount || rank < leafRank || rank - leafRank >= leaf().count) {
             descend(rank);
+            touchedEnd = 0;
+        } else if (rank - leafRank == index + 1 && index + 1 >= touchedEnd) {
+            touchedEnd = leaf().touchFrom(index + 1);
         }
         index = (int) (rank - leafRank);
         current.clear();

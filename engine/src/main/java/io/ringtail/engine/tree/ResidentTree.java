@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class ResidentTree {
+    /** Of {@link #touch(int)}: the tree, its root, the root's arrays, and its outer children. */
+    public static final int TOUCH_STEPS = 4;
+
     /** Pages are numbered from here on, and the large values of a change from 0 on. */
     static final int FIRST_PAGE_NUMBER = 1 << 30;
 
@@ -111,6 +114,18 @@ public final class ResidentTree {
 
     public long actor() {
         return actor;
+    }
+
+    /**
+     * Reads the objects that a command comes to first, one level deeper with each step. Needs no lock. The result means
+     * nothing.
+     */
+    public long touch(int step) {
+        if (step == 0) {
+            return count + summary.length;
+        }
+        Node top = root;
+        return top instanceof Inner inner ? inner.touch(step - 1) : top == null ? 0 : top.indexHint;
     }
 
     // ---- reading pages
