@@ -7,7 +7,6 @@ import io.ringtail.engine.record.Stripes;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +22,6 @@ public final class SlotChanges {
 
     /** Of all stripes together. */
     private static final int RECENT_COUNT = 1 << 18;
-
-    /** Longs from one count to the next, so that each has a cache line of its own. */
-    private static final int STRIDE = 16;
 
     /** The counts of all stripes at about one moment. Immutable. */
     public final class Counts {
@@ -44,7 +40,6 @@ public final class SlotChanges {
     private final WriteLock writeLock;
     private final int stripeCount;
     private final int recentEach;
-    private final AtomicLongArray counts;
     private final long[] last = new long[HashSlot.COUNT];
 
     /** For each stripe: when all slots were changed at once. */
@@ -57,7 +52,6 @@ public final class SlotChanges {
         this.writeLock = writeLock;
         stripeCount = writeLock.isStriped() ? Stripes.COUNT : 1;
         recentEach = RECENT_COUNT / stripeCount;
-        counts = new AtomicLongArray((stripeCount + 1) * STRIDE);
         lastOfAll = new long[stripeCount];
     }
 
@@ -66,7 +60,7 @@ public final class SlotChanges {
     }
 
     private long countOf(int stripe) {
-        return counts.getAcquire((stripe + 1) * STRIDE);
+        return writeLock.counts(stripe).changes();
     }
 
     private int recentIndex(int stripe, long count) {
@@ -80,7 +74,7 @@ public final class SlotChanges {
         if (recent != null) {
             recent[recentIndex(stripe, next)] = (int) (key.token() >>> Integer.SIZE);
         }
-        counts.setRelease((stripe + 1) * STRIDE, next);
+        writeLock.counts(stripe).countChange();
     }
 
     /** Brings closer what {@link #changed} will write for these keys. The result means nothing. */
@@ -96,7 +90,7 @@ public final class SlotChanges {
     void allChanged() {
         for (int stripe = 0; stripe < stripeCount; stripe++) {
             lastOfAll[stripe] = countOf(stripe) + 1;
-            counts.setRelease((stripe + 1) * STRIDE, lastOfAll[stripe]);
+            writeLock.counts(stripe).countChange();
         }
     }
 

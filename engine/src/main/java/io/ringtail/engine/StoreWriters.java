@@ -2,6 +2,7 @@ package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
 import io.ringtail.engine.commitlog.EntryBatch;
+import io.ringtail.engine.commitlog.LogLane;
 import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.memtable.MemtableWriter;
 import java.lang.ref.WeakReference;
@@ -12,7 +13,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Finds the {@link StoreWriter} of the thread that holds the write lock. Whoever holds the whole store adds to the
- * log's frame directly. A thread that holds stripes has a batch, which the frame gets when it unlocks. Safe for
+ * log's frame directly. A thread that holds stripes has a batch, which goes to its {@link LogLane}, or
+ * else to the frame, when it unlocks. Safe for
  * concurrent use.
  */
 final class StoreWriters implements AutoCloseable {
@@ -23,10 +25,15 @@ final class StoreWriters implements AutoCloseable {
         final StoreWriter writer = new StoreWriter(batch, MemtableWriter::beside);
         final Runnable publisher = this::publish;
 
+        final LogLane lane = log.openLane();
+
         /** Of the frame, when this thread added to it last. */
         int frameBytes;
 
         private void publish() {
+            if (lane.maybeAdd(batch, lock.nextOrder())) {
+                return;
+            }
             lock.lockFrame();
             try {
                 log.addAll(batch);
@@ -45,7 +52,7 @@ final class StoreWriters implements AutoCloseable {
     private final ThreadLocal<WeakReference<OfThread>> own =
             ThreadLocal.withInitial(() -> new WeakReference<>(register()));
 
-    /** Guarded by this. */
+    /** Guarded by the frame lock. */
     private final List<OfThread> all = new ArrayList<>();
 
     StoreWriters(WriteLock lock, CommitLog log) {
@@ -54,13 +61,20 @@ final class StoreWriters implements AutoCloseable {
         ofWhole = new StoreWriter(log, UnaryOperator.identity());
     }
 
-    private synchronized OfThread register() {
-        List<OfThread> ended =
-                all.stream().filter(each -> !each.thread.isAlive()).toList();
-        ended.forEach(each -> each.batch.close());
-        all.removeAll(ended);
-        all.add(new OfThread());
-        return all.getLast();
+    private OfThread register() {
+        lock.lockFrame();
+        try {
+            List<OfThread> ended = all.stream().filter(each -> !each.thread.isAlive()).toList();
+            for (OfThread each : ended) {
+                log.closeLane(each.lane);
+                each.batch.close();
+            }
+            all.removeAll(ended);
+            all.add(new OfThread());
+            return all.getLast();
+        } finally {
+            lock.frameLock().unlock();
+        }
     }
 
     private OfThread own() {
@@ -91,8 +105,13 @@ final class StoreWriters implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
-        all.forEach(each -> each.batch.close());
-        all.clear();
+    public void close() {
+        lock.lockFrame();
+        try {
+            all.forEach(each -> each.batch.close());
+            all.clear();
+        } finally {
+            lock.frameLock().unlock();
+        }
     }
 }

@@ -8,9 +8,11 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.Stripes;
+import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.sstable.Compression;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +33,7 @@ final class ManyCoresTest {
 
     private static final int WRITERS = 4;
     private static final int ACCOUNTS = 300;
+    private static final int COUNTERS = 5;
     private static final int TURNS_MAX = 3000;
 
     private final AtomicLong clock = new AtomicLong();
@@ -123,6 +127,69 @@ final class ManyCoresTest {
                         .as(where)
                         .isGreaterThanOrEqualTo(acknowledged.get(writer).get());
             }
+        }
+    }
+
+    /** Each patch names the version before it, so a replay in another order would leave some out. */
+    private void countByPatches(Store store, SplittableRandom random) {
+        try (StoreSession session = store.session()) {
+            for (int turn = 0; turn < TURNS_MAX; turn++) {
+                Key key = key(random.nextInt(COUNTERS));
+                store.writeLock().lock(random.nextInt(500) == 0 ? Stripes.ALL : Stripes.of(key));
+                try {
+                    Record held = new Record();
+                    assertThat(session.get(key, held, true)).isEqualTo(Lookup.FOUND);
+                    byte[] next = ByteBuffer.allocate(8).putLong(read(session, key) + 1).array();
+                    ValuePatch patch = new ValuePatch()
+                            .base(held.hlc(), held.actor())
+                            .version(clock.incrementAndGet(), 1, 0)
+                            .bytes(0, next, 0, next.length);
+                    assertThat(session.patch(key, patch, true)).isTrue();
+                } finally {
+                    store.writeLock().unlock();
+                }
+                if (random.nextInt(50) == 0) {
+                    long ignored = store.append();
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void theLogHasTheChangesOfEachKeyInTheirOrder() throws Exception {
+        long seed = Long.getLong("ringtail.seed", System.nanoTime());
+        SplittableRandom random = new SplittableRandom(seed);
+        StoreOptions options = StoreOptions.of(Path.of("/store"))
+                .withFileSystem(new SimulatedFileSystem())
+                .withCores(WRITERS);
+        try (Store store = Store.open(options, StoreListener.NONE);
+                StoreSession session = store.session();
+                ExecutorService threads = Executors.newFixedThreadPool(WRITERS)) {
+            store.writeLock().lock();
+            try {
+                IntStream.range(0, COUNTERS).forEach(counter -> write(session, key(counter), 0, 5000));
+            } finally {
+                store.writeLock().unlock();
+            }
+            List<Callable<Object>> writers = new ArrayList<>();
+            for (int writer = 0; writer < WRITERS; writer++) {
+                SplittableRandom draws = random.split();
+                Runnable counting = () -> countByPatches(store, draws);
+                writers.add(Executors.callable(counting));
+            }
+            for (Future<Object> writer : threads.invokeAll(writers)) {
+                assertThat(writer.get()).isNull();
+            }
+        }
+        try (Store store = Store.open(options, StoreListener.NONE);
+                StoreSession session = store.session()) {
+            long sum = 0;
+            for (int counter = 0; counter < COUNTERS; counter++) {
+                sum += read(session, key(counter));
+            }
+            assertThat(sum).as("seed " + seed).isEqualTo(WRITERS * TURNS_MAX);
         }
     }
 

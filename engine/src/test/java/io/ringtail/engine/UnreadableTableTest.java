@@ -102,6 +102,7 @@ final class UnreadableTableTest {
                 // More than once: the compilers come in the middle.
                 for (int i = 0; i < 3 * KEYS; i++) {
                     Key key = key(i % KEYS);
+                    session.prefetch(new Key[] {key, key((i + KEYS / 2) % KEYS)}, 2, true);
                     Lookup known = session.get(key, record, false);
                     assertThat(known).isIn(Lookup.FOUND, Lookup.COLD);
                     try {

@@ -14,16 +14,13 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 public final class SectionLock {
 
-    /** Longs from one sequence to the next, so that each has a cache line of its own. */
-    private static final int STRIDE = 16;
-
-    /** Beside those of the stripes: the sequence of sections that hold the whole lock. */
-    private static final int WHOLE = (Stripes.COUNT + 1) * STRIDE;
+    /** The middle of an array of two cache lines. */
+    private static final int WHOLE = 8;
 
     private final WriteLock lock;
 
-    /** Odd while a thread is in its section. Written by the holder of the stripe, with ordered stores only. */
-    private final AtomicLongArray sequences = new AtomicLongArray(WHOLE + STRIDE);
+    /** The sequence of sections that hold the whole lock: odd while one is under way, as those of the stripes are. */
+    private final AtomicLongArray sequences = new AtomicLongArray(2 * WHOLE);
 
     public SectionLock(WriteLock lock) {
         this.lock = lock;
@@ -65,14 +62,10 @@ public final class SectionLock {
             sequences.setRelease(WHOLE, sequences.getPlain(WHOLE) + 1);
         } else {
             for (long rest = stripes; rest != 0; rest &= rest - 1) {
-                sequences.setRelease(indexOfFirst(rest), sequences.getPlain(indexOfFirst(rest)) + 1);
+                lock.counts(Long.numberOfTrailingZeros(rest)).advanceSequence();
             }
         }
         VarHandle.storeStoreFence();
-    }
-
-    private static int indexOfFirst(long stripes) {
-        return (Long.numberOfTrailingZeros(stripes) + 1) * STRIDE;
     }
 
     /** The sum of the sequences that guard some stripes; negative while a section is under way there. */
@@ -80,7 +73,7 @@ public final class SectionLock {
         long sum = sequences.getAcquire(WHOLE);
         long odd = sum;
         for (long rest = lock.isStriped() ? stripes : 0; rest != 0; rest &= rest - 1) {
-            long sequence = sequences.getAcquire(indexOfFirst(rest));
+            long sequence = lock.counts(Long.numberOfTrailingZeros(rest)).sequence();
             sum += sequence;
             odd |= sequence;
         }

@@ -76,6 +76,7 @@ public final class CommitLog implements EntrySink, Closeable {
 
     // Guarded by frameLock (pending is swapped under appendLock and frameLock).
     private FrameBuffer pending = new FrameBuffer();
+    private final LogLanes lanes = new LogLanes();
     private boolean hasHeaders;
     private long lastRestart;
 
@@ -192,20 +193,39 @@ public final class CommitLog implements EntrySink, Closeable {
 
     // ---- writing
 
+    /** The pending frame, with all that the lanes have. Whatever is added now comes behind that. */
+    private FrameBuffer frame() {
+        if (!lanes.isUnused() && lanes.mergeInto(pending)) {
+            hasHeaders = true;
+        }
+        return pending;
+    }
+
+    /** A way into the next frames for one thread, which needs no frame lock. The caller holds that lock. */
+    public LogLane openLane() {
+        return lanes.open();
+    }
+
+    /** Takes what is left in a lane whose thread has ended. The caller holds the frame lock. */
+    public void closeLane(LogLane lane) {
+        FrameBuffer ignored = frame();
+        lanes.close(lane);
+    }
+
     @Override
     public void add(Key key, Record record) {
-        pending.add(key, record);
+        frame().add(key, record);
     }
 
     @Override
     public void addWhole(Key key, Record record) {
-        pending.addWhole(key, record);
+        frame().addWhole(key, record);
     }
 
     @Override
     public void addHeader(Key key, Record header, boolean isWhole, byte[] base, int baseSize) {
         hasHeaders = true;
-        pending.addHeader(key, header, isWhole, base, baseSize);
+        frame().addHeader(key, header, isWhole, base, baseSize);
     }
 
     /**
@@ -214,9 +234,10 @@ public final class CommitLog implements EntrySink, Closeable {
      */
     public LogPosition restart() {
         long position = appended;
+        FrameBuffer frame = frame();
         if (hasHeaders) {
             // If two restarts share a position, a replay from there may be meant for the first one.
-            pending.addRestart(position == lastRestart ? LogFormat.NO_POSITION : position);
+            frame.addRestart(position == lastRestart ? LogFormat.NO_POSITION : position);
         }
         lastRestart = position;
         return LogPosition.of(position);
@@ -224,12 +245,12 @@ public final class CommitLog implements EntrySink, Closeable {
 
     @Override
     public void addPatch(Key key, ValuePatch patch) {
-        pending.addPatch(key, patch);
+        frame().addPatch(key, patch);
     }
 
     @Override
     public void addDelta(Key key, byte[] delta, int offset, int size) {
-        pending.addDelta(key, delta, offset, size);
+        frame().addDelta(key, delta, offset, size);
     }
 
     /**
@@ -240,45 +261,45 @@ public final class CommitLog implements EntrySink, Closeable {
      * @param header what the record is but for its value
      */
     public void add(RecordAhead record, Record header) {
-        pending = record.exchange(header, pending);
+        pending = record.exchange(header, frame());
     }
 
     /** Adds the clearing of a database to the next frame. The caller holds the frame lock. */
     public void addClear(int database, long hlc) {
-        pending.addClear(database, hlc);
+        frame().addClear(database, hlc);
     }
 
     @Override
     public void addNote(long id, byte[] note) {
-        pending.addNote(id, note);
+        frame().addNote(id, note);
     }
 
     @Override
     public void addAbridgedNote(long id, byte[] abridged) {
-        pending.addAbridgedNote(id, abridged);
+        frame().addAbridgedNote(id, abridged);
     }
 
     @Override
     public void addQuote(long noteId, int offset, boolean isHeader) {
         hasHeaders |= isHeader;
-        pending.addQuote(noteId, offset);
+        frame().addQuote(noteId, offset);
     }
 
     /** Adds entries that were encoded ahead to the next frame, and empties the batch. The caller holds the lock. */
     public void addAll(EntryBatch batch) {
         hasHeaders |= batch.hasHeaders;
-        pending.addAll(batch.frame);
-        batch.frame.reset();
+        frame().addAll(batch.frame);
+        batch.reset();
     }
 
     /** Whether there is anything for {@link #append}. The caller holds the frame lock. */
     public boolean hasPending() {
-        return !pending.isEmpty();
+        return !frame().isEmpty();
     }
 
     /** Bytes that wait for {@link #append}; append before it reaches 2 GiB. The caller holds the frame lock. */
     public int pendingBytes() {
-        return pending.size();
+        return frame().size();
     }
 
     /**
@@ -360,7 +381,7 @@ public final class CommitLog implements EntrySink, Closeable {
     private void swapBuffers() {
         frameLock.lock();
         try {
-            if (!pending.isEmpty()) {
+            if (!frame().isEmpty()) {
                 FrameBuffer swap = writing;
                 writing = pending;
                 pending = swap;

@@ -9,6 +9,7 @@ public final class EntryBatch implements EntrySink, AutoCloseable {
 
     final FrameBuffer frame = new FrameBuffer();
     boolean hasHeaders;
+    boolean hasNotes;
 
     @Override
     public void add(Key key, Record record) {
@@ -38,18 +39,26 @@ public final class EntryBatch implements EntrySink, AutoCloseable {
 
     @Override
     public void addNote(long id, byte[] note) {
+        hasNotes = true;
         frame.addNote(id, note);
     }
 
     @Override
     public void addAbridgedNote(long id, byte[] abridged) {
+        hasNotes = true;
         frame.addAbridgedNote(id, abridged);
     }
 
     @Override
     public void addQuote(long noteId, int offset, boolean isHeader) {
         hasHeaders |= isHeader;
+        hasNotes = true;
         frame.addQuote(noteId, offset);
+    }
+
+    void reset() {
+        frame.reset();
+        hasNotes = false;
     }
 
     public int size() {

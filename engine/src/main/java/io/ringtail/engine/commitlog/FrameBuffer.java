@@ -223,11 +223,35 @@ final class FrameBuffer implements AutoCloseable {
         buffer.put(position, bytes, offset, size);
     }
 
+    /** Whether {@link #copyStaged} would get all entries. */
+    boolean isAllStaged() {
+        return size() == staged;
+    }
+
+    /** Returns how many bytes it has copied. */
+    int copyStaged(byte[] target, int offset) {
+        System.arraycopy(stage, 0, target, offset, staged);
+        return staged;
+    }
+
+    /** Adds entries that another has encoded. {@link #countEntries} follows. */
+    void addEncoded(byte[] entries, int offset, int size) {
+        if (makeRoom(size)) {
+            System.arraycopy(entries, offset, stage, staged, size);
+            staged += size;
+        } else {
+            buffer.put(entries, offset, size);
+        }
+    }
+
+    void countEntries(int added) {
+        entryCount += added;
+    }
+
     /** Adds the entries of another. */
     void addAll(FrameBuffer other) {
-        if (other.size() == other.staged && makeRoom(other.staged)) {
-            System.arraycopy(other.stage, 0, stage, staged, other.staged);
-            staged += other.staged;
+        if (other.isAllStaged()) {
+            addEncoded(other.stage, 0, other.staged);
         } else {
             ensureRoom(other.size());
             buffer.put(other.unstage().duplicate().flip().position(ENTRIES_OFFSET));
@@ -237,11 +261,18 @@ final class FrameBuffer implements AutoCloseable {
 
     void addPatch(Key key, ValuePatch patch) {
         int keySize = key.size();
-        ensureRoom(11L + keySize + PatchEntry.HEADER_SIZE + patch.size());
-        byte[] small = scratch;
-        small[0] = ENTRY_PATCH;
-        buffer.put(small, 0, putVarint(small, 1, keySize)).put(key.bytes(), 0, keySize);
-        buffer.put(small, 0, PatchEntry.encodeHeader(patch, small, 0)).put(patch.array(), patch.offset(), patch.size());
+        if (makeRoom(11L + keySize + PatchEntry.HEADER_SIZE + patch.size())) {
+            stage[staged] = ENTRY_PATCH;
+            int at = putVarint(stage, staged + 1, keySize);
+            System.arraycopy(key.bytes(), 0, stage, at, keySize);
+            at = PatchEntry.encodeHeader(patch, stage, at + keySize);
+            System.arraycopy(patch.array(), patch.offset(), stage, at, patch.size());
+            staged = at + patch.size();
+        } else {
+            buffer.put(ENTRY_PATCH).put(scratch, 0, putVarint(scratch, 0, keySize));
+            buffer.put(key.bytes(), 0, keySize).put(scratch, 0, PatchEntry.encodeHeader(patch, scratch, 0));
+            buffer.put(patch.array(), patch.offset(), patch.size());
+        }
         entryCount++;
     }
 
@@ -299,7 +330,7 @@ final class FrameBuffer implements AutoCloseable {
         return offset;
     }
 
-    private void ensureRoom(long size) {
+    void ensureRoom(long size) {
         if (unstage().remaining() < size) {
             grow(size);
         }

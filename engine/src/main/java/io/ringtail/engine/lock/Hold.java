@@ -18,6 +18,9 @@ final class Hold {
     /** Counts the times that any stripe would do, so that the thread does not always choose the same one. */
     int choices;
 
+    /** See {@link WriteLock#nextOrder}. */
+    long lastOrder;
+
     private final AtomicLongArray shown = new AtomicLongArray(2 * WRITTEN);
     private @Nullable Runnable publisher;
 

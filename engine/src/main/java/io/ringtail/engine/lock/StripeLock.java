@@ -1,10 +1,8 @@
 package io.ringtail.engine.lock;
 
-import java.util.concurrent.locks.AbstractQueuedSynchronizer;
-
 /** The mutex of one stripe. It is not reentrant: a {@link Hold} knows what its thread has. Safe for concurrent use. */
 @SuppressWarnings({"serial", "UnusedVariable"}) // never serialized; the fields are padding
-final class StripeLock extends AbstractQueuedSynchronizer {
+final class StripeLock extends StripeCounts {
 
     /** A few microseconds. Most holds are shorter than that, and parking a thread takes much longer. */
     static final int SPINS = 128;

@@ -11,8 +11,7 @@ import java.util.stream.Stream;
  * What a store's writers hold: a lock for each of the {@link Stripes}, and the <i>frame lock</i>, which guards the
  * pending frame of the commit log. Safe for concurrent use, and reentrant.
  *
- * <p>A thread locks either some stripes or the whole store. Under some stripes it encodes its log entries apart, and
- * adds them to the frame before it unlocks. So the log has the changes of each key in their order, and each hold whole
+ * <p>A thread locks either some stripes or the whole store. Under some stripes it encodes its log entries apart, and hands them to the log before it unlocks. So the log has the changes of each key in their order, and each hold whole
  * in one frame. The whole store is all stripes and the frame lock. A store with one event loop is not striped: whoever
  * asks for stripes gets the whole, which is the frame lock alone.
  *
@@ -26,8 +25,10 @@ public final class WriteLock {
 
     private final ReentrantLock frame = new ReentrantLock();
 
-    /** Empty if the store is not striped. */
+    /** If the store is not striped there is one, which only counts. */
     private final StripeLock[] stripes;
+
+    private final boolean isStriped;
 
     private final BooleanSupplier needsWhole;
     private final ThreadLocal<Hold> ownHold = ThreadLocal.withInitial(this::newHold);
@@ -41,7 +42,8 @@ public final class WriteLock {
     /** @param needsWhole whether the store is in a state in which stripes do not suffice. Asked under some stripes */
     public WriteLock(boolean isStriped, BooleanSupplier needsWhole) {
         this.needsWhole = needsWhole;
-        stripes = new StripeLock[isStriped ? Stripes.COUNT : 0];
+        this.isStriped = isStriped;
+        stripes = new StripeLock[isStriped ? Stripes.COUNT : 1];
         Arrays.setAll(stripes, _ -> new StripeLock());
     }
 
@@ -53,7 +55,12 @@ public final class WriteLock {
     }
 
     public boolean isStriped() {
-        return stripes.length > 0;
+        return isStriped;
+    }
+
+    /** The counts of the stripe with an index. A store that is not striped has the same ones for all. */
+    public StripeCounts counts(int stripe) {
+        return stripes[stripe & stripes.length - 1];
     }
 
     /** For the commit log, and for {@link #lockFrame}'s callers. Nothing else is locked under it. */
@@ -219,7 +226,24 @@ public final class WriteLock {
         ownHold.get().beginWriting(publisher);
     }
 
-    /** Returns when the frame has all that this thread may have read of other threads' writes. It holds nothing. */
+    /**
+     * For the publisher: a number greater than all that this thread or earlier holders of its stripes have got. It is a
+     * Lamport clock, which needs no memory that all threads write.
+     */
+    public long nextOrder() {
+        Hold hold = ownHold.get();
+        long order = hold.lastOrder;
+        for (long rest = hold.stripes; rest != 0; rest &= rest - 1) {
+            order = Math.max(order, stripes[Long.numberOfTrailingZeros(rest)].lastOrder);
+        }
+        hold.lastOrder = ++order;
+        for (long rest = hold.stripes; rest != 0; rest &= rest - 1) {
+            stripes[Long.numberOfTrailingZeros(rest)].lastOrder = order;
+        }
+        return order;
+    }
+
+    /** Returns when the log has all that this thread may have read of other threads' writes. It holds nothing. */
     public void awaitWriters() {
         for (Hold hold : holds) {
             int written = hold.writtenStripe();
