@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class Spill implements AutoCloseable {
     private static final int CHUNK_BYTES = 256 << 10;
 
+    /** Synced whenever so many bytes have been written: all at once would keep the commit log from the disk. */
+    private static final int SYNC_BYTES = 8 << 20;
+
     /** A chunk of one collection's records. Positions are unsigned, and both are inclusive. */
     private record Extent(int chunk, Key sample, long first, long last) {
         boolean isOf(Key key) {
@@ -50,6 +53,7 @@ public final class Spill implements AutoCloseable {
     private long oldestHlc = Long.MAX_VALUE;
     private byte[] open = new byte[CHUNK_BYTES];
     private int openSize;
+    private long unsyncedBytes;
 
     /** A key of the open chunk; null while that has only tombstones, which are not read back. */
     private @Nullable Key openSample;
@@ -114,6 +118,11 @@ public final class Spill implements AutoCloseable {
         }
         try {
             int chunk = file.append(open, openSize);
+            unsyncedBytes += openSize;
+            if (unsyncedBytes >= SYNC_BYTES) {
+                unsyncedBytes = 0;
+                file.sync();
+            }
             if (openSample != null) {
                 extents.add(new Extent(chunk, openSample, openFirst, openLast));
             } else {

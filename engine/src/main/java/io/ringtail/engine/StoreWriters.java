@@ -64,7 +64,8 @@ final class StoreWriters implements AutoCloseable {
     private OfThread register() {
         lock.lockFrame();
         try {
-            List<OfThread> ended = all.stream().filter(each -> !each.thread.isAlive()).toList();
+            List<OfThread> ended =
+                    all.stream().filter(each -> !each.thread.isAlive()).toList();
             for (OfThread each : ended) {
                 log.closeLane(each.lane);
                 each.batch.close();

@@ -139,7 +139,9 @@ final class ManyCoresTest {
                 try {
                     Record held = new Record();
                     assertThat(session.get(key, held, true)).isEqualTo(Lookup.FOUND);
-                    byte[] next = ByteBuffer.allocate(8).putLong(read(session, key) + 1).array();
+                    byte[] next = ByteBuffer.allocate(8)
+                            .putLong(read(session, key) + 1)
+                            .array();
                     ValuePatch patch = new ValuePatch()
                             .base(held.hlc(), held.actor())
                             .version(clock.incrementAndGet(), 1, 0)
