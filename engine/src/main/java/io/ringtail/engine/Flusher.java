@@ -41,6 +41,9 @@ final class Flusher {
 
     private static final long REST_NANOS_MAX = 3_000_000;
 
+    /** Dead bytes below this part of a memtable's capacity are not worth a flush. */
+    private static final int DEAD_SHARE_MIN = 10;
+
     private final Store store;
     private final @Nullable Thread thread;
     private final LongSupplier nanos;
@@ -96,6 +99,7 @@ final class Flusher {
         }
         try {
             maybeShortenLog();
+            maybeDropDead();
             boolean finished = finishStart();
             boolean flushed = flushOldest();
             if (flushed) {
@@ -187,6 +191,7 @@ final class Flusher {
                 store.rest().look();
                 store.prepareSpare();
                 maybeShortenLog();
+                maybeDropDead();
                 finishStart();
                 for (boolean hasWork = true; hasWork && !isStopping(); ) {
                     hasWork = flushOldest();
@@ -229,6 +234,17 @@ final class Flusher {
             if (needsFlush) {
                 store.rotateIfActive(view.active);
             }
+        }
+    }
+
+    /** Has a memtable written out early if most of it is dead. Jobs that come and go would fill all of it otherwise. */
+    private void maybeDropDead() {
+        View view = store.view();
+        long deadBytes = view.active.memtable.deadBytes();
+        if (deadBytes > options.memtableBytes() / DEAD_SHARE_MIN
+                && 2 * deadBytes > view.active.memtable.usedBytes()
+                && view.full.isEmpty()) {
+            store.rotateIfActive(view.active);
         }
     }
 

@@ -152,6 +152,7 @@ public final class Memtable implements AutoCloseable {
         soleWriter.minHlc = minHlc();
         soleWriter.maxHlc = maxHlc();
         soleWriter.entryCount = entryCount();
+        soleWriter.deadBytes = deadBytes();
         writers = new MemtableWriter[] {soleWriter};
     }
 
@@ -181,6 +182,12 @@ public final class Memtable implements AutoCloseable {
             count += each.entryCount;
         }
         return count;
+    }
+
+    /** About how many of the used bytes were left by records that have shrunk or been deleted. */
+    public long deadBytes() {
+        VarHandle.acquireFence();
+        return Arrays.stream(writers).mapToLong(each -> each.deadBytes).sum();
     }
 
     public boolean isEmpty() {
@@ -248,8 +255,12 @@ public final class Memtable implements AutoCloseable {
         return (region.getInt(smallCell + CELL_SHAPE) & ~HAS_ALL) >>> GENERATION_SHIFT == generation;
     }
 
+    int smallSize(long cell) {
+        return region.getInt(cell + CELL_SHAPE) & SMALL_SIZE_MASK;
+    }
+
     int copySmall(long cell, byte[] into) {
-        int size = region.getInt(cell + CELL_SHAPE) & SMALL_SIZE_MASK;
+        int size = smallSize(cell);
         region.read(cell + CELL_BYTES, into, 0, size);
         return size;
     }

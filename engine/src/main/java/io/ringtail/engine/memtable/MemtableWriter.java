@@ -41,10 +41,16 @@ public final class MemtableWriter {
     /** A header that outgrows its cell after so many changes in it is likely to go on growing. */
     private static final int GROWING_CHANGES = 4;
 
+    /** About what a deleted key takes with its node. */
+    private static final int TOMBSTONE_BYTES = 64;
+
     // Other threads read these through a fence.
     long maxHlc;
     long minHlc = -1L;
     int entryCount;
+
+    /** See {@link Memtable#deadBytes}. One writer's may be negative. */
+    long deadBytes;
 
     private final Memtable memtable;
     private final Region region;
@@ -460,6 +466,7 @@ public final class MemtableWriter {
             return false;
         }
         noteHlc(record);
+        countDead(cell, isLarge, record);
         baseSize = !isLarge && record.isCausal() && memtable.isBase(cell) ? memtable.copySmall(cell, base) : 0;
         wroteMerged = record == existing;
         writtenCell = inPlace ? cell : newCell(record, size, spare, hasAll);
@@ -478,8 +485,22 @@ public final class MemtableWriter {
         return true;
     }
 
-    /**
-     * Has readers see that what they read of the cell is no good; they go on once the sequence is two more than what is
+    /** Comes before a record takes the place of what a cell holds. */
+    private void countDead(long cell, boolean isLarge, Record record) {
+        if (record.isPart()) {
+            return;
+        }
+        int oldSize = isLarge ? region.getInt(cell + LARGE_SIZE) : memtable.smallSize(cell);
+        long old = memtable.recordAt(cell);
+        boolean wasDeleted =
+                region.getByte(old) == Record.KIND_REGISTER && (region.getByte(old + 1) & Record.FLAG_TOMBSTONE) != 0;
+        boolean isDeleted = !record.isCausal() && record.isTombstone();
+        deadBytes += (isDeleted ? TOMBSTONE_BYTES : 0) - (wasDeleted ? TOMBSTONE_BYTES : 0);
+        // A record that outgrows its cell fills no room that was dead before.
+        deadBytes += oldSize - Math.min(record.size(), Math.max(oldSize, memtable.capacity(cell)));
+    }
+
+    /** Has readers see that what they read of the cell is no good; they go on once the sequence is two more than what is
      * returned.
      */
     private int beginChange(long cell) {
