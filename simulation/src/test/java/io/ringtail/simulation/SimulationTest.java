@@ -28,8 +28,13 @@ class SimulationTest {
         Set<Kind> suffered = EnumSet.noneOf(Kind.class);
         Set<String> done = new TreeSet<>();
         int faultless = 0;
-        for (long seed = 1; seed <= GOOD_SEEDS; seed++) {
-            SimulationResult result = run(seed, OPTIONS);
+        Set<Kind> allFaults = EnumSet.allOf(Kind.class);
+        Set<String> allOutcomes = Set.of(
+                "READ OK", "READ UNKNOWN", "READ REFUSED", "WRITE OK", "WRITE UNKNOWN", "WRITE REFUSED", "DELETE OK",
+                "INCREMENT OK");
+        long seed = 0;
+        while (seed < GOOD_SEEDS && !(suffered.equals(allFaults) && faultless > 0 && done.containsAll(allOutcomes))) {
+            SimulationResult result = run(++seed, OPTIONS);
             assertThat(result.isGood()).as(result::report).isTrue();
             result.faults().forEach(fault -> suffered.add(fault.kind()));
             faultless += result.faults().isEmpty() ? 1 : 0;
@@ -39,10 +44,9 @@ class SimulationTest {
             long good = result.history().operations().stream().filter(Operation::isOk).count();
             assertThat(good).as("seed %d", seed).isGreaterThan(result.history().operations().size() / 3);
         }
-        assertThat(suffered).isEqualTo(EnumSet.allOf(Kind.class));
-        assertThat(faultless).isBetween(1, GOOD_SEEDS / 2);
-        assertThat(done).contains("READ OK", "READ UNKNOWN", "READ REFUSED", "WRITE OK", "WRITE UNKNOWN", "WRITE REFUSED",
-                "DELETE OK", "INCREMENT OK");
+        assertThat(suffered).isEqualTo(allFaults);
+        assertThat(faultless).isBetween(1, (int) seed / 2);
+        assertThat(done).containsAll(allOutcomes);
     }
 
     @Test

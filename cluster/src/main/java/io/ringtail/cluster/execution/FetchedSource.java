@@ -190,7 +190,7 @@ final class FetchedSource implements Source {
             return null;
         }
         read(MemberKeys.setDigest(digestKey, key), digest, ValuePart.ALL);
-        if (digest.actor() != own.digest()) {
+        if (!own.hasDigest(digest.actor())) {
             // Another event loop has just changed an element.
             throw missing(ValuePart.ALL);
         }

@@ -37,17 +37,21 @@ final class ElementPacker {
         final EntryBytes bytes = new EntryBytes();
         int count;
         long digest;
+        boolean hasVersions;
 
         /** Adds an element if the header shows it. Returns false if the collection cannot be packed. */
         boolean add(Record header, Key member, Record element) {
             if (element.isEmpty() || !header.hasMember(element, ANY_TIME)) {
                 return true;
             }
-            long versions = SortedElements.hashOfVersions(member, element);
+            long versions = hasVersions ? SortedElements.hashOfVersions(member, element) : 0;
             if (!header.withoutVoidCounts(element).isLive(ANY_TIME) || !SortedElements.takes(member, element)) {
                 return false;
             }
-            SortedElements.add(bytes, member, versions, element);
+            SortedElements.add(bytes, member, element);
+            if (hasVersions) {
+                bytes.addLong(versions);
+            }
             count++;
             digest += versions;
             return bytes.size() <= BYTES_MAX;
@@ -81,6 +85,7 @@ final class ElementPacker {
         }
         Resident found = residents.find(key);
         if (found instanceof KeptElements kept
+                && kept.hasVersions == residents.hasPeers()
                 && kept.visibility == header.causal().visibilityHash()) {
             kept.isUsed = true;
             if (kept.state == State.PACKED && (kept.changed == null || refresh(kept, key, header))) {
@@ -110,6 +115,7 @@ final class ElementPacker {
         refreshed.bytes.truncate();
         refreshed.count = kept.count;
         refreshed.digest = kept.digest;
+        refreshed.hasVersions = kept.hasVersions;
         boolean hasOld = old.next();
         int copiedTo = 0;
         Key last = null;
@@ -124,7 +130,7 @@ final class ElementPacker {
             refreshed.bytes.add(before, copiedTo, old.offset() - copiedTo);
             if (hasOld && old.compareTo(member) == 0) {
                 refreshed.count--;
-                refreshed.digest -= old.versionsHash();
+                refreshed.digest -= kept.hasVersions ? old.versionsHash() : 0;
                 hasOld = old.next();
             }
             copiedTo = old.offset();
@@ -200,6 +206,7 @@ final class ElementPacker {
     /** What is written meanwhile may be met or not. Its names are noted, so the first refresh puts it right. */
     private @Nullable Packing scan(KeptElements kept, Key key) {
         Packing packing = new Packing();
+        packing.hasVersions = kept.hasVersions;
         Record header = new Record();
         try (RecordCursor all = host.scanMembers(key, kept.type, header)) {
             if (!header.isCollection() || header.causal().visibilityHash() != kept.visibility) {

@@ -5,6 +5,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.tree.EntryBytes;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,9 @@ final class KeptElements extends Resident {
      */
     final long visibility;
 
+    /** Whether it has the versions of its elements, and their {@link #digest}. */
+    final boolean hasVersions;
+
     State state = State.WANTED;
     long sinceNanos;
     int size;
@@ -53,6 +57,7 @@ final class KeptElements extends Resident {
         visibility = header.causal().visibilityHash();
         headerHlc = header.maxHlc();
         generation = residents.generation();
+        hasVersions = residents.hasPeers();
     }
 
     @Override
@@ -103,7 +108,11 @@ final class KeptElements extends Resident {
 
     SortedElements copyTo(byte[] array, int offset) {
         residents.memory.blocks.region(block).read(BlockPool.offset(block), array, offset, size);
-        return new SortedElements(array, offset, size, count, digest);
+        return new SortedElements(array, offset, size, count, knownDigest());
+    }
+
+    OptionalLong knownDigest() {
+        return hasVersions ? OptionalLong.of(digest) : OptionalLong.empty();
     }
 
     @Override

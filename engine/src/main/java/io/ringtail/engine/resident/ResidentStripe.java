@@ -186,7 +186,7 @@ final class ResidentStripe {
     }
 
     /**
-     * The {@linkplain SortedElements#digest digest} of a set or a hash, if its elements are packed. Takes the lock.
+     * The {@linkplain SortedElements#hasDigest digest} of a set or a hash, if its elements are packed. Takes the lock.
      *
      * @param header live at that moment, and with elements that have records of their own
      */
@@ -194,7 +194,7 @@ final class ResidentStripe {
         lock();
         try {
             KeptElements kept = packer.find(key, header, nowMillis);
-            return kept == null ? OptionalLong.empty() : OptionalLong.of(kept.digest);
+            return kept == null ? OptionalLong.empty() : kept.knownDigest();
         } finally {
             unlock();
         }
@@ -245,6 +245,10 @@ final class ResidentStripe {
             hasWoken = true;
             host.wake();
         }
+    }
+
+    boolean hasPeers() {
+        return all.hasPeers();
     }
 
     /** Whether trees may be changed in place. */

@@ -84,7 +84,7 @@ public final class Residents implements AutoCloseable {
     }
 
     /**
-     * The {@linkplain SortedElements#digest digest} of a set or a hash, if its elements are packed.
+     * The {@linkplain SortedElements#hasDigest digest} of a set or a hash, if its elements are packed.
      *
      * @param header live at that moment, and with elements that have records of their own
      */
@@ -95,6 +95,10 @@ public final class Residents implements AutoCloseable {
     /** Whether trees may be changed with no more than a delta in the log. */
     boolean takesChanges() {
         return !lacksDisk && !hasPeers;
+    }
+
+    boolean hasPeers() {
+        return hasPeers;
     }
 
     /** About how many bytes of the budget are in use. */

@@ -5,6 +5,7 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.tree.EntryBytes;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import net.openhft.hashing.LongHashFunction;
 
 /**
@@ -12,31 +13,34 @@ import net.openhft.hashing.LongHashFunction;
  * begins before the first. Confined to one thread.
  *
  * <pre>
- *   element   hash of the name (8) · hash of its versions (8) · size of the name (2) · size of the value (2) · name ·
- * value </pre>
+ *   element   hash of the name (8) · size of the name (2) · size of the value (2) · name · value · [ versions (8) ]
+ * </pre>
+ *
+ * The hash of an element's versions is there only on a node with peers, which compares digests with them.
  */
 public final class SortedElements {
     private static final LongHashFunction XXH64 = LongHashFunction.xx();
-    private static final int VERSIONS = 8;
-    private static final int SIZES = 16;
-    private static final int NAME = 20;
+    private static final int SIZES = 8;
+    private static final int NAME = 12;
     private static final int SIZE_MAX = 0xFFFF;
 
     private final byte[] array;
     private final int end;
     private final int count;
-    private final long digest;
+    private final OptionalLong digest;
+    private final int versionsBytes;
 
     private int offset;
     private int nextOffset;
     private int sizes;
 
-    SortedElements(byte[] array, int offset, int size, int count, long digest) {
+    SortedElements(byte[] array, int offset, int size, int count, OptionalLong digest) {
         this.array = array;
         this.nextOffset = offset;
         this.end = offset + size;
         this.count = count;
         this.digest = digest;
+        this.versionsBytes = digest.isPresent() ? Long.BYTES : 0;
     }
 
     /** Whether an element is simple enough to be packed. */
@@ -54,9 +58,10 @@ public final class SortedElements {
                 MemberKeys.hash(member) ^ XXH64.hashBytes(versions, 0, element.encodeVersions(versions, 0)));
     }
 
-    static void add(EntryBytes out, Key member, long versionsHash, Record live) {
+    /** Writes all of an element but the hash of its versions. */
+    static void add(EntryBytes out, Key member, Record live) {
         int nameSize = MemberKeys.memberSize(member);
-        out.addLong(MemberKeys.hash(member)).addLong(versionsHash).addInt(nameSize << Short.SIZE | live.valueSize());
+        out.addLong(MemberKeys.hash(member)).addInt(nameSize << Short.SIZE | live.valueSize());
         out.add(member.bytes(), MemberKeys.memberOffset(member), nameSize);
         out.add(live.valueArray(), live.valueOffset(), live.valueSize());
     }
@@ -65,9 +70,9 @@ public final class SortedElements {
         return count;
     }
 
-    /** Equal where the same elements have the same versions. */
-    public long digest() {
-        return digest;
+    /** Whether another replica with this digest has the same elements in the same versions. */
+    public boolean hasDigest(long other) {
+        return digest.isPresent() && digest.getAsLong() == other;
     }
 
     /** Moves on to the next; false behind the last. */
@@ -77,7 +82,7 @@ public final class SortedElements {
             return false;
         }
         sizes = EntryBytes.intAt(array, offset + SIZES);
-        nextOffset = offset + NAME + nameSize() + valueSize();
+        nextOffset = offset + NAME + nameSize() + valueSize() + versionsBytes;
         return true;
     }
 
@@ -120,7 +125,7 @@ public final class SortedElements {
     }
 
     long versionsHash() {
-        return EntryBytes.longAt(array, offset + VERSIONS);
+        return EntryBytes.longAt(array, nextOffset - Long.BYTES);
     }
 
     int compareTo(Key member) {
