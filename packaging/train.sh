@@ -73,7 +73,7 @@ have_answered() (
   cat <&"$connection"
 )
 
-# Has a node serve alone and then live through what happens in a cluster, so that the JVM learns which classes a server needs, which of its code is hot, and which ways it goes. Later ones start and
+# Has a node live through what happens in a cluster, so that the JVM learns which classes a server needs, which of its code is hot, and which ways it goes. Later ones start and
 # warm up faster, and have less to compile anew when a node joins or leaves. Not needed to run.
 train() {
   local data log flags port pid waited
@@ -93,14 +93,9 @@ train() {
   }
   # Ctrl-C does not reach what runs in the background.
   trap 'end_training; exit 130' INT TERM
-  if port=$(free_ports 4) && "${cluster[@]}" up --dir "$data" --nodes 1 --port "$port" -- --memory-limit 64mb > "$log" 2>&1; then
+  if port=$(free_ports 4) && "${cluster[@]}" up --dir "$data" --nodes 3 --port "$port" -- --memory-limit 64mb > "$log" 2>&1; then
     {
       "${cluster[@]}" restart 1 --dir "$data" --java-option=-XX:AOTMode=record "--java-option=-XX:AOTConfiguration=$recorded"
-      # The JVM keeps what it has learned for good. Code that only a single node runs would count as rare otherwise.
-      "${bench[@]}" train --ports "$port" --rounds 2 --seconds 0.6 || true
-      "${cluster[@]}" add --dir "$data"
-      "${cluster[@]}" add --dir "$data"
-      "${cluster[@]}" settle --dir "$data"
       "${bench[@]}" train --ports "$port,$((port + 1)),$((port + 2))" --rounds 4 --seconds 1 || true
       # Each in turn writes and reads, so that there is some of both whatever the cluster is at.
       "${load[@]}" --port "$port" --pipeline 1,1,1,1,1,1,1 --seconds 2 &

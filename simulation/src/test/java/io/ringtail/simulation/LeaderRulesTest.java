@@ -25,7 +25,7 @@ class LeaderRulesTest {
     @CsvSource({
         "NO_LEADERS, 9002",
         "BLIND_WRITE_UNLED, 9003",
-        "END_NOT_WRITTEN, 2",
+        "END_NOT_WRITTEN, 11",
         "MOMENT_UNCHECKED, 6",
         "LEADER_READS_ALONE, 12",
         "OLD_TERM_ACCEPTED, 12",

@@ -41,9 +41,9 @@ class LongCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "STOPPED_CLOCK_UNKNOWN, 1, Linearizability, 8",
+        "STOPPED_CLOCK_UNKNOWN, 1, Linearizability, 9",
         "SPILL_NOT_SYNCED, 1, Linearizability, 379",
-        "ORPHAN_UNCHECKED, 3, NoLiveInodeIsFreed, 8"
+        "ORPHAN_UNCHECKED, 3, NoLiveInodeIsFreed, 3"
     })
     void aPlantedFlawIsFound(Flaw flaw, int nodes, String checker, long knownSeed) {
         SimulationOptions options = OPTIONS.withNodes(nodes).withFlaws(Set.of(flaw));
