@@ -13,9 +13,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Finds the {@link StoreWriter} of the thread that holds the write lock. Whoever holds the whole store adds to the
- * log's frame directly. A thread that holds stripes has a batch, which goes to its {@link LogLane}, or
- * else to the frame, when it unlocks. Safe for
- * concurrent use.
+ * log's frame directly. A thread that holds stripes has a batch, which goes to its {@link LogLane}, or else to the
+ * frame, when it unlocks. Safe for concurrent use.
  */
 final class StoreWriters implements AutoCloseable {
 

@@ -7,7 +7,7 @@ import java.util.List;
  * All {@link LogLane}s of a log, and their merge into its frame. Guarded by the frame lock.
  *
  * <ol>
- *   <li>A merge takes the lanes as they all are at one moment. So with a batch it has every batch that was added before.
+ *   <li>A merge takes all lanes at one moment. So with a batch it has every batch that was added before.
  *   <li>Batches enter the frame by their order, so the changes of each key keep theirs.
  * </ol>
  */

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * What a store's writers hold: a lock for each of the {@link Stripes}, and the <i>frame lock</i>, which guards the
  * pending frame of the commit log. Safe for concurrent use, and reentrant.
  *
- * <p>A thread locks either some stripes or the whole store. Under some stripes it encodes its log entries apart, and hands them to the log before it unlocks. So the log has the changes of each key in their order, and each hold whole
+ * <p>A thread locks either some stripes or the whole store. Under some stripes it encodes its log entries apart, and
+ * hands them to the log before it unlocks. So the log has the changes of each key in their order, and each hold whole
  * in one frame. The whole store is all stripes and the frame lock. A store with one event loop is not striped: whoever
  * asks for stripes gets the whole, which is the frame lock alone.
  *

@@ -500,7 +500,8 @@ public final class MemtableWriter {
         deadBytes += oldSize - Math.min(record.size(), Math.max(oldSize, memtable.capacity(cell)));
     }
 
-    /** Has readers see that what they read of the cell is no good; they go on once the sequence is two more than what is
+    /**
+     * Has readers see that what they read of the cell is no good; they go on once the sequence is two more than what is
      * returned.
      */
     private int beginChange(long cell) {
