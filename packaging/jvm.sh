@@ -164,6 +164,17 @@ use_cache() {
   [[ ! -s $cache ]] || flags+=("-XX:AOTCache=$cache" -Xlog:aot=off -Xlog:cds=off)
 }
 
+# Whether the words of a command line, or a file that they name, have the setting join.
+names_peers() {
+  local word
+  for word in "$@"; do
+    [[ ${word,,} != --join* ]] || return 0
+    word=${word#--config=}
+    [[ ! -f $word ]] || ! grep -qsiaE '^[[:blank:]]*join[[:blank:]]' -- "$word" || return 0
+  done
+  return 1
+}
+
 # Finds the options $1 followed by RINGTAIL_JAVA_OPTS. If those name another collector, the Serial collector and its tuning are left out: the JVM refuses two collectors,
 # and a fixed young generation would keep the others from meeting their goals for pauses.
 with_given_options() {
@@ -186,7 +197,10 @@ run() {
   jvm_flags
   options=$reply
   heap_flags "$@"
-  with_given_options "$options $reply ${shared_flags[*]}"
+  options+=" $reply ${shared_flags[*]}"
+  # The cache knows which ways the code of a cluster goes. A single node goes others, and would be compiled for the wrong ones.
+  [[ ${1:-} != server ]] || names_peers "$@" || options+=' -XX:-AOTReplayTraining'
+  with_given_options "$options"
   read -r -a flags <<< "$reply"
   [[ -z $handover ]] || flags+=(-Dringtail.handover=true)
   use_cache

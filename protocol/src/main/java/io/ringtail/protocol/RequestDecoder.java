@@ -244,12 +244,12 @@ public final class RequestDecoder {
         preview.array = array;
         while (missingArguments == 0 && found < preview.offsets.length && at + 4 <= end && array[at] == '*') {
             int count = array[at + 1] - '0';
-            if (count < 2 || count > 9 || array[at + 2] != '\r' || array[at + 3] != '\n') {
+            if (count < 1 || count > 9 || array[at + 2] != '\r' || array[at + 3] != '\n') {
                 break;
             }
             at += 4;
             int keyOffset = 0;
-            int keySize = 0;
+            int keySize = -1;
             preview.secondSizes[found] = -1;
             for (int argument = 0; argument < count; argument++) {
                 int line = ShortBulk.line(array, at, end);

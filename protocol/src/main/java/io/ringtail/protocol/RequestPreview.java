@@ -44,12 +44,12 @@ public final class RequestPreview {
         return nameSizes[index];
     }
 
-    /** Where the first argument of request {@code index} begins. */
+    /** Where the first argument of request {@code index} begins, if it has one. */
     public int offset(int index) {
         return offsets[index];
     }
 
-    /** Bytes of it. */
+    /** Bytes of it; -1 if there is none. */
     public int size(int index) {
         return sizes[index];
     }

@@ -26,7 +26,7 @@ class RequestPreviewTest {
             StringBuilder bytes = new StringBuilder();
             int whole = 2 + random.nextInt(20);
             for (int i = 0; i < whole; i++) {
-                int count = 2 + random.nextInt(8);
+                int count = 1 + random.nextInt(9);
                 bytes.append('*').append(count).append("\r\n");
                 for (int argument = 0; argument < count; argument++) {
                     int size = random.nextInt(random.nextInt(5) == 0 ? 3000 : 12);
@@ -40,8 +40,10 @@ class RequestPreviewTest {
             for (int i = 0; i < preview.count(); i++) {
                 assertThat(fresh.next(request)).isTrue();
                 assertThat(preview.array()).isSameAs(request.array());
-                assertThat(preview.offset(i)).as("seed %d", seed).isEqualTo(request.offset(1));
-                assertThat(preview.size(i)).as("seed %d", seed).isEqualTo(request.size(1));
+                assertThat(preview.size(i)).as("seed %d", seed).isEqualTo(request.count() > 1 ? request.size(1) : -1);
+                if (request.count() > 1) {
+                    assertThat(preview.offset(i)).as("seed %d", seed).isEqualTo(request.offset(1));
+                }
                 assertThat(preview.secondSize(i)).as("seed %d", seed).isEqualTo(request.count() > 2 ? request.size(2) : -1);
                 if (request.count() > 2) {
                     assertThat(preview.secondOffset(i)).as("seed %d", seed).isEqualTo(request.offset(2));

@@ -50,6 +50,10 @@ public final class ServerUnderTest implements Closeable {
             "-XX:+UseCompactObjectHeaders",
             "-XX:+ExitOnOutOfMemoryError");
 
+    /** What it adds for a node that names no peers. */
+    private static final List<String> WITHOUT_PROFILES =
+            List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
+
     private static final long START_LIMIT_NANOS = 60_000_000_000L;
     private static final int ANSWER_LIMIT_MILLIS = 20_000;
     private static final double TICKS_PER_SECOND = 100;
@@ -113,6 +117,9 @@ public final class ServerUnderTest implements Closeable {
                     || option.startsWith("-Xlog:cds=")) {
                 usual.add(option);
             }
+        }
+        if (!options.contains("--join")) {
+            usual.addAll(WITHOUT_PROFILES);
         }
         String ofEnvironment = System.getenv().getOrDefault("RINGTAIL_JAVA_OPTS", "");
         List<String> ofAll = CollectorOptions.combine(usual, words(ofEnvironment));

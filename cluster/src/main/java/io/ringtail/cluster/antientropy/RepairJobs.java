@@ -67,6 +67,9 @@ final class RepairJobs {
 
     /** The jobs of all partitions, ordered by member. */
     static List<Job> of(Ring ring, long selfId) {
+        if (ring.topology().members().size() == 1) {
+            return List.of();
+        }
         List<Job> jobs = new ArrayList<>();
         for (int partition = 0; partition < ring.topology().partitions(); partition++) {
             jobs.addAll(of(ring, selfId, partition));

@@ -115,6 +115,12 @@ final class ChronicleRegion implements Region {
                 return Long.compareUnsigned(a, b);
             }
         }
+        if (i > 0) {
+            // The last word overlaps bytes that are equal. A loop over the rest would seldom be predicted.
+            long a = Long.reverseBytes(MEMORY.readLong(address + offset + common - 8));
+            long b = (long) LONG.get(other, otherOffset + common - 8);
+            return a != b ? Long.compareUnsigned(a, b) : length - otherSize;
+        }
         for (; i < common; i++) {
             int order = (MEMORY.readByte(address + offset + i) & 0xFF) - (other[otherOffset + i] & 0xFF);
             if (order != 0) {

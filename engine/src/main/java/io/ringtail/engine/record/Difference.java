@@ -20,9 +20,9 @@ import java.util.Arrays;
  * <p>An instance is room for encoding, and is confined to one thread. Results depend on the arguments alone. Nothing is
  * allocated, and the time is linear in the sizes.
  *
- * <p>Most changes replace a few bytes, or insert or remove one stretch. So the encoder first tries the shift of the
- * last copy and the shift that aligns the ends. Only if these give no long copy does it index the base, as rsync
- * does.
+ * <p>Most changes replace a few bytes, or insert or remove one stretch. So the encoder first compares records of one
+ * size in place. Then it tries the shift of the last copy and the shift that aligns the ends. Only if these give no
+ * long copy does it index the base, as rsync does.
  */
 public final class Difference {
     /** The largest base and the largest target. */
@@ -32,6 +32,9 @@ public final class Difference {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     /** Three varints of two bytes. */
     private static final int RUN_OVERHEAD_MAX = 6;
+
+    /** A longer difference of two records of one size may come from bytes that have moved. */
+    private static final int OVERWRITTEN_BYTES_MAX = 64;
 
     /** Shorter copies may be chance. */
     private static final int LONG_COPY_BYTES = 32;
@@ -66,6 +69,45 @@ public final class Difference {
             return -1;
         }
         int limit = Math.min(sizeMax, bytes.length) - RUN_OVERHEAD_MAX;
+        int overwritten = size == baseSize ? encodeOverwritten(base, target, size, limit) : -1;
+        return overwritten >= 0 ? overwritten : encodeShifted(base, baseSize, target, size, limit);
+    }
+
+    /** Compares word by word, and gives up with -1 when more than a few bytes differ. */
+    private int encodeOverwritten(byte[] base, byte[] target, int size, int limit) {
+        if (size < Long.BYTES) {
+            return -1;
+        }
+        int sizeMax = Math.min(limit, OVERWRITTEN_BYTES_MAX);
+        int written = 0;
+        int literal = 0;
+        int literalEnd = 0;
+        for (int at = 0; at < size; at += Long.BYTES) {
+            // The last word overlaps the one before it.
+            int word = Math.min(at, size - Long.BYTES);
+            long differing = ((long) LONG.get(base, word) ^ (long) LONG.get(target, word)) >>> (Byte.SIZE * (at - word));
+            if (differing == 0) {
+                continue;
+            }
+            int first = at + Long.numberOfTrailingZeros(differing) / Byte.SIZE;
+            if (first - literalEnd >= Integer.BYTES) {
+                written = putUnshiftedRun(written, target, literal, literalEnd, first);
+                literal = first;
+            }
+            literalEnd = at + Long.BYTES - Long.numberOfLeadingZeros(differing) / Byte.SIZE;
+            if (written + literalEnd - literal > sizeMax) {
+                return -1;
+            }
+        }
+        return sizeMax < 0 ? -1 : putUnshiftedRun(written, target, literal, literalEnd, size);
+    }
+
+    private int putUnshiftedRun(int offset, byte[] target, int literal, int literalEnd, int end) {
+        int at = putVarint(putLiteral(offset, target, literal, literalEnd), end - literalEnd);
+        return end == literalEnd ? at : putVarint(at, 0);
+    }
+
+    private int encodeShifted(byte[] base, int baseSize, byte[] target, int size, int limit) {
         int written = 0;
         int literal = 0;
         int lastShift = 0;

@@ -95,6 +95,34 @@ public final class SortedElements {
         return hasNext;
     }
 
+    /**
+     * Moves this scan and another one, which both stand at an element, on to the first hash that both have. Returns
+     * false if there is none.
+     */
+    public boolean meet(SortedElements other) {
+        int mine = offset;
+        int theirs = other.offset;
+        while (mine < end && theirs < other.end) {
+            long hash = EntryBytes.longAt(array, mine);
+            long otherHash = EntryBytes.longAt(other.array, theirs);
+            if (hash == otherHash) {
+                nextOffset = mine;
+                other.nextOffset = theirs;
+                return next() && other.next();
+            }
+            // No processor can predict which of the two is behind. So a mask tells it: the borrow of a subtraction.
+            int isBehind = (int) (((~hash & otherHash) | (~(hash ^ otherHash) & (hash - otherHash))) >> 63);
+            mine += bytesAt(mine) & isBehind;
+            theirs += other.bytesAt(theirs) & ~isBehind;
+        }
+        return false;
+    }
+
+    private int bytesAt(int element) {
+        int both = EntryBytes.intAt(array, element + SIZES);
+        return NAME + (both >>> Short.SIZE) + (both & SIZE_MAX) + versionsBytes;
+    }
+
     public byte[] array() {
         return array;
     }

@@ -18,6 +18,8 @@ final class Leaf extends Node {
 
     private static final int STEPS_AHEAD = 3;
     private static final int ENTRIES_AHEAD = 20;
+    private static final int BYTES_AHEAD = 512;
+    private static final int CACHE_LINE_BYTES = 64;
 
     int count;
 
@@ -119,6 +121,14 @@ final class Leaf extends Node {
         int sum = 0;
         for (int index = from; index < to; index++) {
             sum += touch(index);
+        }
+        // Entries of one leaf mostly have about one size.
+        int reach = Math.min(usedBytes / count, BYTES_AHEAD);
+        int last = base() + capacity - Integer.BYTES;
+        for (int line = CACHE_LINE_BYTES; line < reach; line += CACHE_LINE_BYTES) {
+            for (int index = from; index < to; index++) {
+                sum += region.getInt(Math.min(last, offsetOf(index) + line));
+            }
         }
         touched = sum;
         return to;

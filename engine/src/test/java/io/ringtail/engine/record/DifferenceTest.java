@@ -57,6 +57,20 @@ class DifferenceTest {
     }
 
     @Test
+    void bytesThatAreOverwrittenAnywhereCostARunEach() {
+        for (int round = 0; round < 20_000; round++) {
+            byte[] base = bytes(1 + random.nextInt(120), 256);
+            byte[] target = base.clone();
+            int edits = random.nextInt(5);
+            for (int i = 0; i < edits; i++) {
+                target[random.nextInt(target.length)] ^= (byte) (1 + random.nextInt(255));
+            }
+            assertThat(roundTrip(base, target, 200)).as("seed %d", seed).isBetween(0, 9 + 7 * edits);
+            roundTrip(base, target, random.nextInt(30));
+        }
+    }
+
+    @Test
     void aChangeCostsLittleMoreThanItsBytes() {
         byte[] base = bytes(2000, 256);
         byte[] stamped = splice(splice(base, 12, 3, bytes(3, 256)), 40, 3, bytes(3, 256));

@@ -12,7 +12,6 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
-import io.ringtail.protocol.RequestPreview;
 import io.ringtail.server.collection.OpenTrees;
 import io.ringtail.server.session.Caller;
 import io.ringtail.server.session.CurrentJob;
@@ -256,13 +255,8 @@ public final class Call {
         return key(database, index, into);
     }
 
-    /** Prefetches the keys of the next requests, and keeps them for {@link #key(int)}. */
-    public void expect(RequestPreview preview, int inDatabase, CommandTable commands) {
-        expected.expect(preview, inDatabase, commands);
-    }
-
-    public void expectNothing() {
-        expected.clear();
+    public ExpectedKeys expected() {
+        return expected;
     }
 
     /** The internal key that argument {@code index} names in {@code inDatabase}. */

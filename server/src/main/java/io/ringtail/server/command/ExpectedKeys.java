@@ -11,15 +11,23 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that the next commands of a pipeline will ask for. They are made internal keys once, for the prefetch, and
- * {@link Call#key(int)} uses them again. Confined to the thread of its call.
+ * The keys that the next commands will ask for. They are made internal keys once, for the prefetch, and
+ * {@link Call#key(int)} uses those of a pipeline again. Confined to the thread of its call.
  */
-final class ExpectedKeys {
+public final class ExpectedKeys {
+
     private final Execution execution;
     private final OpenCollection collection;
-    private final Key[] expectedKeys = new Key[Execution.PREFETCH_MAX];
-    private final Key[] expectedMembers = new Key[Execution.PREFETCH_MAX];
+
+    // What the next prefetch brings closer.
+    private final Key[] keys = new Key[Execution.PREFETCH_MAX];
+    private final Key[] members = new Key[Execution.PREFETCH_MAX];
+    private int keyCount;
+    private int memberCount;
+
+    // For each request of a pipeline, where its key stands and which of the keys that is.
     private final int[] expectedOffsets = new int[Execution.PREFETCH_MAX];
+    private final int[] expectedIndexes = new int[Execution.PREFETCH_MAX];
     private byte @Nullable [] expectedArray;
     private int expectedDatabase;
     private int expectedCount;
@@ -28,45 +36,89 @@ final class ExpectedKeys {
     ExpectedKeys(Execution execution, OpenCollection collection) {
         this.execution = execution;
         this.collection = collection;
-        Arrays.setAll(expectedKeys, i -> new Key());
-        Arrays.setAll(expectedMembers, i -> new Key());
+        Arrays.setAll(keys, i -> new Key());
+        Arrays.setAll(members, i -> new Key());
     }
 
-    /**
-     * Prefetches the keys of the next requests. If the last collection was one whose elements have records of their
-     * own, it also prefetches the first element that each request names.
-     */
-    void expect(RequestPreview preview, int inDatabase, CommandTable commands) {
-        int count = 0;
-        int memberCount = 0;
+    /** Prefetches the keys of a pipeline's next requests. */
+    public void expect(RequestPreview preview, int inDatabase, CommandTable commands) {
         boolean readsAhead = execution.ahead().readsAhead();
+        int count = 0;
+        int last = -1;
         for (int i = 0; i < preview.count(); i++) {
-            int size = preview.size(i);
-            if (size <= Key.MAX_USER_KEY_SIZE) {
-                expectedOffsets[count] = preview.offset(i);
-                Key key = expectedKeys[count++].set(inDatabase, preview.array(), preview.offset(i), size);
-                if (readsAhead && readsFirstKey(preview, i, commands)) {
-                    execution.ahead().readAhead(key);
-                }
-                CollectionType type = collection.isLarge() ? elementType(preview, i, commands) : null;
-                if (type != null) {
-                    MemberKeys.set(
-                            expectedMembers[memberCount++],
-                            key,
-                            type.id(),
-                            preview.array(),
-                            preview.secondOffset(i),
-                            preview.secondSize(i));
-                }
+            if (!hasKey(preview, i)) {
+                continue;
             }
+            // Clients often send several commands on one key, such as a change and its expiry.
+            if (last < 0 || !haveSameKey(preview, last, i)) {
+                addKey(preview, i, inDatabase);
+            }
+            last = i;
+            expectedOffsets[count] = preview.offset(i);
+            expectedIndexes[count++] = keyCount - 1;
+            if (readsAhead && readsFirstKey(preview, i, commands)) {
+                execution.ahead().readAhead(keys[keyCount - 1]);
+            }
+            maybeAddMember(preview, i, commands);
         }
         expectedArray = preview.array();
         expectedDatabase = inDatabase;
         expectedCount = count;
         expectedNext = 0;
-        execution.ahead().prefetch(expectedKeys, count);
-        if (memberCount > 0) {
-            execution.ahead().prefetch(expectedMembers, memberCount);
+        prefetch();
+    }
+
+    /** Adds the first key of some requests to the next {@link #prefetch}, which takes {@link Execution#PREFETCH_MAX}. */
+    public void gather(RequestPreview preview, int inDatabase, CommandTable commands) {
+        clear();
+        for (int i = 0; i < preview.count(); i++) {
+            if (hasKey(preview, i)) {
+                addKey(preview, i, inDatabase);
+                maybeAddMember(preview, i, commands);
+                return;
+            }
+        }
+    }
+
+    public void prefetch() {
+        int keysAdded = keyCount;
+        int membersAdded = memberCount;
+        keyCount = 0;
+        memberCount = 0;
+        execution.ahead().prefetch(keys, keysAdded);
+        if (membersAdded > 0) {
+            execution.ahead().prefetch(members, membersAdded);
+        }
+    }
+
+    private static boolean hasKey(RequestPreview preview, int index) {
+        return preview.size(index) >= 0 && preview.size(index) <= Key.MAX_USER_KEY_SIZE;
+    }
+
+    private static boolean haveSameKey(RequestPreview preview, int one, int other) {
+        byte[] array = preview.array();
+        int size = preview.size(one);
+        int at = preview.offset(one);
+        int otherAt = preview.offset(other);
+        // Most keys that differ do so in their last byte.
+        return size == preview.size(other)
+                && array[at + size - 1] == array[otherAt + size - 1]
+                && Arrays.equals(array, at, at + size, array, otherAt, otherAt + size);
+    }
+
+    private void addKey(RequestPreview preview, int index, int inDatabase) {
+        keys[keyCount].set(inDatabase, preview.array(), preview.offset(index), preview.size(index));
+        keyCount++;
+    }
+
+    /** Adds the first element that a request names, if the last collection had records for its elements. */
+    private void maybeAddMember(RequestPreview preview, int index, CommandTable commands) {
+        CollectionType type = collection.isLarge() ? elementType(preview, index, commands) : null;
+        if (type != null) {
+            int offset = preview.secondOffset(index);
+            Key key = keys[keyCount - 1];
+            MemberKeys.set(members[memberCount], key, type.id(), preview.array(), offset, preview.secondSize(index));
+            memberCount++;
         }
     }
 
@@ -92,14 +144,15 @@ final class ExpectedKeys {
         while (expectedNext < expectedCount && expectedOffsets[expectedNext] < offset) {
             expectedNext++;
         }
-        boolean isFound = expectedNext < expectedCount
-                && expectedOffsets[expectedNext] == offset
-                && expectedKeys[expectedNext].userKeySize() == request.size(index);
-        return isFound ? expectedKeys[expectedNext] : null;
+        if (expectedNext == expectedCount || expectedOffsets[expectedNext] != offset) {
+            return null;
+        }
+        Key key = keys[expectedIndexes[expectedNext]];
+        return key.userKeySize() == request.size(index) ? key : null;
     }
 
     /** Forgets what was expected: the bytes it was read from may change. */
-    void clear() {
+    public void clear() {
         expectedCount = 0;
         expectedArray = null;
     }

@@ -2,11 +2,10 @@ package io.ringtail.server.conversation;
 
 import io.netty.channel.EventLoop;
 import io.ringtail.cluster.execution.Execution;
-import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.RequestPreview;
+import io.ringtail.server.job.dispatch.LookAhead;
 import io.ringtail.server.job.run.SharedSection;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 
 /**
  * The connections whose short requests have been read and not run. They run together, in their order, when the loop has
@@ -24,7 +23,7 @@ final class Arrivals {
 
     /** A connection with requests. */
     interface Arrival {
-        /** Looks at the request that runs next. Returns the database of its key; -1 if there is none. */
+        /** Looks at the requests that run next. Returns the database of their keys; -1 if there are none. */
         int preview(RequestPreview into);
 
         /** Returns the bytes of replies that wait for the turn's end. */
@@ -36,25 +35,25 @@ final class Arrivals {
     private final SharedSection section;
     private final EventLoop loop;
     private final CurrentTurn turns;
-    private final Execution data;
+    private final LookAhead ahead;
     private final ArrayDeque<Arrival> waiting = new ArrayDeque<>();
-    private final Key[] keys = new Key[Execution.PREFETCH_MAX];
-    private final RequestPreview preview = new RequestPreview(1);
+    /** The first request may be a {@code MULTI}. */
+    private final RequestPreview preview = new RequestPreview(2);
+
     private final Runnable serveAll = this::serveAll;
     private boolean isServing;
 
-    Arrivals(EventLoop loop, Execution data, SharedSection section, CurrentTurn turns) {
+    Arrivals(EventLoop loop, LookAhead ahead, SharedSection section, CurrentTurn turns) {
         this.section = section;
         this.loop = loop;
         this.turns = turns;
-        this.data = data;
-        Arrays.setAll(keys, _ -> new Key());
+        this.ahead = ahead;
     }
 
     /** Has {@link Arrival#serveArrived} called in this turn. */
     void add(Arrival connection) {
         waiting.add(connection);
-        if (waiting.size() == keys.length) {
+        if (waiting.size() == Execution.PREFETCH_MAX) {
             serveAll();
         } else if (waiting.size() == 1) {
             loop.execute(serveAll);
@@ -96,13 +95,12 @@ final class Arrivals {
     }
 
     private void prefetch() {
-        int count = 0;
         for (Arrival each : waiting) {
             int database = each.preview(preview);
-            if (database >= 0 && preview.size(0) <= BYTES_MAX) {
-                keys[count++].set(database, preview.array(), preview.offset(0), preview.size(0));
+            if (database >= 0) {
+                ahead.gather(preview, database);
             }
         }
-        data.ahead().prefetch(keys, count);
+        ahead.prefetchGathered();
     }
 }

@@ -111,7 +111,7 @@ final class LoopTurns implements Turns, CurrentTurn {
         busyNanos = services.metrics().newLoop();
         dispatcher = new Dispatcher(services, execution);
         turnNanosMax = services.data().turnNanosMax();
-        arrivals = new Arrivals(loop, execution, dispatcher.section(), this);
+        arrivals = new Arrivals(loop, dispatcher.ahead(), dispatcher.section(), this);
         backlog = new Backlog(loop, this);
         backpressure = new Backpressure(loop, services.data(), dispatcher.writeGate(), this, backlog);
     }

@@ -60,6 +60,14 @@ class PackagingTest {
                 .contains("-Xmx704m", "-XX:AOTCache=" + lib + "/ringtail.aot")
                 .endsWith("-cp", lib + "/ringtail-server-1.jar:" + lib + "/a.jar", "io.ringtail.server.cli.Main",
                         "server", "--memory-limit", "1gb", "--rack", "a b");
+
+        String withoutProfiles = "-XX:-AOTReplayTraining";
+        Path member = Files.writeString(directory.resolve("member.conf"), "port 1\njoin 10.0.0.1:16379\n");
+        Path single = PACKAGING.resolve("ringtail.conf");
+        assertThat(output(List.of(link.toString(), "server", single.toString()))).contains(withoutProfiles);
+        for (String naming : List.of(member.toString(), "--config=" + member, "--join=10.0.0.1:16379")) {
+            assertThat(output(List.of(link.toString(), "server", naming))).doesNotContain(withoutProfiles);
+        }
     }
 
     @Test

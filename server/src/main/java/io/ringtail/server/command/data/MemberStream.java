@@ -48,6 +48,14 @@ abstract sealed class MemberStream implements AutoCloseable {
         return false;
     }
 
+    /**
+     * Moves this stream and another one past members that only one of them has, as far as that is cheap. Returns false
+     * if it finds that they have no more in common. Both stand at a member.
+     */
+    boolean approach(MemberStream other) {
+        return true;
+    }
+
     final int compareTo(MemberStream other) {
         int order = Long.compareUnsigned(hash, other.hash);
         return order != 0
@@ -74,6 +82,11 @@ abstract sealed class MemberStream implements AutoCloseable {
         @Override
         boolean seek(MemberStream other) {
             return members.next(other.hash) && show() && (compareTo(other) >= 0 || super.seek(other));
+        }
+
+        @Override
+        boolean approach(MemberStream other) {
+            return !(other instanceof Packed packed) || (members.meet(packed.members) && show() && packed.show());
         }
 
         private boolean show() {

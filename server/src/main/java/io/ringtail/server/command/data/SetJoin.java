@@ -138,6 +138,9 @@ abstract sealed class SetJoin implements AutoCloseable {
 
         @Override
         @Nullable MemberStream find() {
+            if (sets.length > 1 && at[0] && at[1] && !sets[0].approach(sets[1])) {
+                return null;
+            }
             int agreed = 0;
             // The cursor that is behind moves on to the position of the one ahead, until all are at the same member.
             for (int i = 0, ahead = 0; at[ahead]; i = (i + 1) % sets.length) {

@@ -40,7 +40,7 @@ public final class LookAhead {
     /** The bytes that were looked at may have changed. */
     void forget() {
         left = 0;
-        call.expectNothing();
+        call.expected().clear();
     }
 
     /** Called after each request. */
@@ -49,9 +49,18 @@ public final class LookAhead {
             decoder.preview(preview);
             left = preview.count();
             if (left > 1) {
-                call.expect(preview, database, table);
+                call.expected().expect(preview, database, table);
             }
         }
+    }
+
+    /** Adds the first key that one client has sent to those that {@link #prefetchGathered} brings closer. */
+    public void gather(RequestPreview ofClient, int database) {
+        call.expected().gather(ofClient, database, table);
+    }
+
+    public void prefetchGathered() {
+        call.expected().prefetch();
     }
 
     /**
@@ -70,11 +79,10 @@ public final class LookAhead {
         int i = 0;
         for (; i < next.count(); i++) {
             Command command = table.find(next.array(), next.nameOffset(i), next.nameSize(i));
-            if (command == null || mayChangeConnection(command)) {
+            if (command == null || next.size(i) < 0 || mayChangeConnection(command)) {
                 break;
             }
-            boolean reads =
-                    command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WORKER) && command.firstKey() == 1;
+            boolean reads = command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WORKER) && command.firstKey() == 1;
             if (reads && !isWritten.test(HashSlot.of(next.array(), next.offset(i), next.size(i)))) {
                 fetched.addKey(job.caller().database(), next.array(), next.offset(i), next.size(i));
             }
