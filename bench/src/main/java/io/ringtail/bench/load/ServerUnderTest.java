@@ -43,6 +43,7 @@ public final class ServerUnderTest implements Closeable {
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "-XX:+UseSerialGC",
             "-XX:TargetSurvivorRatio=10",
+            "-XX:MetaspaceSize=128m",
             "-XX:InlineSmallCode=1000",
             "-XX:MaxInlineLevel=15",
             "-XX:FreqInlineSize=150",
@@ -109,9 +110,10 @@ public final class ServerUnderTest implements Closeable {
                 "-Xms96m", "-Xmn48m", "-XX:SurvivorRatio=4",
                 "-Xmx" + (memoryLimitMegabytes / 2 + 192) + "m",
                 "-XX:MaxDirectMemorySize=" + (memoryLimitMegabytes + 256) + "m"));
-        // The cache of the server's classes, and huge pages, if this process has been given them too.
+        // What depends on the machine and on the build, if this process has been given it too.
         for (String option : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
             if (option.equals("-XX:+UseTransparentHugePages")
+                    || option.startsWith("-XX:TrimNativeHeapInterval=")
                     || option.startsWith("-XX:AOTCache=")
                     || option.startsWith("-Xlog:aot=")
                     || option.startsWith("-Xlog:cds=")) {

@@ -38,7 +38,7 @@ public final class MemtableWriter {
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** A header that outgrows its cell after so many changes in it is likely to go on growing. */
+    /** A header that outgrows its cell after so many changes is likely to go on growing. */
     private static final int GROWING_CHANGES = 4;
 
     /** About what a deleted key takes with its node. */
@@ -480,6 +480,8 @@ public final class MemtableWriter {
             }
             region.putIntRelease(cell, sequence + 2);
         } else {
+            // The sequence goes on, because it also tells how often the key has changed.
+            region.putInt(writtenCell, region.getInt(cell) + 2);
             region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(writtenCell));
         }
         return true;

@@ -85,7 +85,8 @@ public final class Difference {
         for (int at = 0; at < size; at += Long.BYTES) {
             // The last word overlaps the one before it.
             int word = Math.min(at, size - Long.BYTES);
-            long differing = ((long) LONG.get(base, word) ^ (long) LONG.get(target, word)) >>> (Byte.SIZE * (at - word));
+            long differing =
+                    ((long) LONG.get(base, word) ^ (long) LONG.get(target, word)) >>> (Byte.SIZE * (at - word));
             if (differing == 0) {
                 continue;
             }

@@ -17,7 +17,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>A block comes in at its second miss, so reads that are spread over far more data than fits leave the cache alone.
  * A block that is hit shortly before it would be overwritten is appended again, which approximates LRU. The log wraps
- * early while the tables are small, so its memory is touched only as far as the data need it.
+ * early while the tables are small, and the index grows with them. So memory is touched only as far as the data need
+ * it.
  *
  * <p>Safe for concurrent use. Writers hold {@code lock}; readers take no lock.
  *
@@ -40,6 +41,8 @@ final class BlockRing implements AutoCloseable {
     private static final int BYTES_PER_SLOT = 2048;
 
     private static final int SLOTS_MIN = 256;
+    private static final int SLOTS_AT_FIRST = 1 << 16;
+    private static final int INDEX_GROWTH = 3;
     private static final int SLOTS_MAX = 1 << 24;
 
     /** One entry may take a quarter of the log. */
@@ -52,7 +55,7 @@ final class BlockRing implements AutoCloseable {
 
     private final Region region;
     private final long capacityBytes;
-    private final int slots;
+    private final int slotsMax;
     private final long missesOffset;
     private final long logOffset;
     private final ReentrantLock lock = new ReentrantLock();
@@ -66,20 +69,39 @@ final class BlockRing implements AutoCloseable {
     private volatile long touchedLogBytes;
     private volatile long wantedLogBytes;
 
+    /** The slots that are in use, and as many misses. It only grows, and they are zero before it does. */
+    private volatile int slots;
+
     BlockRing(long capacityBytes) {
         this.capacityBytes = Math.min(capacityBytes, LAP / 2) & -Long.BYTES;
-        slots = Math.clamp(capacityBytes / BYTES_PER_SLOT, SLOTS_MIN, SLOTS_MAX) & -8;
-        missesOffset = (long) slots * SLOT_BYTES;
-        logOffset = missesOffset + (long) slots * Integer.BYTES;
+        slotsMax = Math.clamp(capacityBytes / BYTES_PER_SLOT, SLOTS_MIN, SLOTS_MAX) & -8;
+        missesOffset = (long) slotsMax * SLOT_BYTES;
+        logOffset = missesOffset + (long) slotsMax * Integer.BYTES;
         region = Regions.allocate(logOffset + this.capacityBytes);
-        for (long at = 0; at < logOffset; at += renewed.length) {
-            region.write(at, renewed, 0, (int) Math.min(renewed.length, logOffset - at));
+        growIndex(Math.min(slotsMax, SLOTS_AT_FIRST));
+    }
+
+    /** Says how many bytes all blocks have that could be cached. One thread at a time calls this. */
+    void expect(long rawBytes) {
+        wantedLogBytes = Math.min(capacityBytes, LAP_BYTES_MIN + Math.clamp(rawBytes, 0, capacityBytes) * 3 / 2);
+        long wantedSlots = wantedLogBytes / BYTES_PER_SLOT;
+        if (wantedSlots > slots && slots < slotsMax) {
+            growIndex((int) Math.min(slotsMax, INDEX_GROWTH * wantedSlots) & -8);
         }
     }
 
-    /** Says how many bytes all blocks have that could be cached. */
-    void expect(long rawBytes) {
-        wantedLogBytes = Math.min(capacityBytes, LAP_BYTES_MIN + Math.clamp(rawBytes, 0, capacityBytes) * 3 / 2);
+    /** Most blocks belong to another bucket afterwards, and are missed once more. */
+    private void growIndex(int count) {
+        zero((long) slots * SLOT_BYTES, (long) count * SLOT_BYTES);
+        zero(missesOffset + (long) slots * Integer.BYTES, missesOffset + (long) count * Integer.BYTES);
+        slots = count;
+    }
+
+    private void zero(long from, long to) {
+        byte[] zeros = new byte[LargeBlock.MIN_BYTES];
+        for (long at = from; at < to; at += zeros.length) {
+            region.write(at, zeros, 0, (int) Math.min(zeros.length, to - at));
+        }
     }
 
     private long lapBytes() {
@@ -87,7 +109,7 @@ final class BlockRing implements AutoCloseable {
     }
 
     long touchedBytes() {
-        return logOffset + touchedLogBytes;
+        return (long) slots * (SLOT_BYTES + Integer.BYTES) + touchedLogBytes;
     }
 
     // ---- reading
@@ -151,7 +173,7 @@ final class BlockRing implements AutoCloseable {
 
     long count() {
         long count = 0;
-        for (long slot = 0; slot < missesOffset; slot += SLOT_BYTES) {
+        for (long slot = 0; slot < (long) slots * SLOT_BYTES; slot += SLOT_BYTES) {
             count += isIntact(region.getLong(slot + Long.BYTES)) ? 1 : 0;
         }
         return count;

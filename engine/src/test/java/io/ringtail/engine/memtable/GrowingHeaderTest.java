@@ -8,20 +8,22 @@ import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GrowingHeaderTest {
-    @Test
-    void aSetThatGrowsMemberByMemberLeavesFewCellsBehind() {
+    @ParameterizedTest
+    @CsvSource({"128, 0", "19, 90"})
+    void aHashThatGrowsFieldByFieldLeavesFewCellsBehind(int fields, int valueSize) {
         Key key = new Key().set(0, new byte[] {'s'});
         Record header = new Record();
         try (Memtable memtable = new Memtable(1 << 20)) {
             long emptyBytes = memtable.usedBytes();
-            for (int member = 0; member < 128; member++) {
-                byte[] name = Integer.toString(10_000 + member).getBytes(StandardCharsets.US_ASCII);
-                ElementChanges change = new ElementChanges().begin(CollectionType.SET);
-                change.put(name, 0, name.length, name, 0, 0, 0, false);
-                header.changeElements(1 + member, 7, change, new Context().of(header), member == 0, 0);
+            for (int field = 0; field < fields; field++) {
+                byte[] name = Integer.toString(10_000 + field).getBytes(StandardCharsets.US_ASCII);
+                ElementChanges change = new ElementChanges().begin(CollectionType.HASH);
+                change.put(name, 0, name.length, new byte[valueSize], 0, valueSize, 0, false);
+                header.changeElements(1 + field, 7, change, new Context().of(header), field == 0, 0);
                 assertThat(memtable.writer().merge(key, header)).isTrue();
             }
 

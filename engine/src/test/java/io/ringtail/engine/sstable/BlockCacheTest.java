@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,25 @@ class BlockCacheTest {
         assertThat(cache.bytes()).isBetween(1L << 20, 4L << 20);
         cache.leave(ring, 1 << 20);
         assertThat(cache.bytes()).isZero();
+    }
+
+    @Test
+    void indexGrowsWithTheTables() {
+        try (BlockRing ring = new BlockRing(2L << 30)) {
+            ring.expect(1 << 20);
+            ring.put(1, BLOCK, BLOCK.length, true);
+            assertThat(ring.touchedBytes()).isLessThan(2 << 20);
+
+            ring.expect(1 << 30);
+            long blocks = 200_000;
+            for (long id = 1; id <= blocks; id++) {
+                ring.put(id, BLOCK, 8, true);
+            }
+            assertThat(LongStream.rangeClosed(1, blocks)
+                            .filter(id -> ring.find(id) == BlockRing.ABSENT)
+                            .count())
+                    .isLessThan(blocks / 1000);
+        }
     }
 
     /** The cache has room for a few blocks only, so each is overwritten while other threads read it. */

@@ -82,7 +82,8 @@ public final class LookAhead {
             if (command == null || next.size(i) < 0 || mayChangeConnection(command)) {
                 break;
             }
-            boolean reads = command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WORKER) && command.firstKey() == 1;
+            boolean reads =
+                    command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WORKER) && command.firstKey() == 1;
             if (reads && !isWritten.test(HashSlot.of(next.array(), next.offset(i), next.size(i)))) {
                 fetched.addKey(job.caller().database(), next.array(), next.offset(i), next.size(i));
             }
