@@ -41,13 +41,14 @@ final class Flusher {
 
     private static final long REST_NANOS_MAX = 3_000_000;
 
-    /** Dead bytes below this part of a memtable's capacity are not worth a flush. */
-    private static final int DEAD_SHARE_MIN = 10;
+    /** A rewrite of the log pays only if it leaves at most this part of it. */
+    private static final int REWRITTEN_SHARE = 3;
 
     private final Store store;
     private final @Nullable Thread thread;
     private final LongSupplier nanos;
     private final StoreOptions options;
+    private final DeadBytes deadBytes;
 
     // Guarded by this.
     private boolean woken;
@@ -69,6 +70,7 @@ final class Flusher {
         this.store = store;
         this.nanos = options.sources().nanos();
         this.options = options;
+        this.deadBytes = new DeadBytes(options);
         ThreadFactory threads = options.threads();
         this.thread = threads == null ? null : threads.newThread(this::run);
         if (thread != null) {
@@ -223,9 +225,10 @@ final class Flusher {
                 seen = view.active;
                 logBytesBefore = logBytes;
             }
-            needsFlush = logBytes - logBytesBefore >= options.logBytesMax(view.active.memtable.usedBytes())
-                    && view.full.isEmpty();
-            if (needsFlush && store.rewriteOf(view.active).run()) {
+            long usedBytes = view.active.memtable.usedBytes();
+            long logBytesMax = options.logBytesMax(usedBytes);
+            needsFlush = logBytes - logBytesBefore >= logBytesMax && view.full.isEmpty();
+            if (needsFlush && usedBytes <= logBytesMax / REWRITTEN_SHARE && store.rewriteOf(view.active).run()) {
                 needsFlush = false;
                 logBytesBefore = logBytes;
             }
@@ -237,13 +240,15 @@ final class Flusher {
         }
     }
 
-    /** Has a memtable written out early if most of it is dead. Jobs that come and go would fill all of it otherwise. */
     private void maybeDropDead() {
-        View view = store.view();
-        long deadBytes = view.active.memtable.deadBytes();
-        if (deadBytes > options.memtableBytes() / DEAD_SHARE_MIN
-                && 2 * deadBytes > view.active.memtable.usedBytes()
-                && view.full.isEmpty()) {
+        View view = store.retainView();
+        boolean isMostlyDead;
+        try {
+            isMostlyDead = view.full.isEmpty() && deadBytes.areMostOf(view.active.memtable);
+        } finally {
+            store.releaseView(view);
+        }
+        if (isMostlyDead) {
             store.rotateIfActive(view.active);
         }
     }

@@ -103,6 +103,9 @@ public final class Store implements Closeable {
      */
     private static final long WRITTEN_BACK_BYTES_MIN = 24 << 20;
 
+    /** A disk is small if it has no room for memtables of this size. */
+    private static final long SMALL_DISK_MEMTABLE_BYTES = 256 << 20;
+
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     private final StoreOptions options;
@@ -203,7 +206,7 @@ public final class Store implements Closeable {
         tables.forEach(Sstable::release);
         lastRestart = replayStart();
         // A small disk has small memtables, and no room for a large write-back either.
-        boolean isDiskSmall = options.memtableBytes() < asked.memtableBytes();
+        boolean isDiskSmall = options.memtableBytes() < Math.min(asked.memtableBytes(), SMALL_DISK_MEMTABLE_BYTES);
         residents = new Residents(
                 () -> new StoreResidence(this, options.sources().nanos()),
                 writeLock,

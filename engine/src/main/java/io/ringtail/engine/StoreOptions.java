@@ -49,6 +49,9 @@ public record StoreOptions(
         int cores,
         long residentBytes) {
 
+    private static final long MEMTABLE_BYTES_MAX = 1L << 30;
+    private static final long LOG_BYTES_MAX = 2L << 30;
+
     public StoreOptions {
         if (memtableBytes < 64 << 10 || memtableBytes > 16L << 30) {
             throw new IllegalArgumentException("memtable of " + memtableBytes + " bytes, must be 64 KiB to 16 GiB");
@@ -69,7 +72,8 @@ public record StoreOptions(
      * keeps replaying the log short.
      */
     long logBytesMax(long usedBytes) {
-        return Math.clamp(16 * usedBytes, 4 * logSegmentBytes, Math.max(8 * memtableBytes, 4 * logSegmentBytes));
+        long bound = Math.max(2 * memtableBytes, Math.min(8 * memtableBytes, LOG_BYTES_MAX));
+        return Math.max(4 * logSegmentBytes, Math.min(16 * usedBytes, bound));
     }
 
     /** Defaults for a store in {@code directory} of the machine's own file system. */
@@ -99,7 +103,7 @@ public record StoreOptions(
      * else. Larger memtables would only make a start slow, so the block cache gets what they leave of their share.
      */
     public StoreOptions withMemoryLimit(long bytes) {
-        long memtable = Math.clamp(bytes / 8, 1 << 20, 256 << 20);
+        long memtable = Math.clamp(bytes / 8, 1 << 20, MEMTABLE_BYTES_MAX);
         return new StoreOptions(
                 fileSystem,
                 directory,

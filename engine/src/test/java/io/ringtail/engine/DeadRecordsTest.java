@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A memtable is written out before it is full if most of it is dead. */
 final class DeadRecordsTest {
@@ -22,14 +24,17 @@ final class DeadRecordsTest {
         return new Key().set(0, (prefix + number).getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Keeps one key for each of some jobs, and sets and deletes another for each job. Returns the flushes. */
-    private long flushesAfter(int keptCount, IntUnaryOperator deletedOfJob) throws IOException {
-        StoreOptions options = StoreOptions.of(Path.of("/store"))
+    private static StoreOptions options() {
+        return StoreOptions.of(Path.of("/store"))
                 .withFileSystem(new SimulatedFileSystem())
                 .withoutThreads()
                 .withSizes(MEMTABLE_BYTES, 1 << 20, 8 << 20, 8 << 20);
+    }
+
+    /** Keeps one key for each of some jobs, and sets and deletes another for each job. Returns the flushes. */
+    private long flushesAfter(int keptCount, IntUnaryOperator deletedOfJob) throws IOException {
         byte[] value = new byte[100];
-        try (Store store = Store.open(options, StoreListener.NONE);
+        try (Store store = Store.open(options(), StoreListener.NONE);
                 StoreSession session = store.session()) {
             store.writeLock().lock();
             try {
@@ -48,6 +53,27 @@ final class DeadRecordsTest {
             assertThat(store.statistics().memtableBytes()).isLessThan(MEMTABLE_BYTES);
             boolean ignoredWork = store.runMaintenance();
             return store.statistics().flushes();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, 1", "3600000, 0"})
+    void keysAreWrittenOutEarlyOnceTheyHaveExpired(long millisToLive, int flushes) throws IOException {
+        byte[] value = new byte[100];
+        long endMillis = System.currentTimeMillis() + millisToLive;
+        try (Store store = Store.open(options(), StoreListener.NONE);
+                StoreSession session = store.session()) {
+            store.writeLock().lock();
+            try {
+                for (int job = 0; job < JOBS; job++) {
+                    session.merge(key("job:", job), new Record().setValue(++hlc, 1, endMillis, value, 0, value.length));
+                }
+            } finally {
+                store.writeLock().unlock();
+            }
+            long ignored = store.append();
+            boolean ignoredWork = store.runMaintenance();
+            assertThat(store.statistics().flushes()).isEqualTo(flushes);
         }
     }
 

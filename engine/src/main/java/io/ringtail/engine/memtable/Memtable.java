@@ -104,6 +104,11 @@ public final class Memtable implements AutoCloseable {
     /** The index' table is sized for entries of this many bytes; other sizes make chains a little longer or shorter. */
     private static final int TYPICAL_ENTRY_BYTES = 128;
 
+    /** Beyond so many it is sized for larger entries, because even an empty memtable takes all of its table. */
+    private static final int TYPICAL_ENTRIES_MAX = 1 << 21;
+
+    private static final int LARGE_ENTRY_BYTES = 512;
+
     final Region region;
     private final long capacityBytes;
     final NodeIndex index;
@@ -126,8 +131,9 @@ public final class Memtable implements AutoCloseable {
     public Memtable(long capacityBytes, WriteLock lock) {
         this.lock = lock;
         this.capacityBytes = capacityBytes;
-        int bits = Math.clamp(
-                63 - Long.numberOfLeadingZeros(Math.max(1, capacityBytes / TYPICAL_ENTRY_BYTES)), Stripes.BITS, 26);
+        long entries = Math.max(
+                Math.min(capacityBytes / TYPICAL_ENTRY_BYTES, TYPICAL_ENTRIES_MAX), capacityBytes / LARGE_ENTRY_BYTES);
+        int bits = Math.clamp(63 - Long.numberOfLeadingZeros(Math.max(1, entries)), Stripes.BITS, 26);
         long bytes = Math.max(capacityBytes, (4L << bits) + 64);
         region = Regions.allocate(bytes, lock.isStriped() ? Math.min(OVERFLOW_BYTES, BYTES_MAX - bytes) : 0);
         index = new NodeIndex(region, bits);

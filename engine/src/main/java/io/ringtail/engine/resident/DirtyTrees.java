@@ -37,7 +37,8 @@ final class DirtyTrees {
     /** A start replays about this much more. */
     private static final long LOG_BYTES_MAX = 1 << 30;
 
-    private static final long AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+    /** Writes that are spread over many trees change most leaves within seconds, and each write-back logs them all. */
+    private static final long AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
     /** What is written back in one holding of the lock. */
     private static final int STEP_BYTES = 128 << 10;
