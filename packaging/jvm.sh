@@ -22,7 +22,9 @@ shared_flags+=(-XX:TargetSurvivorRatio=10)
 # Else the classes that the first minutes load cause a full collection, which stops all clients for 60 ms.
 shared_flags+=(-XX:MetaspaceSize=128m)
 # The optimizing compiler inlines less. It needs far less time then, so that a node is fast much sooner.
-shared_flags+=(-XX:InlineSmallCode=1000 -XX:MaxInlineLevel=15 -XX:FreqInlineSize=150 -XX:LoopOptsCount=5)
+shared_flags+=(-XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5)
+# A single node has much less to compile, and can afford more. The cache knows which ways the code of a cluster goes, so a single node would be compiled for the wrong ones.
+single_node_flags=(-XX:InlineSmallCode=1000 -XX:MaxInlineLevel=15 -XX:FreqInlineSize=150 -XX:-AOTReplayTraining)
 # Smaller objects leave more of the processor's caches to the data.
 shared_flags+=(-XX:+UseCompactObjectHeaders)
 # The C library keeps what the compilers have freed, until it is asked for it. The JVM can ask only glibc, and would warn elsewhere.
@@ -198,8 +200,7 @@ run() {
   options=$reply
   heap_flags "$@"
   options+=" $reply ${shared_flags[*]}"
-  # The cache knows which ways the code of a cluster goes. A single node goes others, and would be compiled for the wrong ones.
-  [[ ${1:-} != server ]] || names_peers "$@" || options+=' -XX:-AOTReplayTraining'
+  [[ ${1:-} != server ]] || names_peers "$@" || options+=" ${single_node_flags[*]}"
   with_given_options "$options"
   read -r -a flags <<< "$reply"
   [[ -z $handover ]] || flags+=(-Dringtail.handover=true)

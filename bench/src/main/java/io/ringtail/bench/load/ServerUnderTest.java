@@ -44,16 +44,20 @@ public final class ServerUnderTest implements Closeable {
             "-XX:+UseSerialGC",
             "-XX:TargetSurvivorRatio=10",
             "-XX:MetaspaceSize=128m",
-            "-XX:InlineSmallCode=1000",
-            "-XX:MaxInlineLevel=15",
-            "-XX:FreqInlineSize=150",
+            "-XX:InlineSmallCode=500",
+            "-XX:MaxInlineLevel=5",
+            "-XX:FreqInlineSize=80",
             "-XX:LoopOptsCount=5",
             "-XX:+UseCompactObjectHeaders",
             "-XX:+ExitOnOutOfMemoryError");
 
     /** What it adds for a node that names no peers. */
-    private static final List<String> WITHOUT_PROFILES =
-            List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
+    private static final List<String> SINGLE_NODE_FLAGS = List.of(
+            "-XX:InlineSmallCode=1000",
+            "-XX:MaxInlineLevel=15",
+            "-XX:FreqInlineSize=150",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-AOTReplayTraining");
 
     private static final long START_LIMIT_NANOS = 60_000_000_000L;
     private static final int ANSWER_LIMIT_MILLIS = 20_000;
@@ -121,7 +125,7 @@ public final class ServerUnderTest implements Closeable {
             }
         }
         if (!options.contains("--join")) {
-            usual.addAll(WITHOUT_PROFILES);
+            usual.addAll(SINGLE_NODE_FLAGS);
         }
         String ofEnvironment = System.getenv().getOrDefault("RINGTAIL_JAVA_OPTS", "");
         List<String> ofAll = CollectorOptions.combine(usual, words(ofEnvironment));
