@@ -68,7 +68,7 @@ public final class ExpectedKeys {
         prefetch();
     }
 
-    /** Adds the first key of some requests to the next {@link #prefetch}, which takes {@link Execution#PREFETCH_MAX}. */
+    /** Adds the first key of some requests to the next {@link #prefetch}. The caller heeds its limit. */
     public void gather(RequestPreview preview, int inDatabase, CommandTable commands) {
         clear();
         for (int i = 0; i < preview.count(); i++) {
