@@ -42,6 +42,9 @@ public final class ExpectedKeys {
 
     /** Prefetches the keys of a pipeline's next requests. */
     public void expect(RequestPreview preview, int inDatabase, CommandTable commands) {
+        // A batch that ran out of memory may have left keys behind.
+        keyCount = 0;
+        memberCount = 0;
         boolean readsAhead = execution.ahead().readsAhead();
         int count = 0;
         int last = -1;
@@ -68,10 +71,10 @@ public final class ExpectedKeys {
         prefetch();
     }
 
-    /** Adds the first key of some requests to the next {@link #prefetch}. The caller heeds its limit. */
+    /** Adds the first key of some requests to the next {@link #prefetch}, if that has room. */
     public void gather(RequestPreview preview, int inDatabase, CommandTable commands) {
         clear();
-        for (int i = 0; i < preview.count(); i++) {
+        for (int i = 0; i < preview.count() && keyCount < keys.length; i++) {
             if (hasKey(preview, i)) {
                 addKey(preview, i, inDatabase);
                 maybeAddMember(preview, i, commands);
