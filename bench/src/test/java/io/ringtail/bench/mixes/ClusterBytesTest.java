@@ -9,6 +9,7 @@ import io.ringtail.embed.Ringtail;
 import io.ringtail.embed.RingtailCluster;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,12 @@ final class ClusterBytesTest {
 
     /** A node may take 100 MB beyond three times Redis' memory. Its heap and compiled code need the rest of that. */
     private static final int FURTHER_MEGABYTES_MAX = 40;
+
+    /**
+     * The median of these counts. A replica that is behind still logs the fill, or an earlier mix, during the first
+     * window. The speed of the machine decides how much of that is left.
+     */
+    private static final int WINDOWS = 3;
 
     private static final int CLIENTS = 50;
     private static final int OPERATIONS = 16_000;
@@ -122,27 +129,34 @@ final class ClusterBytesTest {
         SmallMix mix = new SmallMix(bounds.mix(), divisor, cluster.node(0).port());
         long megabytes = memoryBytesOfFill(mix) * divisor >> 20;
         int count = bounds.count();
-        long before = ofEachNode("log_written_bytes").sum();
-        mix.run(count);
-        long logged = (ofEachNode("log_written_bytes").sum() - before) / count;
+        long[] windows = new long[WINDOWS];
+        for (int index = 0; index < WINDOWS; index++) {
+            long before = ofEachNode("log_written_bytes").sum();
+            mix.run(count);
+            windows[index] = (ofEachNode("log_written_bytes").sum() - before) / count;
+        }
+        Arrays.sort(windows);
+        long logged = windows[WINDOWS / 2];
 
         System.out.printf("%-15s logs %6d B on three nodes for an operation%n", bounds.mix(), logged);
-        assertThat(logged).isLessThanOrEqualTo(Math.max(LOGGED_BYTES_MAX, (long)
-                (TIMES_REDIS_MAX * NODES * bounds.redisBytes())));
+        long loggedMax = Math.max(LOGGED_BYTES_MAX, (long) (TIMES_REDIS_MAX * NODES * bounds.redisBytes()));
+        assertThat(logged).as("logged bytes of " + bounds.mix()).isLessThanOrEqualTo(loggedMax);
         System.out.printf("%-15s takes %5d MB on three nodes for all its keys%n", bounds.mix(), megabytes);
         if (REDIS_MEGABYTES.get(bounds.mix()) instanceof Integer ofRedis) {
             assertThat(megabytes).isLessThanOrEqualTo(TIMES_REDIS_MAX * ofRedis + NODES * FURTHER_MEGABYTES_MAX);
         }
     }
 
-    /** A turn writes once to each peer. The count falls as turns grow, so a busy machine does not raise it. */
+    /** A turn writes once to each peer. The clock ends the turns of cold code early, so a first round warms it. */
     @ParameterizedTest
     @CsvSource({"cache,1", "hot-counter,1", "sessions,16", "counters,16"})
     void fiftyClientsShareTheSocketWritesBetweenNodes(String name, int pipeline) throws IOException {
         SmallMix mix = new SmallMix(name, 100, cluster.node(0).port());
+        int[] ports = cluster.nodes().stream().mapToInt(Ringtail::port).toArray();
+        mix.runAt(ports, CLIENTS, pipeline, 2 * OPERATIONS);
         long before = ofEachNode("peer_socket_writes").sum();
 
-        mix.runAt(cluster.nodes().stream().mapToInt(Ringtail::port).toArray(), CLIENTS, pipeline, OPERATIONS);
+        mix.runAt(ports, CLIENTS, pipeline, OPERATIONS);
 
         double writes = (double) (ofEachNode("peer_socket_writes").sum() - before) / OPERATIONS;
         System.out.printf("%-15s by %2d takes %.3f socket writes for an operation%n", name, pipeline, writes);
