@@ -18,6 +18,8 @@ final class DeadBytes {
 
     private static final long WORTH_BYTES_MAX = 24 << 20;
 
+    private static final int ALLOWANCE_SHARE = 8;
+
     /** A slice is one of 2 to the power of this. */
     private static final int SLICE_BITS = 8;
 
@@ -47,6 +49,14 @@ final class DeadBytes {
             deadBytes += expiredBytesOfNextSlice(active) << SLICE_BITS;
         }
         return deadBytes > worthBytes && 2 * deadBytes > usedBytes;
+    }
+
+    /**
+     * What writers may add at full speed while a mostly dead memtable is flushed. Without a bound, each such memtable
+     * is larger than the last when the flusher is behind, and memory follows the capacity instead of the data.
+     */
+    long allowanceBytes(Memtable dead) {
+        return Math.max(worthBytes, dead.usedBytes() / ALLOWANCE_SHARE);
     }
 
     private long expiredBytesOfNextSlice(Memtable active) {

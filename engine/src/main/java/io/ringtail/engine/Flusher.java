@@ -245,6 +245,9 @@ final class Flusher {
         boolean isMostlyDead;
         try {
             isMostlyDead = view.full.isEmpty() && deadBytes.areMostOf(view.active.memtable);
+            if (isMostlyDead) {
+                view.active.allowanceBytes = deadBytes.allowanceBytes(view.active.memtable);
+            }
         } finally {
             store.releaseView(view);
         }

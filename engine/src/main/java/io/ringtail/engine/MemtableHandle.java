@@ -22,6 +22,9 @@ final class MemtableHandle {
     /** Whether the next append is to replace it, although it has room. */
     volatile boolean isDue;
 
+    /** See {@link DeadBytes#allowanceBytes}; 0 unless it was replaced because most of it was dead. */
+    volatile long allowanceBytes;
+
     private final AtomicInteger references = new AtomicInteger();
 
     MemtableHandle(Memtable memtable, LogPosition logStart) {

@@ -81,7 +81,6 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class Store implements Closeable {
-    private static final long SYNC_LAG_SLOWED_MILLIS = 1_500;
     private static final long SYNC_LAG_HELD_MILLIS = 1_800;
     /** Full memtables beyond what is allowed, while writers are slowed as much as can be, at which they are refused. */
     private static final int UNFLUSHED_MAX = 4;
@@ -91,11 +90,6 @@ public final class Store implements Closeable {
      * the memtables of a replay end elsewhere.
      */
     private static final int REPLAYED_UNFLUSHED_MAX = UNFLUSHED_MAX + 2;
-
-    private static final long THROTTLE_NANOS_MAX = 50_000_000;
-
-    /** Each further memtable that waits doubles that pause, because the next step is to refuse writes. */
-    private static final int THROTTLE_DOUBLINGS_MAX = 3;
 
     /**
      * A memtable with so much of pages and deltas is written out. Residents have the same in memory, and much of it is
@@ -973,22 +967,10 @@ public final class Store implements Closeable {
         if (options.threads() == null) {
             return 0;
         }
-        View current = view;
-        int behind = current.full.size() - (options.fullMemtablesMax() - 1);
-        long nanos = 0;
-        if (behind > 0) {
-            double fill = (double) current.active.memtable.usedBytes() / current.active.memtable.capacityBytes();
-            nanos = behind > 1
-                    ? THROTTLE_NANOS_MAX << Math.min(behind - 2, THROTTLE_DOUBLINGS_MAX)
-                    : (long) (fill * fill * THROTTLE_NANOS_MAX / 10);
-        }
-        if (syncPolicy == SyncPolicy.EVERYSEC) {
-            long lagMillis = log.syncLagMillis();
-            if (lagMillis > SYNC_LAG_SLOWED_MILLIS) {
-                nanos = Math.max(nanos, Math.min(THROTTLE_NANOS_MAX, (lagMillis - SYNC_LAG_SLOWED_MILLIS) * 100_000));
-            }
-        }
-        return nanos;
+        long nanos = WriteThrottle.nanosForFlushes(view, options.fullMemtablesMax());
+        return syncPolicy == SyncPolicy.EVERYSEC
+                ? Math.max(nanos, WriteThrottle.nanosForSyncs(log.syncLagMillis()))
+                : nanos;
     }
 
     /** What replicas may still hold that keeps this store from forgetting. */

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class DeadRecordsTest {
     private static final int MEMTABLE_BYTES = 4 << 20;
     private static final int JOBS = 10_000;
+    private static final long EXPIRED_MILLIS = 1;
 
     private long hlc;
 
@@ -59,22 +60,41 @@ final class DeadRecordsTest {
     @ParameterizedTest
     @CsvSource({"-1, 1", "3600000, 0"})
     void keysAreWrittenOutEarlyOnceTheyHaveExpired(long millisToLive, int flushes) throws IOException {
-        byte[] value = new byte[100];
-        long endMillis = System.currentTimeMillis() + millisToLive;
-        try (Store store = Store.open(options(), StoreListener.NONE);
-                StoreSession session = store.session()) {
-            store.writeLock().lock();
-            try {
-                for (int job = 0; job < JOBS; job++) {
-                    session.merge(key("job:", job), new Record().setValue(++hlc, 1, endMillis, value, 0, value.length));
-                }
-            } finally {
-                store.writeLock().unlock();
-            }
-            long ignored = store.append();
+        try (Store store = Store.open(options(), StoreListener.NONE)) {
+            write(store, "job:", JOBS, System.currentTimeMillis() + millisToLive);
             boolean ignoredWork = store.runMaintenance();
             assertThat(store.statistics().flushes()).isEqualTo(flushes);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, false", "10000, true"})
+    void writersAreSlowedWhenTheyOutrunTheFlushOfDeadKeys(int laterCount, boolean isSlowed) throws IOException {
+        SimulatedFileSystem files = new SimulatedFileSystem();
+        try (Store store = Store.open(options().withFileSystem(files), StoreListener.NONE)) {
+            write(store, "kept:", 1, 0);
+            write(store, "first:", JOBS, EXPIRED_MILLIS);
+            files.failAll(SimulatedFileSystem.Operation.CREATE, new IOException("the flush is to wait"));
+            boolean ignoredWork = store.runMaintenance();
+            files.heal();
+            write(store, "later:", laterCount, EXPIRED_MILLIS);
+
+            assertThat(store.statistics().fullMemtables()).isOne();
+            assertThat(WriteThrottle.nanosForFlushes(store.view(), 4) > 0).isEqualTo(isSlowed);
+        }
+    }
+
+    private void write(Store store, String prefix, int count, long endMillis) throws IOException {
+        byte[] value = new byte[100];
+        store.writeLock().lock();
+        try (StoreSession session = store.session()) {
+            for (int job = 0; job < count; job++) {
+                session.merge(key(prefix, job), new Record().setValue(++hlc, 1, endMillis, value, 0, value.length));
+            }
+        } finally {
+            store.writeLock().unlock();
+        }
+        long ignored = store.append();
     }
 
     @Test
