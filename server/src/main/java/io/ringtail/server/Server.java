@@ -1,8 +1,9 @@
 package io.ringtail.server;
 
-import io.ringtail.server.backup.BackupCommands;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.admin.ControlCommands;
+import io.ringtail.server.command.backup.BackupCommands;
+import io.ringtail.server.command.migrate.MigrateCommand;
 import io.ringtail.server.command.service.ClusterMaps;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataSource;
@@ -16,7 +17,6 @@ import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.SlowLog;
-import io.ringtail.server.migration.MigrateCommand;
 import io.ringtail.server.net.Listener;
 import io.ringtail.server.script.Scripts;
 import io.ringtail.server.security.Security;

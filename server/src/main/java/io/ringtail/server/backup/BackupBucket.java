@@ -2,6 +2,8 @@ package io.ringtail.server.backup;
 
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.ringtail.server.command.backup.Backup;
+import io.ringtail.server.command.backup.BackupFile;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

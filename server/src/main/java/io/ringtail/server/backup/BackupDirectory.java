@@ -2,6 +2,8 @@ package io.ringtail.server.backup;
 
 import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.io.LocalFileSystem;
+import io.ringtail.server.command.backup.Backup;
+import io.ringtail.server.command.backup.BackupFile;
 import io.ringtail.server.data.NodeFile;
 import java.io.IOException;
 import java.nio.file.Files;

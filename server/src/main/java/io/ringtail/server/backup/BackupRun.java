@@ -1,6 +1,9 @@
 package io.ringtail.server.backup;
 
 import io.ringtail.engine.StoreBackups.Item;
+import io.ringtail.server.command.backup.Backup;
+import io.ringtail.server.command.backup.BackupFile;
+import io.ringtail.server.command.backup.NodeCopy;
 import io.ringtail.server.remote.Endpoint;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.ringtail.server.backup;
 
+import io.ringtail.server.command.backup.Backup;
 import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;

@@ -5,6 +5,8 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.ringtail.engine.io.DirectoryLockedException;
+import io.ringtail.server.command.backup.BackupCommands;
+import io.ringtail.server.command.backup.BackupFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;

@@ -13,6 +13,8 @@ import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.sstable.SstableFiles;
 import io.ringtail.engine.tree.TreeDelta;
+import io.ringtail.server.command.backup.BackupFile;
+import io.ringtail.server.command.backup.NodeCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package io.ringtail.server.backup;
 
+import io.ringtail.server.command.backup.Backup;
+import io.ringtail.server.command.backup.BackupFile;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.ringtail.server.backup;
 
+import io.ringtail.server.command.backup.BackupFile;
 import java.io.IOException;
 import java.nio.file.Path;
 

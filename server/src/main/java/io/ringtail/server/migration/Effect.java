@@ -2,6 +2,7 @@ package io.ringtail.server.migration;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.ringtail.server.command.migrate.Words;
 import java.util.List;
 
 /** What a write that {@link Replay} sends does to keys. It decides whether the write may run twice. Pure. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringtail.server.command.dump.RdbFile;
 import io.ringtail.server.command.dump.RdbInput;
+import io.ringtail.server.command.migrate.Words;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -8,6 +8,7 @@ import io.ringtail.server.command.dump.ModuleId;
 import io.ringtail.server.command.dump.RdbFile;
 import io.ringtail.server.command.dump.RdbInput;
 import io.ringtail.server.command.dump.Rebuilding;
+import io.ringtail.server.command.migrate.Words;
 import io.ringtail.server.remote.RemoteServer;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.ringtail.server.migration;
 
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.migrate.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

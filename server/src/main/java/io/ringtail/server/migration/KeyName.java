@@ -2,6 +2,7 @@ package io.ringtail.server.migration;
 
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.dump.RdbFile;
+import io.ringtail.server.command.migrate.Words;
 
 /**
  * A key of one database. Immutable.

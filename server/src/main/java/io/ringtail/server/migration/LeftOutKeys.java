@@ -1,5 +1,6 @@
 package io.ringtail.server.migration;
 
+import io.ringtail.server.command.migrate.Words;
 import io.ringtail.server.migration.KeyFlow.Role;
 import io.ringtail.server.migration.KeyFlow.Use;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.ringtail.server.migration;
 
 import io.ringtail.server.command.dump.RdbInput;
+import io.ringtail.server.command.migrate.Words;
 import io.ringtail.server.remote.Endpoint;
 import io.ringtail.server.remote.RemoteServer;
 import io.ringtail.server.remote.Replies;

@@ -2,6 +2,7 @@ package io.ringtail.server.migration;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ringtail.server.command.migrate.Words;
 import io.ringtail.server.remote.RemoteServer;
 import java.util.ArrayList;
 import java.util.BitSet;

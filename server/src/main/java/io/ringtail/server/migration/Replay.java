@@ -9,6 +9,7 @@ import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.ModuleId;
 import io.ringtail.server.command.dump.OlderPayloads;
 import io.ringtail.server.command.dump.Rebuilding;
+import io.ringtail.server.command.migrate.Words;
 import io.ringtail.server.remote.Replies;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,7 @@
 package io.ringtail.server.migration;
 
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.command.migrate.Words;
 import io.ringtail.server.remote.RemoteServer;
 import java.io.IOException;
 import java.util.ArrayList;

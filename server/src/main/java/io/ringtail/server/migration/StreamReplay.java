@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringtail.server.collection.MessageDigests;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.migrate.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -4,6 +4,7 @@ import static io.ringtail.server.remote.RemoteServer.request;
 
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.command.dump.RdbFile;
+import io.ringtail.server.command.migrate.Words;
 import io.ringtail.server.remote.Endpoint;
 import io.ringtail.server.remote.RemoteServer;
 import io.ringtail.server.remote.Replies;

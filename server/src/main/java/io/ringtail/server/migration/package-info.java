@@ -1,6 +1,5 @@
 /**
- * Data from Redis and back: {@code ringtail import} and {@code ringtail export}, which are ordinary clients, and
- * the command {@code MIGRATE}.
+ * Data from Redis and back: {@code ringtail import} and {@code ringtail export}, which are ordinary clients.
  *
  * <p>Uses {@code remote} and {@code command}. Start reading at {@link io.ringtail.server.migration.Importer}.
  */

@@ -1,4 +1,4 @@
-package io.ringtail.server.backup;
+package io.ringtail.server.command.backup;
 
 import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.message.MessageWriter;
@@ -14,8 +14,8 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
-import io.ringtail.server.data.ClusterDataSource;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.data.ClusterDataSource;
 import io.ringtail.server.security.Security;
 import io.ringtail.server.security.WithheldSecret;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import java.util.List;
  * writes nowhere but in its data directory. Safe for concurrent use.
  */
 public final class BackupCommands {
-    static final int CHUNK_BYTES = 1 << 20;
+    public static final int CHUNK_BYTES = 1 << 20;
 
     private static final String GROUP = "ringtail";
     private static final String SINCE = "0.1.0";

@@ -1,4 +1,4 @@
-package io.ringtail.server.migration;
+package io.ringtail.server.command.migrate;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -13,13 +13,13 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /** Commands as append-only files and the replication stream have them: arrays of bulk strings. Stateless. */
-final class Words {
+public final class Words {
     private static final int OPTION_SIZE_MAX = 32;
 
     private Words() {}
 
     /** The next command; empty for an empty line or a comment. */
-    static List<byte[]> read(RdbInput in) throws IOException {
+    public static List<byte[]> read(RdbInput in) throws IOException {
         in.mark();
         List<byte[]> words = new ArrayList<>();
         if (in.peek() == '#' || in.peek() == '\n') {
@@ -53,39 +53,39 @@ final class Words {
     }
 
     /** @throws CommandException if there are too few words */
-    static byte[] at(List<byte[]> words, int index) {
+    public static byte[] at(List<byte[]> words, int index) {
         if (index < 0 || index >= words.size()) {
             throw CommandException.SYNTAX;
         }
         return words.get(index);
     }
 
-    static String upperCase(List<byte[]> words, int index) {
+    public static String upperCase(List<byte[]> words, int index) {
         byte[] word = at(words, index);
         return new String(word, 0, Math.min(word.length, OPTION_SIZE_MAX), US_ASCII).toUpperCase(Locale.ROOT);
     }
 
     /** One character for each byte. */
-    static String text(byte[] word) {
+    public static String text(byte[] word) {
         return new String(word, ISO_8859_1);
     }
 
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         return text.getBytes(ISO_8859_1);
     }
 
     /** The key that a command changes, for a report; the command's name if it has no arguments. */
-    static byte[] subject(List<byte[]> words) {
+    public static byte[] subject(List<byte[]> words) {
         String name = upperCase(words, 0);
         return words.get(Math.min(name.equals("BITOP") || name.equals("XGROUP") ? 2 : 1, words.size() - 1));
     }
 
-    static long number(List<byte[]> words, int index) {
+    public static long number(List<byte[]> words, int index) {
         return Numbers.parseLong(at(words, index), 0, at(words, index).length);
     }
 
     /** The index of an option, at or behind {@code from}; -1 if it is not there. */
-    static int find(List<byte[]> words, int from, String option) {
+    public static int find(List<byte[]> words, int from, String option) {
         return IntStream.range(from, words.size())
                 .filter(index -> upperCase(words, index).equals(option))
                 .findFirst()

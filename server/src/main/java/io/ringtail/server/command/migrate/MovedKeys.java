@@ -1,4 +1,4 @@
-package io.ringtail.server.migration;
+package io.ringtail.server.command.migrate;
 
 import static io.ringtail.server.remote.RemoteServer.request;
 import static java.nio.charset.StandardCharsets.UTF_8;

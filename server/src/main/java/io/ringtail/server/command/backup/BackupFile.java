@@ -1,20 +1,20 @@
-package io.ringtail.server.backup;
+package io.ringtail.server.command.backup;
 
 import io.ringtail.engine.StoreBackups.Item;
 import java.util.Locale;
 
 /** A table or a segment of a node, as far as a backup needs it. Immutable. */
-record BackupFile(long nodeId, boolean isTable, Item item) {
+public record BackupFile(long nodeId, boolean isTable, Item item) {
     /** Matches every {@link #name}. */
-    static final String NAME_PATTERN = "[0-9a-f-]{42}\\.(?:sst|rtl)";
+    public static final String NAME_PATTERN = "[0-9a-f-]{42}\\.(?:sst|rtl)";
 
     /** The name stays the same while a segment grows. */
-    String name() {
+    public String name() {
         return String.format(
                 Locale.ROOT, "%012x-%012d-%016x.%s", nodeId, item.id(), item.mark(), isTable ? "sst" : "rtl");
     }
 
-    long size() {
+    public long size() {
         return item.size();
     }
 }

@@ -1,4 +1,4 @@
-package io.ringtail.server.backup;
+package io.ringtail.server.command.backup;
 
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
@@ -22,16 +22,16 @@ import java.util.stream.Stream;
  */
 public record Backup(long throughMillis, boolean isPartial, List<State> states, List<NodeCopy> nodes) {
     /** Matches every {@link #name}. */
-    static final String NAME_PATTERN = "\\d{1,18}\\.backup";
+    public static final String NAME_PATTERN = "\\d{1,18}\\.backup";
 
     /** What a cluster has besides its keys, as a node told it at a time of its clock. */
     @SuppressWarnings("ArrayRecordComponent") // compared by isLike
-    record State(long millis, Topology topology, byte[] functions, byte[] users) {
-        State at(long otherMillis) {
+    public record State(long millis, Topology topology, byte[] functions, byte[] users) {
+        public State at(long otherMillis) {
             return new State(otherMillis, topology, functions, users);
         }
 
-        boolean isLike(State other) {
+        public boolean isLike(State other) {
             return topology.keyspaces().equals(other.topology.keyspaces())
                     && Arrays.equals(functions, other.functions)
                     && Arrays.equals(users, other.users);
@@ -42,7 +42,7 @@ public record Backup(long throughMillis, boolean isPartial, List<State> states, 
             out.writeBytes(functions, 0, functions.length).writeBytes(users, 0, users.length);
         }
 
-        static State read(MessageReader in) {
+        public static State read(MessageReader in) {
             return new State(
                     in.readLong(), TopologyCodec.read(in), in.readBytes(in.remaining()), in.readBytes(in.remaining()));
         }
@@ -53,35 +53,35 @@ public record Backup(long throughMillis, boolean isPartial, List<State> states, 
     }
 
     /** The name of the description. */
-    String name() {
+    public String name() {
         return name(fromMillis());
     }
 
-    static String name(long fromMillis) {
+    public static String name(long fromMillis) {
         return fromMillis + ".backup";
     }
 
-    boolean has(Instant moment) {
+    public boolean has(Instant moment) {
         return !moment.isBefore(Instant.ofEpochMilli(fromMillis()))
                 && moment.isBefore(Instant.ofEpochMilli(throughMillis + 1));
     }
 
-    List<BackupFile> files() {
+    public List<BackupFile> files() {
         return nodes.stream()
                 .flatMap(node -> Stream.concat(node.tableFiles().stream(), node.segmentFiles().stream()))
                 .toList();
     }
 
     /** By which the tables lie where they do. */
-    Topology topology() {
+    public Topology topology() {
         return states.getFirst().topology;
     }
 
-    State stateAt(long millis) {
+    public State stateAt(long millis) {
         return states.reversed().stream().filter(state -> state.millis <= millis).findFirst().orElseThrow();
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         MessageWriter out = new MessageWriter().beginBare().writeLong(throughMillis).writeBoolean(isPartial);
         out.writeVarint(states.size());
         states.forEach(state -> state.write(out));
@@ -90,16 +90,16 @@ public record Backup(long throughMillis, boolean isPartial, List<State> states, 
         return out.toByteArray();
     }
 
-    static Backup read(MessageReader in) {
+    public static Backup read(MessageReader in) {
         return new Backup(in.readLong(), in.readBoolean(), readList(in, State::read), readList(in, NodeCopy::read));
     }
 
-    static <T> List<T> readList(MessageReader in, Function<MessageReader, T> element) {
+    public static <T> List<T> readList(MessageReader in, Function<MessageReader, T> element) {
         return IntStream.range(0, in.readVarint(in.remaining())).mapToObj(_ -> element.apply(in)).toList();
     }
 
     /** @param origin of the bytes, for the error */
-    static <T> T decode(byte[] bytes, Object origin, Function<MessageReader, T> reader) throws IOException {
+    public static <T> T decode(byte[] bytes, Object origin, Function<MessageReader, T> reader) throws IOException {
         try {
             MessageReader in = new MessageReader().wrap(bytes, 0, bytes.length);
             T value = reader.apply(in);

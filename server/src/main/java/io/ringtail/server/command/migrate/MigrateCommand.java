@@ -1,4 +1,4 @@
-package io.ringtail.server.migration;
+package io.ringtail.server.command.migrate;
 
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.protocol.Request;

@@ -1,4 +1,4 @@
-package io.ringtail.server.backup;
+package io.ringtail.server.command.backup;
 
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
@@ -18,25 +18,25 @@ import org.jspecify.annotations.Nullable;
  * @param closedHlc the node had no hints of this time or before
  * @param segments the log behind the tables, without a gap
  */
-record NodeCopy(long nodeId, long closedHlc, Checkpoint checkpoint, List<Item> segments) {
+public record NodeCopy(long nodeId, long closedHlc, Checkpoint checkpoint, List<Item> segments) {
 
-    List<BackupFile> tableFiles() {
+    public List<BackupFile> tableFiles() {
         return checkpoint.tables().stream().map(table -> new BackupFile(nodeId, true, table)).toList();
     }
 
-    List<BackupFile> segmentFiles() {
+    public List<BackupFile> segmentFiles() {
         return segments.stream().map(segment -> new BackupFile(nodeId, false, segment)).toList();
     }
 
     /** The position up to which the log is copied. */
-    long logEnd() {
+    public long logEnd() {
         return segments.isEmpty()
                 ? checkpoint.logStart()
                 : new LogPosition(segments.getLast().id(), segments.getLast().size()).toLong();
     }
 
     /** With the segments from {@link #logEnd} on; null if they belong to another history of the node. */
-    @Nullable NodeCopy with(List<Item> more) {
+    public @Nullable NodeCopy with(List<Item> more) {
         List<Item> all = new ArrayList<>(segments);
         if (!all.isEmpty()) {
             Item last = all.removeLast();
@@ -48,7 +48,7 @@ record NodeCopy(long nodeId, long closedHlc, Checkpoint checkpoint, List<Item> s
         return new NodeCopy(nodeId, closedHlc, checkpoint, all);
     }
 
-    void write(MessageWriter out) {
+    public void write(MessageWriter out) {
         out.writeLong(nodeId).writeLong(closedHlc).writeLong(checkpoint.logStart());
         out.writeVarint(checkpoint.floors().size());
         checkpoint.floors().forEach((database, hlc) -> out.writeByte(database).writeLong(hlc));
@@ -56,7 +56,7 @@ record NodeCopy(long nodeId, long closedHlc, Checkpoint checkpoint, List<Item> s
         writeItems(out, segments);
     }
 
-    static NodeCopy read(MessageReader in) {
+    public static NodeCopy read(MessageReader in) {
         long nodeId = in.readLong();
         long closedHlc = in.readLong();
         long logStart = in.readLong();
@@ -67,12 +67,12 @@ record NodeCopy(long nodeId, long closedHlc, Checkpoint checkpoint, List<Item> s
         return new NodeCopy(nodeId, closedHlc, new Checkpoint(logStart, floors, readItems(in)), readItems(in));
     }
 
-    static void writeItems(MessageWriter out, List<Item> items) {
+    public static void writeItems(MessageWriter out, List<Item> items) {
         out.writeVarint(items.size());
         items.forEach(item -> out.writeLong(item.id()).writeLong(item.mark()).writeLong(item.size()));
     }
 
-    static List<Item> readItems(MessageReader in) {
+    public static List<Item> readItems(MessageReader in) {
         return Backup.readList(in, _ -> new Item(in.readLong(), in.readLong(), in.readLong()));
     }
 }
