@@ -18,10 +18,24 @@
 
   <modules>
     <module>protocol</module>
+    <module>io</module>
+    <module>testkit</module>
     <module>engine</module>
+    <module>membership</module>
+    <module>quorum</module>
     <module>cluster</module>
     <module>lua</module>
+    <module>settings</module>
+    <module>net</module>
+    <module>calls</module>
+    <module>types</module>
+    <module>commands</module>
+    <module>frontend</module>
+    <module>monitoring</module>
+    <module>node</module>
+    <module>tools</module>
     <module>server</module>
+    <module>system-tests</module>
     <module>simulation</module>
     <module>bench</module>
     <module>embed</module>
@@ -101,9 +115,25 @@
         <scope>import</scope>
       </dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-protocol</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-lua</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-io</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-membership</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-membership</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-quorum</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-quorum</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-cluster</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-lua</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-settings</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-net</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-calls</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-types</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-frontend</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-monitoring</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-node</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-tools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-embed</artifactId><version>${project.version}</version></dependency>
@@ -179,6 +209,10 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+          <executions>
+            <!-- A module whose fixtures other modules use gives this a phase. -->
+            <execution><id>fixtures</id><phase>none</phase><goals><goal>test-jar</goal></goals></execution>
+          </executions>
         </plugin>
         <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
         <!-- Copies the libraries that a module runs with to its target/lib. The dependency plugin can do that too, but downloads fifty libraries of its own first. -->

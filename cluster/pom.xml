@@ -10,12 +10,15 @@
   </parent>
   <artifactId>ringtail-cluster</artifactId>
   <name>Ringtail cluster</name>
+  <description>Leaders, the data as commands see them, and the node that wires the cluster together.</description>
   <properties>
     <ringtail.test.forks>2</ringtail.test.forks>
   </properties>
   <dependencies>
-    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-engine</artifactId></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-quorum</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-membership</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-quorum</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -20,18 +20,21 @@
   <dependencies>
     <dependency>
       <groupId>io.ringtail</groupId>
-      <artifactId>ringtail-server</artifactId>
+      <artifactId>ringtail-node</artifactId>
       <exclusions>
-        <!-- Of the command line. A program has its own logging. -->
-        <exclusion><groupId>ch.qos.logback</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>info.picocli</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId></exclusion>
         <!-- Needs options of the JVM; the engine uses the JDK's own memory segments without. -->
         <exclusion><groupId>net.openhft</groupId><artifactId>chronicle-bytes</artifactId></exclusion>
       </exclusions>
     </dependency>
-    <!-- Here as well as in the server: Maven takes the version that is nearest to the program, and Jedis brings old ones. -->
+    <!-- Here as well as in the node: Maven takes the version that is nearest to the program, and Jedis brings old ones. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
+    <!-- For FreePorts alone. -->
+    <dependency>
+      <groupId>io.ringtail</groupId><artifactId>ringtail-tools</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>

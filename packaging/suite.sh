@@ -82,8 +82,8 @@ suite() {
   # A test that hangs fails its module. The longest module takes under ten minutes on an idle machine.
   local module_seconds_max=3600
   say "all that Maven says goes to $log, and what tests print to */target/surefire-reports"
-  # Two modules at a time, because compilers and some modules' tests use one core only. The server's tests run alone:
-  # every other module either is needed by the server or needs it. Maven takes the first -T, so the caller's wins.
+  # Two modules at a time, because compilers and some modules' tests use one core only. Maven takes the first -T, so the
+  # caller's wins.
   maven "$log" -P "$1" test -Dsurefire.timeout=$module_seconds_max "${@:2}" -T 2 || status=$?
   while read -r class; do
     for output in */target/surefire-reports/"$class"-output.txt; do

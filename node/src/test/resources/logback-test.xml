@@ -1,0 +1,8 @@
+<configuration>
+  <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder><pattern>%d %-5level %thread %logger{0}: %msg%n</pattern></encoder>
+  </appender>
+  <logger name="io.netty" level="WARN"/>
+  <logger name="net.openhft" level="WARN"/>
+  <root level="INFO"><appender-ref ref="console"/></root>
+</configuration>
