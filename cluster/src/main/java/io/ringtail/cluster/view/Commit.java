@@ -38,8 +38,8 @@ public interface Commit extends ChangeSink {
     /** Whether all nodes can read a header that holds elements. Throws when they cannot read the type at all. */
     default boolean mayHoldElements(CollectionType type) {
         // A single node stores sets and hashes at any version.
-        int least = ProtocolVersion.leastFor(type);
-        if (least > ProtocolVersion.ELEMENTS && ProtocolVersion.NEWEST < least) {
+        boolean needsVersion = type != CollectionType.SET && type != CollectionType.HASH;
+        if (needsVersion && ProtocolVersion.NEWEST < ProtocolVersion.leastFor(type)) {
             throw heldBack("a " + type.title() + " cannot be written");
         }
         return ProtocolVersion.NEWEST >= ProtocolVersion.ELEMENTS;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.replica.Relay;
 import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.cluster.transport.Calls;
@@ -134,12 +133,6 @@ class HostileRelaysTest {
             entry(to, ReplicaFormat.ENTRY_NEW, "a");
             to.writeByte(0).writeKey(key("b")).writeVarint(3).writeByte(255).writeByte(255).writeByte(255);
         }));
-    }
-
-    @Test
-    void aRelayInAVersionThatHasNoneIsRefused() {
-        world.node(1).newestVersion = ProtocolVersion.RELAYS - 1;
-        isRefused("in version " + (ProtocolVersion.RELAYS - 1), message(HostileRelaysTest::others, HostileRelaysTest::entries));
     }
 
     @Test

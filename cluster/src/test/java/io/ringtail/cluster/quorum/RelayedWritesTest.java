@@ -5,7 +5,6 @@ import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.quorum.QuorumWorld.Node;
 import io.ringtail.cluster.quorum.QuorumWorld.Result;
@@ -223,23 +222,6 @@ class RelayedWritesTest {
         assertThat(all.text()).isEqualTo("OK");
         assertThat(world.planned).filteredOn(message -> message.matches("[246]>[246] WRITE of .*")).isNotEmpty()
                 .allMatch(message -> message.endsWith("of " + next.epoch()));
-    }
-
-    @Test
-    void aMemberOfAnOlderVersionIsNoRelayAndNodesThatAreAllOlderGetWhatTheyGot() {
-        world.node(2).newestVersion = ProtocolVersion.RELAYS - 1;
-        for (int i = 0; i < 30; i++) {
-            Result all = world.node(1).write(key, hlc(i), "v" + i, ALL);
-            world.pass(5);
-            assertThat(all.text()).isEqualTo("OK");
-        }
-        assertThat(world.count("1>2 RELAY")).isZero();
-        assertThat(world.count("1>4 RELAY") + world.count("1>6 RELAY")).isEqualTo(30);
-        FAR.forEach(far -> world.node(far).newestVersion = ProtocolVersion.RELAYS - 1);
-        Result all = world.node(1).write(key, hlc(100), "old", ALL);
-        world.pass(2);
-        assertThat(all.text()).isEqualTo("OK");
-        FAR.forEach(far -> assertThat(world.count("1>" + far + " WRITE")).isEqualTo(1));
     }
 
     @Test

@@ -375,7 +375,7 @@ class WalksTest {
     void cutPagesAreRecognized() {
         fill(30);
         io.ringtail.cluster.message.MessageWriter out = new io.ringtail.cluster.message.MessageWriter().beginBare();
-        world.node(1).data.page(new ReplicaScan.Request(0, 0, -1, new byte[] {}, 20, 1 << 20), true, out);
+        world.node(1).data.page(new ReplicaScan.Request(0, 0, -1, new byte[] {}, 20, 1 << 20), out);
         byte[] whole = out.toByteArray();
         WalkPlan.Stretch stretch = new WalkPlan.Stretch(world.node(1).ring, List.of(1L), -1, Set.of(), null, 1);
         Random random = new Random(1);

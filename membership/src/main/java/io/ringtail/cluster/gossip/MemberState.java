@@ -40,8 +40,6 @@ public record MemberState(
     private static final int FIGURES = 5;
     private static final int FIXED_SIZE_LIMIT =
             10 * Numbers.SIZE_LIMIT + 3 + NodeLoad.SIZE_LIMIT + Settled.SIZE_LIMIT + SentinelState.SIZE_LIMIT;
-    /** From this version of the protocol on nodes tell their load, and how far their data are settled. */
-    private static final int LOAD_VERSION = 2;
 
     public MemberState {
         if (id <= 0 || id > MAX_ID || !isCount(incarnation) || !isCount(heartbeat)) {
@@ -96,10 +94,8 @@ public record MemberState(
         Numbers.write(out, report.hintsWaiting());
         Numbers.write(out, report.operationsPerSecond());
         out.writeBoolean(report.refusesWrites());
-        if (version >= LOAD_VERSION) {
-            report.load().write(out);
-            report.settled().write(out);
-        }
+        report.load().write(out);
+        report.settled().write(out);
         if (version >= ProtocolVersion.CLUSTER_CLIENT_PORTS) {
             Numbers.write(out, report.clusterClientPort());
         }
@@ -123,8 +119,8 @@ public record MemberState(
             figures[i] = Numbers.read(in);
         }
         boolean refusesWrites = in.readBoolean();
-        NodeLoad load = version >= LOAD_VERSION ? NodeLoad.read(in) : NodeLoad.UNKNOWN;
-        Settled settled = version >= LOAD_VERSION ? Settled.read(in) : Settled.NOTHING;
+        NodeLoad load = NodeLoad.read(in);
+        Settled settled = Settled.read(in);
         long clusterClientPort = version >= ProtocolVersion.CLUSTER_CLIENT_PORTS ? Numbers.read(in) : 0;
         SelfReport report = SelfReport.received(figures, refusesWrites, load, settled, clusterClientPort)
                 .withSentinel(version >= ProtocolVersion.SENTINELS ? SentinelState.read(in) : SentinelState.NONE);

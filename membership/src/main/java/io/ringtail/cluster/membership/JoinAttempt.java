@@ -102,12 +102,6 @@ final class JoinAttempt {
         }
         lastAsked = nodeId;
         int version = surroundings.calls().version(lastAsked);
-        if (version < JoinMessage.DATACENTER_VERSION && !settings.self().datacenter().isEmpty()) {
-            isOver = true;
-            finalAnswer.accept(new JoinMessage.Answer.Refused(
-                    "the cluster speaks protocol version " + version + ", in which there are no data centers: upgrade all its nodes first"));
-            return;
-        }
         Calls.begin(writer, MessageType.JOIN);
         new JoinMessage(
                         version,

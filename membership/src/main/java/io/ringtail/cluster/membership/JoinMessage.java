@@ -23,17 +23,12 @@ import io.ringtail.cluster.topology.TopologyCodec;
  * @param member as it wants to be known
  */
 record JoinMessage(int protocolVersion, long clusterId, String clusterName, boolean isEmpty, Member member) {
-    /** From this version of the protocol on nodes know of data centers. */
-    static final int DATACENTER_VERSION = 3;
-
     private static final int MAX_TEXT_SIZE = 3 * Member.MAX_NAME_SIZE;
 
     void write(MessageWriter out) {
         out.writeByte(protocolVersion).writeLong(clusterId).writeText(clusterName).writeBoolean(isEmpty);
         TopologyCodec.writeMember(out, member);
-        if (protocolVersion >= DATACENTER_VERSION) {
-            out.writeText(member.datacenter());
-        }
+        out.writeText(member.datacenter());
     }
 
     static JoinMessage read(MessageReader in) {
@@ -41,10 +36,7 @@ record JoinMessage(int protocolVersion, long clusterId, String clusterName, bool
         long clusterId = in.readLong();
         String clusterName = in.readText(MAX_TEXT_SIZE);
         boolean isEmpty = in.readBoolean();
-        Member member = TopologyCodec.readMember(in);
-        if (version >= DATACENTER_VERSION) {
-            member = readDatacenter(member, in);
-        }
+        Member member = readDatacenter(TopologyCodec.readMember(in), in);
         in.finish();
         return new JoinMessage(version, clusterId, clusterName, isEmpty, member);
     }

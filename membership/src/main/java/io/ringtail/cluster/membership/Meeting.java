@@ -3,7 +3,6 @@ package io.ringtail.cluster.membership;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.TopologyCodec;
@@ -169,12 +168,7 @@ final class Meeting {
     }
 
     private void invite(String whyNotThisNode) {
-        int version = surroundings.calls().version(other);
         Topology ours = host.inForce();
-        if (version < ProtocolVersion.INVITATIONS) {
-            end(new ChangeOutcome.Refused(whyNotThisNode + "; and that one speaks version " + version + " of the protocol between nodes, in which it cannot be invited"));
-            return;
-        }
         Calls.begin(writer, MessageType.INVITE);
         Member by = Objects.requireNonNull(ours.members().get(ours.indexOf(self)));
         new InviteMessage(ours.epoch(), by).write(writer);

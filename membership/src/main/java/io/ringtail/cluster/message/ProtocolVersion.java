@@ -8,40 +8,26 @@ import io.ringtail.engine.record.CollectionType;
  * reads topologies up to version n.
  */
 public final class ProtocolVersion {
-    /** A node that speaks nothing as new as this is refused. */
-    public static final int OLDEST = 1;
+    /** That of 0.1.0, the first release. The next release speaks 11; no release speaks a version between them. */
+    public static final int OLDEST = 7;
 
     /** The newest that there is. */
     public static final int LATEST = 13;
 
-    /**
-     * From which on a record for several replicas of another data center is sent to one of them, which passes it on.
-     */
-    public static final int RELAYS = 4;
-
-    /** From which on a keyspace may keep siblings, and records may have them. */
-    public static final int SIBLINGS = 5;
-
-    /** From which on a node that is its cluster's only one can be invited into another. */
-    public static final int INVITATIONS = 6;
-
-    /** From which on a page that begins among the members of a collection tells its header first. */
-    public static final int HEADERS_ABOVE = 7;
-
     /** From which on nodes tell where they serve clients that know clusters. */
-    public static final int CLUSTER_CLIENT_PORTS = 8;
+    public static final int CLUSTER_CLIENT_PORTS = 11;
 
     /** From which on a {@code WRITE} may change a part of a value that the replica holds. */
-    public static final int PATCHES = 8;
+    public static final int PATCHES = 11;
 
     /** From which on the header of a collection may hold elements itself. */
-    public static final int ELEMENTS = 9;
+    public static final int ELEMENTS = 11;
 
     /** From which on nodes exchange subscriptions, published messages and scripts. */
-    public static final int MESSAGES = 10;
+    public static final int MESSAGES = 11;
 
     /** From which on there are lists, sorted sets and streams, and clients wait for their elements. */
-    public static final int TREES = 10;
+    public static final int TREES = 11;
 
     /** From which on nodes answer surveys, and keyspaces may evict. */
     public static final int SURVEYS = 11;
@@ -117,7 +103,7 @@ public final class ProtocolVersion {
     /** The oldest version that knows a type. No collection of the type is written until all nodes speak it. */
     public static int leastFor(CollectionType type) {
         return switch (type) {
-            case SET -> SIBLINGS;
+            case SET -> OLDEST;
             case HASH -> ELEMENTS;
             case LIST, SORTED_SET, STREAM -> TREES;
             case JSON, BLOOM, CUCKOO, COUNT_MIN, TOP_K, T_DIGEST -> MODULE_TYPES;

@@ -111,7 +111,7 @@ class GossipMessageFuzzTest {
             MessageReader reader = new MessageReader().wrap(writer.bytes(), 1, writer.size() - 1);
             MemberState read = MemberState.read(reader, version);
             reader.finish();
-            assertThat(read.report().clusterClientPort()).as("version %d", version).isEqualTo(version < 8 ? 0 : 7379);
+            assertThat(read.report().clusterClientPort()).as("version %d", version).isEqualTo(version < 11 ? 0 : 7379);
             assertThat(read.suspects()).containsExactly(5L);
         }
     }

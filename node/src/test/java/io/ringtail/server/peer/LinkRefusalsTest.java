@@ -38,7 +38,7 @@ class LinkRefusalsTest {
                     .filteredOn(line -> line.contains("000000007102"))
                     .singleElement()
                     .asString()
-                    .endsWith("(it speaks 1 to 7, this node 10 to " + ProtocolVersion.NEWEST + "): upgrade that node");
+                    .endsWith("(it speaks 1 to 7, this node 11 to " + ProtocolVersion.NEWEST + "): upgrade that node");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.ringtail.cluster.quorum;
 
-import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.transport.Calls;
 
@@ -78,7 +77,7 @@ final class RelayChoice {
         for (int i = 0; i < groupSize && groupSize > 1; i++) {
             long member = tally.member(group[i]);
             long rank = rank(member);
-            if ((chosen == NONE || rank < least) && calls.version(member) >= ProtocolVersion.RELAYS) {
+            if ((chosen == NONE || rank < least) && calls.version(member) != 0) {
                 chosen = group[i];
                 least = rank;
             }

@@ -221,7 +221,7 @@ final class Walks {
                 byte[] page;
                 try {
                     MessageWriter out = new MessageWriter();
-                    node.data().page(request, true, out);
+                    node.data().page(request, out);
                     page = out.toByteArray();
                 } catch (UncheckedIOException e) {
                     page = null;

@@ -4,7 +4,6 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
@@ -73,9 +72,6 @@ public final class Relay {
     public boolean request(ReplyPath from, MessageType type, MessageReader body) {
         if (type != MessageType.RELAY) {
             return false;
-        }
-        if (from.version() < ProtocolVersion.RELAYS) {
-            throw new MalformedMessageException("a RELAY in version " + from.version() + " of the protocol");
         }
         long id = body.readLong();
         long epoch = body.readLong();

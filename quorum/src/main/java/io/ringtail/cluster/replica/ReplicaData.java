@@ -328,9 +328,9 @@ public final class ReplicaData implements AutoCloseable {
     }
 
     /** Appends a page of what is held in a stretch of the ring; for any thread that may wait. */
-    public void page(ReplicaScan.Request request, boolean tellsHeader, MessageWriter out) {
+    public void page(ReplicaScan.Request request, MessageWriter out) {
         if (request.entriesMax() > 0) {
-            ReplicaScan.page(store, times, request, tellsHeader, out);
+            ReplicaScan.page(store, times, request, out);
         } else {
             int endSlot = HashSlot.ofToken(request.throughToken()) + 1;
             counts.write(request.database(), HashSlot.ofToken(request.fromToken()), endSlot, out);

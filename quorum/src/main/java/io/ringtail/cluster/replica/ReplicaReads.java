@@ -311,12 +311,11 @@ final class ReplicaReads {
 
     private void page(Reply reply, ReplicaScan.Request request) {
         boolean isUnsure = hasAmnesia(reply.path, request.fromToken(), request.throughToken());
-        boolean tellsHeader = reply.path.version() >= ProtocolVersion.HEADERS_ABOVE;
         boolean taken = loop.offload(() -> {
             String failure = null;
             try {
                 reply.message.writeByte((isUnsure ? ReplyStatus.DONE_WITH_AMNESIA : ReplyStatus.DONE).ordinal());
-                data.page(request, tellsHeader, reply.message);
+                data.page(request, reply.message);
             } catch (UncheckedIOException e) {
                 failure = "the replica cannot read its data";
             }

@@ -91,11 +91,9 @@ public final class ReplicaScan {
     }
 
     /**
-     * Appends a page to {@code out}.
-     *
-     * @param tellsHeader whether the header of a collection among whose members the page begins is told first
+     * Appends a page to {@code out}. A page that begins among the members of a collection tells its header first.
      */
-    static void page(Store store, SettledTimes times, Request request, boolean tellsHeader, MessageWriter out) {
+    static void page(Store store, SettledTimes times, Request request, MessageWriter out) {
         int entriesMax = Math.min(request.entriesMax(), MAX_ENTRIES);
         int floorAt = out.size();
         out.writeLong(0).writeInt(0).writeInt(0);
@@ -108,7 +106,7 @@ public final class ReplicaScan {
         Forgotten forgotten = new Forgotten(store, times);
         try (StoreSession session = store.session();
                 StoreCursor cursor = session.scanDatabase(request.database(), after, request.fromToken(), request.throughToken(), 0)) {
-            if (tellsHeader && after.length > 0 && Key.database(after, 0) == request.database() && !Key.isTopLevel(after, 0, after.length)) {
+            if (after.length > 0 && Key.database(after, 0) == request.database() && !Key.isTopLevel(after, 0, after.length)) {
                 // After the scan began: what is silently left out is void by this header, or by an earlier one.
                 Record above = forgotten.beginBehind(new Key().setEncoded(after, 0, after.length));
                 if (!above.isEmpty()) {

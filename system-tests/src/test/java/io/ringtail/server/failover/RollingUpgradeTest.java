@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Three nodes that speak the protocol of the version before are upgraded one by one under load. Clients of the other
+ * Three nodes that speak the protocol of the first release are upgraded one by one under load. Clients of the other
  * nodes are told of no error, nothing is lost, old and new work beside each other, and what only the new ones
  * understand waits for the last.
  *
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 final class RollingUpgradeTest {
     private static final Logger LOG = LoggerFactory.getLogger(RollingUpgradeTest.class);
     private static final String NEWEST = Integer.toString(ProtocolVersion.LATEST);
-    private static final Map<String, String> OLD = Map.of("JAVA_TOOL_OPTIONS", "-Dringtail.protocol.version=1");
+    private static final Map<String, String> OLD = Map.of("JAVA_TOOL_OPTIONS", "-Dringtail.protocol.version=7");
     private static final Duration TIMEOUT = Patience.LIMIT;
     private static final int CLIENT_TIMEOUT_MILLIS = 5_000;
 
@@ -47,7 +47,7 @@ final class RollingUpgradeTest {
             }
             cluster.start();
             for (int node = 0; node < 3; node++) {
-                assertThat(column(cluster, node, "protocol-version").values()).as("as node %d has it", node).containsOnly("1");
+                assertThat(column(cluster, node, "protocol-version").values()).as("as node %d has it", node).containsOnly("7");
             }
             loads.add(upgrade(cluster, 2));
             loads.add(upgrade(cluster, 1));
@@ -69,7 +69,7 @@ final class RollingUpgradeTest {
     @Test
     void setsAreWrittenByOldAndNewAndHashesWaitForTheLast(@TempDir Path directory) throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.patient(directory, 3)) {
-            cluster.environment(0, Map.of("JAVA_TOOL_OPTIONS", "-Dringtail.protocol.version=" + (ProtocolVersion.ELEMENTS - 1)));
+            cluster.environment(0, OLD);
             cluster.start();
             for (int through = 0; through < 3; through++) {
                 assertThat(cluster.text(through, "SADD", "set", "member" + through, "of all")).isEqualTo(through == 0 ? "2" : "1");
@@ -112,7 +112,7 @@ final class RollingUpgradeTest {
         });
         cluster.environment(0, OLD);
         cluster.relaunch(0);
-        await("a refusal").atMost(TIMEOUT).until(() -> cluster.said().contains("the node speaks 1: upgrade it first"));
+        await("a refusal").atMost(TIMEOUT).until(() -> cluster.said().contains("the node speaks 7: upgrade it first"));
     }
 
     /** Stops a node and starts it as a new one, under the load of clients of the others. */
@@ -135,12 +135,12 @@ final class RollingUpgradeTest {
     /** Node 0 is old, 1 and 2 are new. */
     private static void oldAndNewWorkBesideEachOther(ClusterProcesses cluster) throws Exception {
         for (int node = 0; node < 3; node++) {
-            assertThat(column(cluster, node, "protocol-version").values()).as("as node %d has it", node).containsExactlyInAnyOrder("1", NEWEST, NEWEST);
+            assertThat(column(cluster, node, "protocol-version").values()).as("as node %d has it", node).containsExactlyInAnyOrder("7", NEWEST, NEWEST);
         }
-        // Loads go between those that understand them.
-        await("the load of node 2").atMost(TIMEOUT).untilAsserted(() -> assertThat(column(cluster, 1, "cpu-percent").get(cluster.id(2))).isNotEqualTo("-1"));
-        assertThat(column(cluster, 1, "cpu-percent")).containsEntry(cluster.id(0), "-1");
-        assertThat(column(cluster, 0, "cpu-percent")).containsEntry(cluster.id(2), "-1");
+        await("the loads of all").atMost(TIMEOUT).untilAsserted(() -> {
+            assertThat(column(cluster, 1, "cpu-percent").values()).doesNotContain("-1");
+            assertThat(column(cluster, 0, "cpu-percent").values()).doesNotContain("-1");
+        });
         assertThat(column(cluster, 0, "keys").values()).noneMatch("0"::equals);
         // Where an old node serves clients that know clusters it does not say: they are sent where all are.
         await("the port of node 2").atMost(TIMEOUT).untilAsserted(() -> assertThat(clusterClientPort(cluster, 2)).isNotEqualTo(cluster.address(2).getPort()));
@@ -183,14 +183,13 @@ final class RollingUpgradeTest {
     }
 
     private static void whatIsNewWaits(ClusterProcesses cluster) throws IOException {
-        String upgradeFirst = "-ERR this needs version 2 of the protocol between nodes, and node " + cluster.id(0) + " speaks 1: upgrade it first";
-        assertThat(cluster.text(1, "RT.LEAVE")).isEqualTo(upgradeFirst);
-        assertThat(cluster.text(2, "RT.TRANSFERS", "PAUSE")).isEqualTo(upgradeFirst);
-        assertThat(cluster.text(0, "RT.LEAVE")).isEqualTo("-ERR this needs version 2 of the protocol between nodes, and this node speaks 1");
+        String[] evicting = {"RT.KEYSPACE", "SET", "cache:", "maxmemory-policy", "allkeys-lru"};
+        assertThat(cluster.text(1, evicting))
+                .isEqualTo("-ERR this needs version 11 of the protocol between nodes, and node " + cluster.id(0) + " speaks 7: upgrade it first");
+        assertThat(cluster.text(0, evicting)).isEqualTo("-ERR this needs version 11 of the protocol between nodes, and this node speaks 7");
         // What is as old as the old node is done.
         assertThat(cluster.text(1, "RT.KEYSPACE", "SET", "new:", "read-consistency", "ONE", "FORCE")).isEqualTo("OK");
         assertThat(cluster.text(1, "RT.WEIGHT", cluster.id(2), "2")).isEqualTo("OK");
-        assertThat(state(cluster, 1)).isEqualTo("waiting");
     }
 
     private static void whatIsNewIsDone(ClusterProcesses cluster) {
