@@ -115,7 +115,7 @@ public record CommandTraits(List<String> flags, Set<String> categories, List<Str
 
     private static Map<String, CommandTraits> read() {
         Map<String, CommandTraits> all = new HashMap<>();
-        try (InputStream in = CommandTraits.class.getResourceAsStream("admin/traits.txt")) {
+        try (InputStream in = CommandTraits.class.getResourceAsStream("traits.txt")) {
             if (in == null) {
                 throw new IllegalStateException("traits.txt is missing");
             }
