@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Adds a node to a local cluster when its nodes are busy, and removes one when they are idle: the recipe of docs/operations.md, on top of './ringtail cluster'.
+# Adds a node to a local cluster when its nodes are busy, and removes one when they are idle, on top of './ringtail cluster'.
 #
 #   examples/autoscale.sh [--dir DIR] [--min 3] [--max 9] [--metric loop%] [--high 60] [--low 20] [--every 5] [--times 3] [--rounds 0]
 #

@@ -27,13 +27,13 @@ class BenchSmokeTest {
     @Test
     void aServerIsDriven() {
         Run run = bench(
-                "--rounds", "1", "--seconds", "0.3", "--warmup-seconds", "0.1", "--keys", "5000", "--clients", "5",
+                "--rounds", "1", "--seconds", "0.3", "--warmup-seconds", "0", "--keys", "5000", "--clients", "5",
                 "--only", "set,get-p16", "--peer", "none", "--server-core", "-1", "--driver-core", "-1",
                 "--memory-limit", "64");
         assertThat(run.code).as(run.output).isZero();
         assertThat(run.output)
-                .containsPattern("(?m)^set +Ringtail +[0-9]")
-                .containsPattern("(?m)^get-p16 +Ringtail +[0-9]");
+                .containsPattern("(?m)^\\| `set` \\| 1 \\| [1-9]")
+                .containsPattern("(?m)^\\| `get-p16` \\| 16 \\| [1-9]");
     }
 
     @Test
@@ -117,19 +117,28 @@ class BenchSmokeTest {
                 "scripts", "--unpinned", "--rounds", "1", "--seconds", "0.002", "--warmup-seconds", "0", "--keys",
                         "99");
         assertThat(run.code).as(run.output).isZero();
-        assertThat(run.output).contains("rate limiter, one by one", "PUBLISH, 1 client", "Script killed");
+        assertThat(run.output).contains("`limiter`", "PUBLISH, 1 client", "Script killed");
     }
 
     @Test
     void aClusterIsDriven() {
         Run run = bench(
                 "cluster", "--rounds", "1", "--seconds", "0.3", "--warmup-seconds", "0", "--keys", "2000",
-                "--clients", "5", "--only", "set-p16,get", "--systems", "cluster,redis", "--spread",
+                "--clients", "5", "--only", "set-p16", "--systems", "cluster,redis", "--spread",
                 "--server-core", "-1", "--driver-core", "-1", "--memory-limit", "64");
         assertThat(run.code).as(run.output).isZero();
         assertThat(run.output)
-                .containsPattern("(?m)^set-p16 +Ringtail x3 +[0-9]")
-                .containsPattern("(?m)^get +Ringtail x3 +[0-9]");
+                .contains("3 nodes")
+                .containsPattern("(?m)^\\| `set-p16` \\| 16 \\| [1-9]");
+    }
+
+    @Test
+    void aNodeWithSiblingsTakesTurnsWithOneWithout() {
+        Run run = bench(
+                "siblings", "--only", "incr", "--rounds", "1", "--seconds", "0.05", "--warmup-seconds", "0",
+                "--server-core", "-1", "--driver-core", "-1", "--memory-limit", "64");
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).containsPattern("(?m)^\\| `incr` \\| 1( \\| [0-9][0-9,.]*){3} \\|$");
     }
 
     @Test

@@ -3,9 +3,9 @@ package io.ringtail.bench.changes;
 import io.ringtail.bench.Median;
 import io.ringtail.bench.TemporaryDirectory;
 import io.ringtail.bench.TextTable;
-import io.ringtail.bench.load.Load;
-import io.ringtail.bench.load.LoadGenerator;
+import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.LoadResult;
+import io.ringtail.bench.mixes.CommandRows;
 import io.ringtail.protocol.client.BlockingClient;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.local.Answer;
@@ -87,8 +87,7 @@ public final class RepairBenchCommand implements Callable<Integer> {
                 // Hardly any hints: what a node misses is left to comparing.
                 cluster.up(NODES, port, null, null, null, List.of(
                         "--memory-limit", "512mb", "--repair-interval", "0", "--hint-bytes-max", "0"));
-                Load fill = new Load(Load.Command.SET, Load.KeyOrder.IN_TURN, CLIENTS, PIPELINE, keys, valueBytes, keys, Double.MAX_VALUE);
-                LoadResult ignored = new LoadGenerator().run(new int[] {port}, fill);
+                new CommandRows(keys, valueBytes).fill("set", new int[] {port}, CLIENTS, PIPELINE);
                 cost(out);
                 boolean right = few(cluster, out);
                 right &= zombies(cluster, out);
@@ -108,7 +107,7 @@ public final class RepairBenchCommand implements Callable<Integer> {
         out.printf(Locale.ROOT, "%,d keys, values of %d bytes; %d clients, %d requests at once. Comparing everything every %s s, or not at all.%n",
                 keys, valueBytes, CLIENTS, PIPELINE, INTERVAL_SECONDS);
         TextTable table = new TextTable().row("", "ops/s off", "ops/s on", "on/off", "p99 ms off", "p99 ms on", "on/off");
-        for (Load.Command command : List.of(Load.Command.SET, Load.Command.GET)) {
+        for (String command : List.of("SET", "GET")) {
             double[] offRate = new double[rounds];
             double[] onRate = new double[rounds];
             double[] offTail = new double[rounds];
@@ -138,9 +137,9 @@ public final class RepairBenchCommand implements Callable<Integer> {
         configure("repair-interval", "0");
     }
 
-    private LoadResult run(Load.Command command) throws IOException {
-        Load load = new Load(command, Load.KeyOrder.RANDOM, CLIENTS, PIPELINE, keys, valueBytes, Long.MAX_VALUE, seconds);
-        return new LoadGenerator().run(new int[] {port, port + 1, port + 2}, load);
+    private LoadResult run(String command) throws IOException {
+        Extent extent = new Extent(CLIENTS, PIPELINE, Long.MAX_VALUE, seconds);
+        return new CommandRows(keys, valueBytes).run(command.toLowerCase(Locale.ROOT), new int[] {port, port + 1, port + 2}, extent);
     }
 
     // ---- a few keys that differ

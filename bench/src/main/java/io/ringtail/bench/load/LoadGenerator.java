@@ -9,7 +9,6 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.HdrHistogram.Histogram;
@@ -22,22 +21,13 @@ import org.HdrHistogram.Histogram;
  * The latency of a reply is the time from the sending of its batch to the reading of its bytes. Confined to the
  * thread that calls {@link #run}, at whose end all connections are closed.
  */
-public final class LoadGenerator implements Driver {
-    /** Each run has seeds of its own, or short runs would all use the same few keys. */
-    private static final AtomicLong SEEDS = new AtomicLong();
-
+public final class LoadGenerator {
     private static final long SELECT_MILLIS = 200;
     private static final long SILENCE_LIMIT_NANOS = 20_000_000_000L;
     private static final long LATENCY_LIMIT_NANOS = 60_000_000_000L;
 
     /** How many clients send how many requests at once, and the two limits at which they stop. */
     public record Extent(int clients, int pipeline, long requestsMax, double secondsMax) {}
-
-    @Override
-    public LoadResult run(int[] ports, Load load) throws IOException {
-        Extent extent = new Extent(load.clients(), load.pipeline(), load.requestsMax(), load.secondsMax());
-        return run(ports, extent, index -> new LoadClient(load, SEEDS.incrementAndGet(), index));
-    }
 
     /** Drives the clients that {@code clients} makes, one for each index of a connection. */
     public LoadResult run(int[] ports, Extent extent, IntFunction<Client> clients) throws IOException {

@@ -1,11 +1,11 @@
 package io.ringtail.bench.load;
 
 import io.ringtail.bench.CpuAffinity;
+import io.ringtail.bench.load.LoadGenerator.Extent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * seconds, so its first run with a load is a guess of how many there will be time for. Confined to one thread; what
  * it starts has ended when it returns.
  */
-public final class RedisBenchmark implements Driver {
+public final class RedisBenchmark {
     private static final long PROBE_REQUESTS = 20_000;
     private static final long LIMIT_SECONDS = 300;
 
@@ -24,29 +24,20 @@ public final class RedisBenchmark implements Driver {
         this.core = core;
     }
 
-    @Override
-    public LoadResult run(int[] ports, Load load) throws IOException {
-        if (ports.length != 1 || load.replicasAwaited() != 0) {
-            throw new IllegalArgumentException("redis-benchmark drives one server, and waits for no replicas");
+    /** @param test the options that choose one of its tests */
+    public LoadResult run(int port, Extent extent, List<String> test) throws IOException {
+        long requests = extent.requestsMax();
+        if (extent.secondsMax() < LIMIT_SECONDS) {
+            double rate = once(port, extent, test, Math.min(PROBE_REQUESTS, requests)).requestsPerSecond();
+            requests = Math.clamp((long) (rate * extent.secondsMax()), 1, requests);
         }
-        int port = ports[0];
-        long requests = load.requestsMax();
-        if (load.secondsMax() < LIMIT_SECONDS) {
-            double rate = once(port, load, Math.min(PROBE_REQUESTS, requests)).requestsPerSecond();
-            requests = Math.clamp((long) (rate * load.secondsMax()), 1, requests);
-        }
-        return once(port, load, requests);
+        return once(port, extent, test, requests);
     }
 
-    private LoadResult once(int port, Load load, long requests) throws IOException {
-        String output = output(port, List.of(
-                "-t", load.command().name().toLowerCase(Locale.ROOT),
-                "-c", Integer.toString(load.clients()),
-                "-P", Integer.toString(load.pipeline()),
-                "-n", Long.toString(requests),
-                "-d", Integer.toString(load.valueBytes()),
-                "-r", Integer.toString(load.keys())));
-        return parse(output, load.command(), requests);
+    private LoadResult once(int port, Extent extent, List<String> test, long requests) throws IOException {
+        List<String> options = new ArrayList<>(test);
+        options.addAll(List.of("-c", "" + extent.clients(), "-P", "" + extent.pipeline(), "-n", "" + requests));
+        return parse(output(port, options), requests);
     }
 
     /** What it prints with {@code --csv} and the given options. */
@@ -79,13 +70,13 @@ public final class RedisBenchmark implements Driver {
     }
 
     /** Reads its {@code --csv} output: a line of names, then one of figures, all in quotes. */
-    static LoadResult parse(String output, Load.Command command, long requests) throws IOException {
+    static LoadResult parse(String output, long requests) throws IOException {
         List<String> names = List.of();
         for (String line : output.lines().toList()) {
             List<String> cells = List.of(line.strip().replaceAll("^\"|\"$", "").split("\",\"", -1));
             if (cells.getFirst().equals("test")) {
                 names = cells;
-            } else if (cells.getFirst().equals(command.name()) && cells.size() == names.size()) {
+            } else if (cells.size() == names.size()) {
                 double rate = figure(names, cells, "rps");
                 return new LoadResult(
                         requests,
@@ -97,7 +88,7 @@ public final class RedisBenchmark implements Driver {
                         Double.NaN);
             }
         }
-        throw new IOException("redis-benchmark printed no figures for " + command + ": " + output.strip());
+        throw new IOException("redis-benchmark printed no figures: " + output.strip());
     }
 
     private static double figure(List<String> names, List<String> cells, String name) throws IOException {

@@ -345,11 +345,6 @@ public final class ServerUnderTest implements Closeable {
         return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
     }
 
-    /** Megabytes (10^6) of memory that are resident; not a number where {@code /proc} does not tell. */
-    public double residentMegabytes() throws IOException {
-        return statusMegabytes("VmRSS:");
-    }
-
     /** The same without mapped files, which are page cache that the kernel may take back. */
     public double anonymousMegabytes() throws IOException {
         return statusMegabytes("RssAnon:") + statusMegabytes("RssShmem:");

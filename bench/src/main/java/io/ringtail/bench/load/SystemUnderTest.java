@@ -79,11 +79,6 @@ public final class SystemUnderTest implements Closeable {
     }
 
     /** A Redis master with replicas, for one of which each batch of writes waits. */
-    public static SystemUnderTest redisWithReplicas(int replicas, int core, List<String> options) throws IOException {
-        return redisWithReplicas("redis-server", replicas, core, options);
-    }
-
-    /** The same with another {@code program} that takes the options of Redis. */
     public static SystemUnderTest redisWithReplicas(String program, int replicas, int core, List<String> options)
             throws IOException {
         List<ServerUnderTest> servers = new ArrayList<>();
@@ -172,7 +167,7 @@ public final class SystemUnderTest implements Closeable {
     }
 
     /** {@code CONFIG SET} on each of its servers. */
-    void configure(String setting, String value) throws IOException {
+    public void configure(String setting, String value) throws IOException {
         for (ServerUnderTest server : servers) {
             server.configure(setting, value);
         }
@@ -204,14 +199,6 @@ public final class SystemUnderTest implements Closeable {
         for (double before = 0; compilerSeconds() - before > 0.02; LockSupport.parkNanos(100_000_000)) {
             before = compilerSeconds();
         }
-    }
-
-    double residentMegabytes() throws IOException {
-        double sum = 0;
-        for (ServerUnderTest server : servers) {
-            sum += server.residentMegabytes();
-        }
-        return sum;
     }
 
     /** Stops all its processes where they are, until {@link #resume}. */

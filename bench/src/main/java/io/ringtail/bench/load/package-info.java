@@ -1,9 +1,8 @@
 /**
- * Load on a server through its port: a load generator, servers as processes, and rounds in which the servers take
- * turns.
+ * Load on a server through its port: a load generator, and servers as processes.
  *
  * <p>May use the client side of {@code protocol}, never the classes of the server. Start reading at
- * {@link io.ringtail.bench.load.LoadComparison}.
+ * {@link io.ringtail.bench.load.LoadGenerator}.
  */
 @NullMarked
 package io.ringtail.bench.load;

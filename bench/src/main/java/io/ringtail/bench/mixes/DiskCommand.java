@@ -3,12 +3,10 @@ package io.ringtail.bench.mixes;
 import io.ringtail.bench.CpuAffinity;
 import io.ringtail.bench.MemoryGroup;
 import io.ringtail.bench.TextTable;
-import io.ringtail.bench.load.LoadGenerator;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.LoadResult;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.mixes.Mix.Operation;
-import io.ringtail.bench.mixes.MixClient.Waiting;
 import io.ringtail.server.cli.Main;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -186,14 +184,9 @@ public final class DiskCommand implements Callable<Integer> {
 
     private static LoadResult drive(ServerUnderTest server, List<Operation> operations, Extent extent, Draws from)
             throws IOException {
-        ErrorTally errors = new ErrorTally();
-        LoadResult result = new LoadGenerator()
-                .run(
-                        new int[] {server.port()},
-                        extent,
-                        _ -> new MixClient(operations, extent.pipeline(), Waiting.NEVER, from, errors));
-        if (errors.count() > 0 || result.missing() > 0) {
-            throw new IOException(server.name() + " misses " + result.missing() + " keys and gave " + errors.summary());
+        LoadResult result = MixClient.run(new int[] {server.port()}, extent, operations, from);
+        if (result.missing() > 0) {
+            throw new IOException(server.name() + " misses " + result.missing() + " keys");
         }
         return result;
     }

@@ -9,7 +9,6 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -38,7 +37,7 @@ public final class LargeCommand implements Callable<Integer> {
     private static final int TIMEOUT_MILLIS = 3_600_000;
     private static final int FILLED_AT_ONCE = 1000;
     private static final long OTHER_PAUSE_NANOS = 500_000;
-    private static final Mix NO_MIX = new Mix("large", 1, 1, OptionalInt.empty(), List.of(), false, List.of());
+    private static final Mix NO_MIX = new Mix("large", 1, 1, Mix.Conditions.USUAL, List.of(), List.of());
 
     /** How a collection is filled: the command, and the words of an element. */
     private enum Filling {

@@ -66,6 +66,18 @@ final class Lineup {
             description = "measure Ringtail with these JVM options too, as in --also-java=-XX:+UseZGC; may be repeated")
     private @Nullable List<String> javaVariants;
 
+    @Option(
+            names = "--also-setting",
+            paramLabel = "LINE",
+            description = "measure Ringtail with this setting too, as in 'compression none'; may be repeated")
+    private @Nullable List<String> settingVariants;
+
+    @Option(names = "--also-single", description = "measure a single node beside the cluster")
+    private boolean alsoSingle;
+
+    @Option(names = "--to-one-node", description = "all clients connect to the same node of the cluster")
+    private boolean toOneNode;
+
     int nodes() {
         return nodes;
     }
@@ -80,7 +92,7 @@ final class Lineup {
             throw new IllegalArgumentException("--nodes " + nodes + ", must be 1 to 9");
         }
         List<Contestant> all = new ArrayList<>();
-        all.add(thisVersion("Ringtail", "", core));
+        all.add(ringtail("Ringtail", nodes, thisVersion("", List.of(), core)));
         String redisProgram = program(Peer.redis, redis, "redis-server");
         if (redisProgram != null) {
             all.add(likeRedis("Redis", redisProgram, core));
@@ -101,10 +113,21 @@ final class Lineup {
         Path checkout = other;
         if (checkout != null) {
             requireProgram("--other", checkout.resolve("ringtail"));
-            all.add(ringtail("other", mix -> own -> ServerUnderTest.ofCheckout(checkout, core, limit(mix), with(own))));
+            all.add(ringtail(
+                    "other", nodes, mix -> own -> ServerUnderTest.ofCheckout(checkout, core, limit(mix), with(own))));
         }
         if (javaVariants != null) {
-            javaVariants.stream().distinct().forEach(options -> all.add(thisVersion(options, options, core)));
+            javaVariants.stream()
+                    .distinct()
+                    .forEach(options -> all.add(ringtail(options, nodes, thisVersion(options, List.of(), core))));
+        }
+        if (settingVariants != null) {
+            for (String line : settingVariants.stream().distinct().toList()) {
+                all.add(ringtail(line, nodes, thisVersion("", List.of(("--" + line).split("\\s+", 2)), core)));
+            }
+        }
+        if (alsoSingle) {
+            all.add(ringtail("single node", 1, thisVersion("", List.of(), core)));
         }
         return all;
     }
@@ -134,21 +157,25 @@ final class Lineup {
     }
 
     private int limit(Mix mix) {
-        return mix.memoryLimitMegabytes().orElse(memoryLimitMegabytes);
+        return mix.conditions().memoryLimitMegabytes().orElse(memoryLimitMegabytes);
     }
 
-    private Contestant thisVersion(String name, String javaOptions, int core) {
-        String main = Main.class.getName();
-        return ringtail(name, mix -> own -> ServerUnderTest.ringtail(main, javaOptions, core, limit(mix), with(own)));
+    private Function<Mix, SystemUnderTest.Starter> thisVersion(String javaOptions, List<String> options, int core) {
+        return mix -> own -> ServerUnderTest.ringtail(
+                Main.class.getName(),
+                javaOptions,
+                core,
+                limit(mix),
+                with(Stream.concat(own.stream(), options.stream()).toList()));
     }
 
-    private Contestant ringtail(String name, Function<Mix, SystemUnderTest.Starter> node) {
+    private Contestant ringtail(String name, int count, Function<Mix, SystemUnderTest.Starter> node) {
         return new Contestant(
                 name,
                 false,
-                mix -> nodes == 1
+                mix -> count == 1
                         ? SystemUnderTest.of(name, node.apply(mix).start(List.of()))
-                        : SystemUnderTest.ringtailCluster(name, nodes, true, node.apply(mix)));
+                        : SystemUnderTest.ringtailCluster(name, count, !toOneNode, node.apply(mix)));
     }
 
     private Contestant likeRedis(String name, String program, int core) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,21 +17,36 @@ import java.util.stream.Stream;
  *
  * @param pipelineMin shallower pipelines are not measured
  * @param pipelineMax deeper pipelines are not measured
- * @param memoryLimitMegabytes of each node of Ringtail, in place of the usual limit
  * @param fills each is sent {@code count} times before anything is measured
- * @param saves whether {@code SAVE} follows the fills, and the size of its result is told
  * @param operations each is drawn with a weight of {@code count}
  */
 record Mix(
         String name,
         int pipelineMin,
         int pipelineMax,
-        OptionalInt memoryLimitMegabytes,
+        Conditions conditions,
         List<Operation> fills,
-        boolean saves,
         List<Operation> operations) {
     /** Commands that are sent together and count as one operation. */
     record Operation(int count, boolean writes, Template template) {}
+
+    /**
+     * How a mix is run.
+     *
+     * @param memoryLimitMegabytes of each node of Ringtail, in place of the usual limit
+     * @param saves whether {@code SAVE} follows the fills, and the size of its result is told
+     * @param findsAll whether a null reply is a failure
+     * @param settings what {@code CONFIG SET} gives every server after the fills
+     * @param redisBenchmark the options by which that program sends the same commands; empty if it cannot
+     */
+    record Conditions(
+            OptionalInt memoryLimitMegabytes,
+            boolean saves,
+            boolean findsAll,
+            Map<String, String> settings,
+            List<String> redisBenchmark) {
+        static final Conditions USUAL = new Conditions(OptionalInt.empty(), false, false, Map.of(), List.of());
+    }
 
     static List<Mix> builtIn() throws IOException {
         return read("mixes.txt");
@@ -48,10 +64,10 @@ record Mix(
     }
 
     /** @param variables each value takes the place of a dollar sign and its name */
-    static List<Mix> read(String resource, Map<String, Integer> variables) throws IOException {
+    static List<Mix> read(String resource, Map<String, ?> variables) throws IOException {
         try (InputStream in = Objects.requireNonNull(Mix.class.getResourceAsStream(resource))) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            for (Map.Entry<String, Integer> variable : variables.entrySet()) {
+            for (Map.Entry<String, ?> variable : variables.entrySet()) {
                 text = text.replace("$" + variable.getKey(), variable.getValue().toString());
             }
             return parse(text);
@@ -86,23 +102,27 @@ record Mix(
         OptionalInt memoryLimit = OptionalInt.empty();
         List<Operation> fills = new ArrayList<>();
         List<Operation> operations = new ArrayList<>();
+        Map<String, String> settings = new HashMap<>();
+        List<String> redisBenchmark = List.of();
         for (String line : lines.subList(1, lines.size())) {
-            if (line.equals("save")) {
-                continue;
-            }
             String[] words = line.split("\\s+", 3);
+            String second = words.length > 1 ? words[1] : "";
+            String rest = words.length > 2 ? words[2] : "";
             try {
-                int count = Template.positive(words.length > 1 ? words[1] : "");
-                String commands = words.length > 2 ? words[2] : "";
-                switch (words[0]) {
-                    case "pipeline-max" -> pipelineMax = count;
-                    case "memory-limit" -> memoryLimit = OptionalInt.of(count);
-                    case "fill" -> fills.add(new Operation(count, true, new Template(commands)));
-                    case "read" -> operations.add(new Operation(count, false, new Template(commands)));
-                    case "write" -> operations.add(new Operation(count, true, new Template(commands)));
+                switch (words.length == 1 ? line : words[0] + " ...") {
+                    case "save", "finds-all" -> {}
+                    case "setting ..." -> settings.put(second, rest);
+                    case "redis-benchmark ..." ->
+                        redisBenchmark = List.of((second + " " + rest).strip().split("\\s+", -1));
+                    case "pipeline-max ..." -> pipelineMax = Template.positive(second);
+                    case "memory-limit ..." -> memoryLimit = OptionalInt.of(Template.positive(second));
+                    case "fill ..." -> fills.add(new Operation(Template.positive(second), true, new Template(rest)));
+                    case "read ...", "write ..." ->
+                        operations.add(
+                                new Operation(Template.positive(second), words[0].equals("write"), new Template(rest)));
                     default ->
-                        throw new IllegalArgumentException(
-                                "expected fill, save, read, write, pipeline-max or memory-limit");
+                        throw new IllegalArgumentException("expected fill, read, write, save, finds-all, setting,"
+                                + " pipeline-max, memory-limit or redis-benchmark, with their arguments");
                 }
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("'" + line + "': " + e.getMessage(), e);
@@ -111,8 +131,9 @@ record Mix(
         if (operations.isEmpty()) {
             throw new IllegalArgumentException("the mix " + name + " neither reads nor writes");
         }
-        return new Mix(
-                name, 1, pipelineMax, memoryLimit, List.copyOf(fills), lines.contains("save"), List.copyOf(operations));
+        Conditions conditions = new Conditions(
+                memoryLimit, lines.contains("save"), lines.contains("finds-all"), Map.copyOf(settings), redisBenchmark);
+        return new Mix(name, 1, pipelineMax, conditions, List.copyOf(fills), List.copyOf(operations));
     }
 
     /** @throws IllegalArgumentException if a name is not among the mixes */
@@ -130,7 +151,7 @@ record Mix(
     /** This mix at one depth of pipeline, which its name tells unless it is 1. */
     Mix onlyWithPipeline(int depth) {
         String suffix = depth == 1 ? "" : "-p" + depth;
-        return new Mix(name + suffix, depth, depth, memoryLimitMegabytes, fills, saves, operations);
+        return new Mix(name + suffix, depth, depth, conditions, fills, operations);
     }
 
     /** Those of {@code pipelines} that this mix is measured with. */

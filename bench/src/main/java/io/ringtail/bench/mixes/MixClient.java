@@ -1,6 +1,9 @@
 package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.load.Client;
+import io.ringtail.bench.load.LoadGenerator;
+import io.ringtail.bench.load.LoadGenerator.Extent;
+import io.ringtail.bench.load.LoadResult;
 import io.ringtail.bench.mixes.Mix.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,6 +51,21 @@ final class MixClient implements Client {
                 .max()
                 .orElseThrow();
         this.out = ByteBuffer.allocateDirect(Math.multiplyExact(pipeline, sizeMax + WAIT.sizeMax()));
+    }
+
+    /**
+     * Sends operations to servers that need no {@code WAIT}.
+     *
+     * @throws IOException when a reply was an error
+     */
+    static LoadResult run(int[] ports, Extent extent, List<Operation> operations, Draws draws) throws IOException {
+        ErrorTally errors = new ErrorTally();
+        LoadResult result = new LoadGenerator()
+                .run(ports, extent, _ -> new MixClient(operations, extent.pipeline(), Waiting.NEVER, draws, errors));
+        if (errors.count() > 0) {
+            throw new IOException("the server gave " + errors.summary());
+        }
+        return result;
     }
 
     @Override

@@ -86,6 +86,11 @@ public final class MixesCommand implements Callable<Integer> {
             TrialOptions.requireWithin("--requests", operationsMax, 1, Long.MAX_VALUE);
             plan = options.plan(pipelines, seconds, operationsMax);
             mixes = preset == null ? options.mixes(Mix.builtIn(), Mix.known(), plan.pipelines()) : preset;
+            for (Mix mix : plan.foreignDriver() == null ? List.<Mix>of() : mixes) {
+                if (mix.conditions().redisBenchmark().isEmpty()) {
+                    throw new IllegalArgumentException("only the driver 'own' sends the commands of " + mix.name());
+                }
+            }
             contestants = options.takePlaces(spec.commandLine().getErr());
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);

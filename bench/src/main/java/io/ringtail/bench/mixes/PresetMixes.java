@@ -11,14 +11,14 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The benchmarks that are a file of mixes with options of their own: {@code hash-sizes}, {@code sets}, {@code types} and
- * {@code --hashes}. The options fill in the file's variables, and {@link MixesCommand} measures the rows. Confined to
+ * The benchmarks that are a file of mixes with options of their own. The options fill in the file's variables, and {@link MixesCommand} measures the rows. Confined to
  * the main thread.
  */
 public final class PresetMixes {
@@ -159,6 +159,119 @@ public final class PresetMixes {
         }
     }
 
+    /** {@code ringtail bench cluster}. */
+    @Command(
+            name = "cluster",
+            mixinStandardHelpOptions = true,
+            showDefaultValues = true,
+            description = "Measures plain commands in a cluster, beside Redis with replicas and beside a single node.")
+    public static final class Cluster implements Callable<Integer> {
+        enum Measured {
+            cluster,
+            redis,
+            single
+        }
+
+        @Mixin
+        private RowOptions rows = new RowOptions(200_000, 1024);
+
+        @Option(names = "--systems", paramLabel = "SYSTEM", split = ",", description = "the cluster is always measured")
+        private List<Measured> systems = List.of(Measured.values());
+
+        @Option(names = "--nodes", paramLabel = "COUNT", description = "of the cluster, and copies of Redis")
+        private int nodes = 3;
+
+        @Option(names = "--spread", description = "clients connect to all nodes, and not to one")
+        private boolean spread;
+
+        @Spec
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private CommandSpec spec;
+
+        @Override
+        public Integer call() throws IOException {
+            List<String> options = List.of(
+                    peers(systems.contains(Measured.redis)),
+                    "--wait-per-batch",
+                    "--also-single=" + systems.contains(Measured.single),
+                    "--to-one-node=" + !spread);
+            return rows.measure(spec, List.of("set", "get"), List.of("incr", "multi"), nodes, options);
+        }
+    }
+
+    /** {@code ringtail bench siblings}. */
+    @Command(
+            name = "siblings",
+            mixinStandardHelpOptions = true,
+            showDefaultValues = true,
+            description = "Measures SET and INCR where the last writer wins, beside a node that keeps siblings.")
+    public static final class Siblings implements Callable<Integer> {
+        @Mixin
+        private RowOptions rows = new RowOptions(100_000, 1024);
+
+        @Spec
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private CommandSpec spec;
+
+        @Override
+        public Integer call() throws IOException {
+            List<String> options = List.of(peers(false), "--also-setting=keyspace \"\" conflict siblings");
+            return rows.measure(spec, List.of("set", "incr"), List.of(), 1, options);
+        }
+    }
+
+    /** {@code ringtail bench values}. */
+    @Command(
+            name = "values",
+            mixinStandardHelpOptions = true,
+            showDefaultValues = true,
+            description = "Measures commands that read or change a little of a large value, beside Redis.")
+    public static final class Values extends Preset {
+        private static final double WARMUP_SECONDS = 3;
+
+        /** No command begins within so many bytes of the end. */
+        private static final int MARGIN_BYTES = 100;
+
+        @Option(names = "--size", paramLabel = "MB", description = "of the value")
+        private int megabytes = 100;
+
+        @Option(names = "--operations", paramLabel = "COUNT", description = "of each measurement")
+        private int operations = 500;
+
+        @Option(names = "--lines", paramLabel = "COUNT", description = "appended to one key before append-lines")
+        private int lines = 10_000;
+
+        @Option(names = "--flushed", description = "write the value to a table before it is read")
+        private boolean flushed;
+
+        @Override
+        List<Mix> mixes() throws IOException {
+            long bytes = megabytes * 1_000_000L;
+            return Mix.read(
+                    "values.txt",
+                    Map.of(
+                            "last",
+                            bytes - 1,
+                            "range",
+                            bytes - MARGIN_BYTES,
+                            "lines",
+                            lines,
+                            "save",
+                            flushed ? "save" : ""));
+        }
+
+        @Override
+        List<String> options() {
+            return List.of(
+                    "--clients=1",
+                    "--pipeline=1",
+                    "--requests=" + operations,
+                    "--seconds=" + WARMUP_SECONDS,
+                    "--warmup-seconds=" + WARMUP_SECONDS,
+                    peers(true));
+        }
+    }
+
     /** A subcommand that gives mixes and options to {@link MixesCommand}. */
     abstract static class Preset implements Callable<Integer> {
         @Spec
@@ -179,33 +292,9 @@ public final class PresetMixes {
         }
     }
 
-    /**
-     * Runs {@code ringtail bench --hashes}, and returns its exit code. Its rows are named for their depth of pipeline,
-     * as {@code hget-p16}.
-     *
-     * @param only the rows to measure; empty for all
-     * @param options further ones of {@code bench mixes}
-     */
-    public static int hashes(
-            CommandSpec spec,
-            int keys,
-            int valueBytes,
-            List<Integer> pipelines,
-            List<String> only,
-            List<String> options)
-            throws IOException {
-        try {
-            List<Mix> commands = Mix.read("hashes.txt", Map.of("keys", keys, "bytes", valueBytes));
-            List<Mix> rows = pipelines.stream()
-                    .distinct()
-                    .flatMap(depth -> commands.stream().map(mix -> mix.onlyWithPipeline(depth)))
-                    .toList();
-            List<String> all = new ArrayList<>(options);
-            all.add("--pipeline=" + joined(pipelines));
-            return measure(spec, only.isEmpty() ? rows : Mix.named(only, rows), all);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-        }
+    /** Measures one of the mixes that {@code bench mixes --only} knows, and returns the exit code. */
+    public static int measure(CommandSpec spec, String name, List<String> options) throws IOException {
+        return measure(spec, Mix.named(List.of(name), Mix.known()), options);
     }
 
     /** The option that measures Redis too, if that is wanted and it is installed. */
@@ -213,7 +302,7 @@ public final class PresetMixes {
         return "--peers=" + (wantsRedis && CpuAffinity.onPath("redis-server") ? "redis" : "none");
     }
 
-    private static int measure(CommandSpec spec, List<Mix> mixes, List<String> options) throws IOException {
+    static int measure(CommandSpec spec, List<Mix> mixes, List<String> options) throws IOException {
         MixesCommand command = new MixesCommand(mixes);
         new CommandLine(command)
                 .setOut(spec.commandLine().getOut())
@@ -244,7 +333,7 @@ public final class PresetMixes {
                 peers(wantsRedis)));
     }
 
-    private static String joined(List<Integer> numbers) {
+    static String joined(List<Integer> numbers) {
         return numbers.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +15,8 @@ import java.util.regex.Pattern;
  * allocates nothing. Immutable.
  */
 final class Template {
-    private static final Pattern PLACEHOLDER = Pattern.compile("(.*)\\{([a-z]+)(?::([^{}]*))?}(.*)");
+    private static final Pattern PLACEHOLDER = Pattern.compile("(.*)\\{([a-z]+)(?::([^{},]*))?(?:,([0-9]+))?}(.*)");
+    private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
     private static final int DIGITS_MAX = 19;
     /** A dollar sign, a length and two line ends. */
     private static final int FRAME_BYTES_MAX = 16;
@@ -28,7 +30,8 @@ final class Template {
     private record Text(int size) implements Piece {}
 
     @SuppressWarnings("ArrayRecordComponent") // never changed or compared
-    private record Numbered(byte[] prefix, ToLongFunction<Draws> number, byte[] suffix) implements Piece {}
+    private record Numbered(byte[] prefix, ToLongFunction<Draws> number, int digitsMin, byte[] suffix)
+            implements Piece {}
 
     private final Piece[] pieces;
     private final int commandCount;
@@ -42,7 +45,10 @@ final class Template {
             if (command.isBlank()) {
                 throw new IllegalArgumentException("a command is missing");
             }
-            String[] words = command.strip().split("\\s+", -1);
+            String[] words = WORD.matcher(command)
+                    .results()
+                    .map(word -> Objects.requireNonNullElse(word.group(1), word.group()))
+                    .toArray(String[]::new);
             if (words[0].equals("inline") && words.length > 1) {
                 add(
                         parsed,
@@ -83,7 +89,8 @@ final class Template {
         String prefix = parts.group(1);
         String name = parts.group(2);
         String argument = parts.group(3);
-        String suffix = parts.group(4);
+        int digitsMin = parts.group(4) == null ? 1 : Math.min(DIGITS_MAX, positive(parts.group(4)));
+        String suffix = parts.group(5);
         if (PLACEHOLDER.matcher(prefix).matches()) {
             throw new IllegalArgumentException(word + " has more than one placeholder");
         }
@@ -95,7 +102,10 @@ final class Template {
             return new Text(positive(argument));
         }
         return new Numbered(
-                bytes(prefix), argument == null ? number(name) : number(name, positive(argument)), bytes(suffix));
+                bytes(prefix),
+                argument == null ? number(name) : number(name, positive(argument)),
+                digitsMin,
+                bytes(suffix));
     }
 
     private static ToLongFunction<Draws> number(String name) {
@@ -112,6 +122,7 @@ final class Template {
             case "uniform" -> draws -> draws.uniformKey(argument);
             case "zipf" -> draws -> draws.zipfKey(argument);
             case "random" -> draws -> draws.below(argument);
+            case "plus" -> draws -> draws.lastKey() + argument;
             case "mod" -> draws -> draws.index() % argument;
             case "div" -> draws -> draws.index() / argument;
             case "ago" -> draws -> draws.nowMillis() - argument;
@@ -159,8 +170,9 @@ final class Template {
                 }
                 case Numbered word -> {
                     long number = word.number.applyAsLong(draws);
-                    putLength(out, word.prefix.length + digitCount(number) + word.suffix.length);
-                    putDigits(out.put(word.prefix), number);
+                    int digits = Math.max(word.digitsMin, digitCount(number));
+                    putLength(out, word.prefix.length + digits + word.suffix.length);
+                    putDigits(out.put(word.prefix), number, digits);
                     putLineEnd(out.put(word.suffix));
                 }
             }
@@ -168,7 +180,7 @@ final class Template {
     }
 
     private static void putLength(ByteBuffer out, int length) {
-        putDigits(out.put((byte) '$'), length);
+        putDigits(out.put((byte) '$'), length, digitCount(length));
         putLineEnd(out);
     }
 
@@ -176,8 +188,8 @@ final class Template {
         out.put((byte) '\r').put((byte) '\n');
     }
 
-    private static void putDigits(ByteBuffer out, long number) {
-        int end = out.position() + digitCount(number);
+    private static void putDigits(ByteBuffer out, long number, int digits) {
+        int end = out.position() + digits;
         long rest = number;
         for (int at = end - 1; at >= out.position(); at--) {
             out.put(at, (byte) ('0' + rest % 10));

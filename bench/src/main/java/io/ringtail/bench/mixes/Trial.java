@@ -4,6 +4,7 @@ import io.ringtail.bench.Median;
 import io.ringtail.bench.load.LoadGenerator;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.LoadResult;
+import io.ringtail.bench.load.RedisBenchmark;
 import io.ringtail.bench.load.ScheduledLoad;
 import io.ringtail.bench.load.ScheduledLoad.Schedule;
 import io.ringtail.bench.load.ServerUnderTest;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One mix on one system that has just started: fill, warm up, time each depth of pipeline, then count the bytes that an
@@ -59,6 +61,7 @@ final class Trial {
      * @param warmupSeconds for Ringtail, at least; a peer has no compiler, and gets one step of each pipeline
      * @param operationsMax a measurement ends before its seconds when so many are done
      * @param waiting applies to systems whose clients must wait for replicas themselves
+     * @param foreignDriver sends the operations in place of the load generator; null for that
      */
     record Plan(
             int clients,
@@ -67,7 +70,8 @@ final class Trial {
             double warmupSeconds,
             double seconds,
             long operationsMax,
-            Waiting waiting) {}
+            Waiting waiting,
+            @Nullable RedisBenchmark foreignDriver) {}
 
     /** What a run on schedule came to. Counts are sums over all nodes, and NaN for a peer. Immutable. */
     record OnSchedule(
@@ -115,8 +119,11 @@ final class Trial {
     /** Fills the system and warms it up. */
     void prepare() throws IOException {
         double ignored = load();
-        if (mix.saves()) {
+        if (mix.conditions().saves()) {
             savedMegabytes = save() / 1e6;
+        }
+        for (Map.Entry<String, String> setting : mix.conditions().settings().entrySet()) {
+            system.configure(setting.getKey(), setting.getValue());
         }
         if (plan.warmupSeconds > 0) {
             warmUp(mix.pipelinesOf(plan.pipelines), isRingtail ? plan.warmupSeconds : 0);
@@ -388,7 +395,13 @@ final class Trial {
         int[] ports = Arrays.stream(system.ports())
                 .filter(port -> alive.stream().anyMatch(server -> server.port() == port))
                 .toArray();
-        return new LoadGenerator().run(ports, extent, _ -> client(pipeline));
+        LoadResult result = plan.foreignDriver == null
+                ? new LoadGenerator().run(ports, extent, _ -> client(pipeline))
+                : plan.foreignDriver.run(ports[0], extent, mix.conditions().redisBenchmark());
+        if (mix.conditions().findsAll() && result.missing() > 0) {
+            throw new IOException("it has lost keys: " + result.missing() + " replies were null");
+        }
+        return result;
     }
 
     private Waits driveOnSchedule(int pipeline, double rate, double seconds) throws IOException {

@@ -1,6 +1,7 @@
 package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.CpuAffinity;
+import io.ringtail.bench.load.RedisBenchmark;
 import io.ringtail.bench.mixes.MixClient.Waiting;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -52,6 +53,9 @@ final class TrialOptions {
     @Option(names = "--driver-core", paramLabel = "CORE", description = "of the driver; -1 for any")
     private int driverCore = 1;
 
+    @Option(names = "--driver", paramLabel = "DRIVER", description = "own, or redis-benchmark for mixes that name it")
+    private String driver = "own";
+
     private double loadAverage;
 
     int nodes() {
@@ -93,7 +97,25 @@ final class TrialOptions {
         pipelines.forEach(pipeline -> requireWithin("--pipeline", pipeline, 1, 1024));
         Waiting waiting = waitsPerBatch ? Waiting.AFTER_EACH_BATCH : Waiting.AFTER_EACH_WRITE;
         return new Trial.Plan(
-                clients, pipelines.stream().distinct().toList(), fillShare, warmup, seconds, operationsMax, waiting);
+                clients,
+                pipelines.stream().distinct().toList(),
+                fillShare,
+                warmup,
+                seconds,
+                operationsMax,
+                waiting,
+                foreignDriver());
+    }
+
+    private @Nullable RedisBenchmark foreignDriver() {
+        if (driver.equals("own")) {
+            return null;
+        }
+        if (!driver.equals("redis-benchmark") || !CpuAffinity.onPath(driver) || lineup.nodes() > 1) {
+            throw new IllegalArgumentException(
+                    "--driver " + driver + ": there are own and, for one node, a redis-benchmark on the path");
+        }
+        return new RedisBenchmark(CpuAffinity.obstacle().isEmpty() ? driverCore : -1);
     }
 
     static void requireWithin(String option, Number value, Number min, Number max) {

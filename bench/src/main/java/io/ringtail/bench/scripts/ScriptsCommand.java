@@ -4,7 +4,7 @@ import io.ringtail.bench.CpuAffinity;
 import io.ringtail.bench.Median;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.ServerUnderTest;
-import io.ringtail.protocol.client.Reply;
+import io.ringtail.bench.mixes.PresetMixes;
 import io.ringtail.server.cli.Main;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -28,24 +27,23 @@ import picocli.CommandLine.Spec;
 public final class ScriptsCommand implements Callable<Integer> {
     private static final int CLIENTS = 50;
     private static final int SUBSCRIBERS = 100;
-    private static final int LIMITED_KEYS = 100_000;
     private static final int MEMORY_MEGABYTES = 2048;
     private static final String PAYLOAD = "m".repeat(64);
-    private static final String LIMITER =
-            """
-            local used = tonumber(redis.call('GET', KEYS[1]) or '0')
-            if used >= tonumber(ARGV[1]) then return 0 end
-            used = redis.call('INCR', KEYS[1])
-            redis.call('PEXPIRE', KEYS[1], ARGV[2])
-            return used""";
-
+    
     enum Part {
         limiter,
         publish,
         slow
     }
 
-    private record Row(String title, List<byte[]> commands, int clients, int pipeline, int subscribers) {}
+    /** How many clients publish, and how many commands each sends at once. */
+    private record Row(String title, int clients, int pipeline) {}
+
+    private static final List<Row> ROWS = List.of(
+            new Row("PUBLISH, 50 clients, pipelines of 16", CLIENTS, 16),
+            new Row("PUBLISH, 50 clients, one by one", CLIENTS, 1),
+            new Row("PUBLISH, 1 client, pipelines of 16", 1, 16),
+            new Row("PUBLISH, 1 client, one by one", 1, 1));
 
     @Option(names = "--only", paramLabel = "PART", split = ",", description = "a list")
     private List<Part> parts = List.of(Part.values());
@@ -77,6 +75,10 @@ public final class ScriptsCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "rounds and seconds must be more than 0");
         }
         int core = isUnpinned || !CpuAffinity.obstacle().isEmpty() ? -1 : 0;
+        int status = parts.contains(Part.limiter) ? measureLimiter(core) : 0;
+        if (status != 0 || parts.stream().allMatch(Part.limiter::equals)) {
+            return status;
+        }
         PrintWriter out = spec.commandLine().getOut();
         out.println(core < 0 ? "servers and driver on any core" : "servers on core 0, driver on core 1");
         try {
@@ -88,7 +90,7 @@ public final class ScriptsCommand implements Callable<Integer> {
                 CpuAffinity.pinThisProcess(1);
             }
             TextTable table = new TextTable().row("commands/s", "Ringtail", "Redis", "ratio");
-            List<Row> rows = rows();
+            List<Row> rows = parts.contains(Part.publish) ? ROWS : List.of();
             for (Row row : rows) {
                 compare(row, table);
             }
@@ -105,35 +107,16 @@ public final class ScriptsCommand implements Callable<Integer> {
         }
     }
 
-    private List<Row> rows() throws IOException {
-        List<Row> rows = new ArrayList<>();
-        if (parts.contains(Part.limiter)) {
-            String digest = load();
-            List<byte[]> commands = IntStream.range(0, LIMITED_KEYS)
-                    .mapToObj(key -> Traffic.encode("EVALSHA", digest, "1", "limit:" + key, "1000000", "60000"))
-                    .toList();
-            rows.add(new Row("rate limiter, pipelines of 16", commands, CLIENTS, 16, 0));
-            rows.add(new Row("rate limiter, one by one", commands, CLIENTS, 1, 0));
-        }
-        if (parts.contains(Part.publish)) {
-            List<byte[]> commands = List.of(Traffic.encode("PUBLISH", "news", PAYLOAD));
-            rows.add(new Row("PUBLISH, 50 clients, pipelines of 16", commands, CLIENTS, 16, SUBSCRIBERS));
-            rows.add(new Row("PUBLISH, 50 clients, one by one", commands, CLIENTS, 1, SUBSCRIBERS));
-            rows.add(new Row("PUBLISH, 1 client, pipelines of 16", commands, 1, 16, SUBSCRIBERS));
-            rows.add(new Row("PUBLISH, 1 client, one by one", commands, 1, 1, SUBSCRIBERS));
-        }
-        return rows;
-    }
-
-    private String load() throws IOException {
-        String digest = "";
-        for (ServerUnderTest server : servers) {
-            if (!(server.request("SCRIPT", "LOAD", LIMITER) instanceof Reply.Bulk bulk)) {
-                throw new IOException(server.name() + " does not load the script");
-            }
-            digest = bulk.text();
-        }
-        return digest;
+    private int measureLimiter(int core) throws IOException {
+        List<String> options = List.of(
+                PresetMixes.peers(true),
+                "--repeats=" + rounds,
+                "--seconds=" + Math.max(seconds, 0.01),
+                "--warmup-seconds=" + warmupSeconds,
+                "--memory-limit=" + MEMORY_MEGABYTES,
+                "--server-core=" + core,
+                "--driver-core=" + (core < 0 ? -1 : 1));
+        return PresetMixes.measure(spec, "limiter", options);
     }
 
     private void compare(Row row, TextTable table) throws IOException {
@@ -162,12 +145,12 @@ public final class ScriptsCommand implements Callable<Integer> {
             for (int i = 0; i < row.clients; i++) {
                 traffic.addSender();
             }
-            for (int i = 0; i < row.subscribers; i++) {
+            for (int i = 0; i < SUBSCRIBERS; i++) {
                 traffic.addSubscriber("news");
             }
-            long heardBytes = (long) row.subscribers * Traffic.encode("message", "news", PAYLOAD).length;
+            long heardBytes = (long) SUBSCRIBERS * Traffic.encode("message", "news", PAYLOAD).length;
             long startNanos = System.nanoTime();
-            long count = traffic.run(row.commands, row.pipeline, heardBytes, duration);
+            long count = traffic.run(Traffic.encode("PUBLISH", "news", PAYLOAD), row.pipeline, heardBytes, duration);
             return count * 1e9 / (System.nanoTime() - startNanos);
         } finally {
             for (ServerUnderTest other : others) {

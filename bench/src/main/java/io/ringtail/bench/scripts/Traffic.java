@@ -16,7 +16,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 
 /**
  * Clients that each keep one batch of commands under way, all of which answer a number, and subscribers that read what
@@ -39,7 +38,6 @@ final class Traffic implements Closeable {
     private final List<Sender> senders = new ArrayList<>();
     private final ByteBuffer in = ByteBuffer.allocateDirect(256 << 10);
     private final ByteBuffer out = ByteBuffer.allocateDirect(64 << 10);
-    private final SplittableRandom random = new SplittableRandom(1);
     private long unheardBytes;
 
     Traffic(int port) throws IOException {
@@ -71,17 +69,17 @@ final class Traffic implements Closeable {
     }
 
     /**
-     * Sends commands, chosen at random, for a while, and waits until subscribers have all that they are owed.
+     * Sends a command for a while, and waits until subscribers have all that they are owed.
      *
      * @param heardBytes that all subscribers together get for one command
      * @return how many commands there were
      */
-    long run(List<byte[]> commands, int pipeline, long heardBytes, double seconds) throws IOException {
+    long run(byte[] command, int pipeline, long heardBytes, double seconds) throws IOException {
         long endNanos = System.nanoTime() + (long) (seconds * 1e9);
         long batches = senders.size();
         int active = senders.size();
         for (Sender sender : senders) {
-            send(sender, commands, pipeline, heardBytes);
+            send(sender, command, pipeline, heardBytes);
         }
         while (active > 0 || unheardBytes != 0) {
             if (selector.select(SILENCE_MILLIS) == 0) {
@@ -91,7 +89,7 @@ final class Traffic implements Closeable {
             for (SelectionKey key : selector.selectedKeys()) {
                 boolean isAnswered = read(key);
                 if (isAnswered && goesOn) {
-                    send((Sender) key.attachment(), commands, pipeline, heardBytes);
+                    send((Sender) key.attachment(), command, pipeline, heardBytes);
                     batches++;
                 } else if (isAnswered) {
                     active--;
@@ -102,10 +100,10 @@ final class Traffic implements Closeable {
         return batches * pipeline;
     }
 
-    private void send(Sender sender, List<byte[]> commands, int pipeline, long heardBytes) throws IOException {
+    private void send(Sender sender, byte[] command, int pipeline, long heardBytes) throws IOException {
         out.clear();
         for (int i = 0; i < pipeline; i++) {
-            out.put(commands.get(random.nextInt(commands.size())));
+            out.put(command);
         }
         for (out.flip(); out.hasRemaining(); ) {
             sender.channel.write(out);

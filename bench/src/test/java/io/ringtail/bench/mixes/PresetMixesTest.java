@@ -26,7 +26,7 @@ class PresetMixesTest {
                 .startsWith("hashes-on-disk 5", "hlen-small 10", "hlen-large 1000", "hset-10 10000")
                 .endsWith("hgetall-40 40000")
                 .hasSize(9);
-        assertThat(mixes.getFirst().saves()).isTrue();
+        assertThat(mixes.getFirst().conditions().saves()).isTrue();
         assertThat(preset.options()).contains("--pipeline=200", "--requests=40000");
     }
 
@@ -37,6 +37,26 @@ class PresetMixesTest {
                 .extracting(Mix::name)
                 .containsExactly("sismember-7", "sadd-7", "srem-sadd-7", "sismember-900", "sadd-900", "srem-sadd-900");
         assertThat(preset.options()).contains("--pipeline=1,200", "--requests=9000", "--memory-limit=1500");
+    }
+
+    @Test
+    void valuesSavesOnlyIfItIsAskedTo() throws IOException {
+        assertThat(mixes(new PresetMixes.Values(), "--size 1 --flushed")
+                        .getFirst()
+                        .conditions()
+                        .saves())
+                .isTrue();
+        assertThat(mixes(new PresetMixes.Values(), "--size 1 --operations 9 --lines 5"))
+                .hasSize(11)
+                .noneMatch(mix -> mix.conditions().saves());
+    }
+
+    @Test
+    void wordsMayBeQuotedPaddedOrFollowTheLastKey() {
+        ByteBuffer sent = ByteBuffer.allocate(100);
+        new Template("ECHO 'a b' k{uniform:1,3} {plus:12}").expand(new Draws(1, () -> 0), sent);
+        assertThat(StandardCharsets.US_ASCII.decode(sent.flip()).toString())
+                .isEqualTo("*4\r\n$4\r\nECHO\r\n$3\r\na b\r\n$4\r\nk000\r\n$2\r\n12\r\n");
     }
 
     @Test

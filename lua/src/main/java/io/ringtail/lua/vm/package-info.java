@@ -1,6 +1,6 @@
 /**
  * The language: values, tables, and a machine that runs Lua 5.1 instructions within a budget of steps and memory.
- * LuaJ compiles the source; {@code docs/lua.md} says why LuaJ does not also run it.
+ * LuaJ compiles the source; {@code docs/decisions.md} says why LuaJ does not also run it.
  *
  * <p>A value is null, a {@code Boolean}, a {@code Double}, a {@code String} with one character for each byte, or a
  * {@link io.ringtail.lua.vm.HeapObject}. Only {@link io.ringtail.lua.vm.LuaError} is ever caught on behalf of a script,

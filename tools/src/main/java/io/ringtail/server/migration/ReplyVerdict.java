@@ -2,7 +2,7 @@ package io.ringtail.server.migration;
 
 import io.ringtail.protocol.client.Reply;
 
-/** What a reply of Ringtail says has become of a request: {@code docs/consistency.md}, under Errors. Pure. */
+/** What a reply of Ringtail says has become of a request: {@code docs/limits.md}, under Errors. Pure. */
 enum ReplyVerdict {
     DONE,
 
