@@ -84,7 +84,7 @@ suite() {
   say "all that Maven says goes to $log, and what tests print to */target/surefire-reports"
   # Two modules at a time, because compilers and some modules' tests use one core only. Maven takes the first -T, so the
   # caller's wins.
-  maven "$log" -P "$1" test -Dsurefire.timeout=$module_seconds_max "${@:2}" -T 2 || status=$?
+  maven "$log" -P "$1,alone" test -Dsurefire.timeout=$module_seconds_max "${@:2}" -T 2 || status=$?
   while read -r class; do
     for output in */target/surefire-reports/"$class"-output.txt; do
       [[ ! -s $output ]] || { printf '\n%s ends with:\n' "$output" && tail -n 60 "$output"; }

@@ -3,6 +3,7 @@ package io.ringtail.lua;
 import io.ringtail.lua.vm.Arguments;
 import io.ringtail.lua.vm.Budget;
 import io.ringtail.lua.vm.Buffer;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.LuaError;
 import io.ringtail.lua.vm.Strings;
 import io.ringtail.lua.vm.Table;
@@ -39,7 +40,7 @@ final class RedisLibrary {
     }
 
     Table forLoading() {
-        Table table = new Table(budget).define("log", this::log);
+        Table table = new Builtins(new Table(budget)).define("log", this::log).table();
         enumerate(table, "LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING");
         table.set("REDIS_VERSION", version);
         table.set("REDIS_VERSION_NUM", versionNumber());
@@ -56,7 +57,7 @@ final class RedisLibrary {
     }
 
     Table forFunctions() {
-        Table table = forLoading()
+        Table table = new Builtins(forLoading())
                 .define("call", arguments -> call(arguments, true))
                 .define("pcall", arguments -> call(arguments, false))
                 .define("status_reply", arguments -> reply(arguments, false))
@@ -64,17 +65,19 @@ final class RedisLibrary {
                 .define("sha1hex", this::sha1hex)
                 .define("setresp", this::setresp)
                 .define("set_repl", this::setRepl)
-                .define("acl_check_cmd", this::isAllowed);
+                .define("acl_check_cmd", this::isAllowed)
+                .table();
         enumerate(table, "REPL_NONE", "REPL_AOF", "REPL_REPLICA", "REPL_ALL");
         table.set("REPL_SLAVE", table.get("REPL_REPLICA"));
         return table;
     }
 
     Table forScripts() {
-        return forFunctions()
+        return new Builtins(forFunctions())
                 .define("breakpoint", _ -> false)
                 .define("debug", _ -> Values.none())
-                .define("replicate_commands", _ -> true);
+                .define("replicate_commands", _ -> true)
+                .table();
     }
 
     private static void enumerate(Table table, String... names) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * All commands by name. Built once at start by the families' {@code register} methods; safe for concurrent use from
  * then on.
  */
-public final class CommandTable {
+public final class CommandTable implements ExpectedKeys.Commands {
     private final Map<String, Command> commands = new LinkedHashMap<>();
 
     /** Adds a command and returns it, to have its metadata set. */
@@ -75,7 +75,8 @@ public final class CommandTable {
      * The type of the collection of which a command of that name takes an element right behind its key; null when it takes
      * none. SET and GET, which most requests are, are told by the length of their names alone.
      */
-    @Nullable CollectionType elementType(byte[] array, int offset, int size) {
+    @Override
+    public @Nullable CollectionType elementType(byte[] array, int offset, int size) {
         if (size < elementCommandNameMin) {
             return null;
         }
@@ -121,5 +122,11 @@ public final class CommandTable {
     /** All commands and subcommands, each at its {@link Command#index}. */
     public List<Command> indexed() {
         return indexed;
+    }
+
+    @Override
+    public boolean readsFirstKey(byte[] array, int offset, int size) {
+        Command command = find(array, offset, size);
+        return command != null && command.firstKey() == 1 && !command.has(CommandFlag.OVERWRITES);
     }
 }

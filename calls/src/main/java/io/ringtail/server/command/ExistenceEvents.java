@@ -56,7 +56,7 @@ final class ExistenceEvents {
         Request request = call.request();
         KeyPositions.forEach(command, request, index -> lookAt(call.key(index, new Key())));
         // COPY and MOVE write their last key in another database.
-        List<Integer> databases = NamedDatabases.arguments(command, request);
+        List<Integer> databases = NamedDatabases.arguments(command.name(), request);
         if (!databases.isEmpty() && command.lastKey() > 0) {
             int database = NamedDatabases.named(request, databases.getLast(), call.database(), call.databaseCount());
             lookAt(call.key(database, command.lastKey(), new Key()));

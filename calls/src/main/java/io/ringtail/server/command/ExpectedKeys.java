@@ -15,6 +15,14 @@ import org.jspecify.annotations.Nullable;
  * {@link Call#key(int)} uses those of a pipeline again. Confined to the thread of its call.
  */
 public final class ExpectedKeys {
+    /** What is known of a command by its name, which is a slice of an array. */
+    public interface Commands {
+        boolean readsFirstKey(byte[] array, int offset, int size);
+
+        /** The type whose element the second argument names; null if it names none. */
+        @Nullable
+        CollectionType elementType(byte[] array, int offset, int size);
+    }
 
     private final Execution execution;
     private final OpenCollection collection;
@@ -41,7 +49,7 @@ public final class ExpectedKeys {
     }
 
     /** Prefetches the keys of a pipeline's next requests. */
-    public void expect(RequestPreview preview, int inDatabase, CommandTable commands) {
+    public void expect(RequestPreview preview, int inDatabase, Commands commands) {
         // A batch that ran out of memory may have left keys behind.
         keyCount = 0;
         memberCount = 0;
@@ -59,7 +67,7 @@ public final class ExpectedKeys {
             last = i;
             expectedOffsets[count] = preview.offset(i);
             expectedIndexes[count++] = keyCount - 1;
-            if (readsAhead && readsFirstKey(preview, i, commands)) {
+            if (readsAhead && commands.readsFirstKey(preview.array(), preview.nameOffset(i), preview.nameSize(i))) {
                 execution.ahead().readAhead(keys[keyCount - 1]);
             }
             maybeAddMember(preview, i, commands);
@@ -72,7 +80,7 @@ public final class ExpectedKeys {
     }
 
     /** Adds the first key of some requests to the next {@link #prefetch}, if that has room. */
-    public void gather(RequestPreview preview, int inDatabase, CommandTable commands) {
+    public void gather(RequestPreview preview, int inDatabase, Commands commands) {
         clear();
         for (int i = 0; i < preview.count() && keyCount < keys.length; i++) {
             if (hasKey(preview, i)) {
@@ -115,7 +123,7 @@ public final class ExpectedKeys {
     }
 
     /** Adds the first element that a request names, if the last collection had records for its elements. */
-    private void maybeAddMember(RequestPreview preview, int index, CommandTable commands) {
+    private void maybeAddMember(RequestPreview preview, int index, Commands commands) {
         CollectionType type = collection.isLarge() ? elementType(preview, index, commands) : null;
         if (type != null) {
             int offset = preview.secondOffset(index);
@@ -125,12 +133,7 @@ public final class ExpectedKeys {
         }
     }
 
-    private static boolean readsFirstKey(RequestPreview preview, int index, CommandTable commands) {
-        Command command = commands.find(preview.array(), preview.nameOffset(index), preview.nameSize(index));
-        return command != null && command.firstKey() == 1 && !command.has(CommandFlag.OVERWRITES);
-    }
-
-    private static @Nullable CollectionType elementType(RequestPreview preview, int index, CommandTable commands) {
+    private static @Nullable CollectionType elementType(RequestPreview preview, int index, Commands commands) {
         return preview.secondSize(index) >= 0 && preview.size(index) + preview.secondSize(index) <= MemberKeys.MAX_SIZE
                 ? commands.elementType(preview.array(), preview.nameOffset(index), preview.nameSize(index))
                 : null;

@@ -9,8 +9,8 @@ public final class NamedDatabases {
     private NamedDatabases() {}
 
     /** Leaves out what is no number of a database at all: the handler refuses that. */
-    public static List<Integer> arguments(Command command, Request request) {
-        List<Integer> arguments = switch (command.name()) {
+    public static List<Integer> arguments(String command, Request request) {
+        List<Integer> arguments = switch (command) {
             case "select" -> List.of(1);
             case "swapdb" -> List.of(1, 2);
             case "move" -> List.of(2);
@@ -33,8 +33,8 @@ public final class NamedDatabases {
     }
 
     /** The database that is selected after a queued command. */
-    public static int after(Command command, Request request, int before, int databaseCount) {
-        return command.name().equals("select") ? named(request, 1, before, databaseCount) : before;
+    public static int after(String command, Request request, int before, int databaseCount) {
+        return command.equals("select") ? named(request, 1, before, databaseCount) : before;
     }
 
     /** The database that an argument names; {@code otherwise} when it names none. */

@@ -247,7 +247,7 @@ public final class CollectionWriter {
 
     private void changeElement(long hlc, ElementChanges changes, int index) {
         switch (changes.kind(index)) {
-            case PUT -> changes.putInto(index, element, hlc, actor, seenOfElement);
+            case PUT -> element.addSibling(hlc, actor, seenOfElement, changes, index);
             case REMOVE -> {
                 Record ignored = element.addTombstone(hlc, actor, seenOfElement);
             }

@@ -145,7 +145,7 @@ public final class ActorCounts {
     void dropThrough(long floorHlc, long floorActor) {
         int kept = 0;
         for (int i = 0; i < size; i++) {
-            if (Record.compareVersion(hlcs[i], actors[i], floorHlc, floorActor) > 0) {
+            if (Versions.compare(hlcs[i], actors[i], floorHlc, floorActor) > 0) {
                 actors[kept] = actors[i];
                 hlcs[kept] = hlcs[i];
                 sums[kept++] = sums[i];
@@ -157,7 +157,7 @@ public final class ActorCounts {
     /** Whether all of it is older than a version. */
     boolean isBefore(long hlc, long actor) {
         for (int i = 0; i < size; i++) {
-            if (Record.compareVersion(hlcs[i], actors[i], hlc, actor) >= 0) {
+            if (Versions.compare(hlcs[i], actors[i], hlc, actor) >= 0) {
                 return false;
             }
         }

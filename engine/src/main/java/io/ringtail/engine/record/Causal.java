@@ -70,7 +70,7 @@ public final class Causal {
     }
 
     /** Makes this what a last-write-wins record is. */
-    Causal fromRegister(Record record) {
+    Causal fromRegister(Versioned record) {
         clear();
         if (record.hasValue()) {
             context.raiseFloor(record.hlc(), record.actor());
@@ -156,7 +156,7 @@ public final class Causal {
     boolean isHeldByExpiry(Sibling sibling) {
         return hasExpiry
                 && sibling.expiries.size() == 0
-                && Record.compareVersion(expiryHlc, expiryActor, sibling.hlc, sibling.actor) >= 0;
+                && Versions.compare(expiryHlc, expiryActor, sibling.hlc, sibling.actor) >= 0;
     }
 
     /** Whether anything in it ends, or was said not to. */
@@ -249,7 +249,7 @@ public final class Causal {
         int latest = -1;
         for (int i = 0; i < members.size(); i++) {
             boolean later = latest < 0
-                    || Record.compareVersion(members.hlc(i), members.actor(i), members.hlc(latest), members.actor(latest)) > 0;
+                    || Versions.compare(members.hlc(i), members.actor(i), members.hlc(latest), members.actor(latest)) > 0;
             if (later && !isVoid(members.hlc(i), members.actor(i), end, nowMillis)) {
                 latest = i;
             }
@@ -343,7 +343,7 @@ public final class Causal {
                     sibling.expiries.add(element.endMillis, element.hlc, element.actor);
                 }
             }
-            latest = latest == null || Record.compareVersion(element.hlc, element.actor, latest.hlc, latest.actor) > 0 ? element : latest;
+            latest = latest == null || Versions.compare(element.hlc, element.actor, latest.hlc, latest.actor) > 0 ? element : latest;
         }
         if (latest != null && count == 0) {
             // A counter needs something that it counts upon.
@@ -461,7 +461,7 @@ public final class Causal {
 
     long maxActor() {
         long max = context.maxHlc();
-        return hasExpiry && (context.isEmpty() || Record.compareVersion(expiryHlc, expiryActor, max, context.maxActor()) > 0)
+        return hasExpiry && (context.isEmpty() || Versions.compare(expiryHlc, expiryActor, max, context.maxActor()) > 0)
                 ? expiryActor
                 : context.maxActor();
     }
@@ -534,15 +534,15 @@ public final class Causal {
     /** Whether a last-write-wins expiry of this version would end nothing here. */
     boolean hidesExpiry(long hlc, long actor) {
         if (context.isThroughFloor(hlc, actor) && !context.isFloor(hlc, actor)
-                || hasExpiry && Record.compareVersion(expiryHlc, expiryActor, hlc, actor) > 0) {
+                || hasExpiry && Versions.compare(expiryHlc, expiryActor, hlc, actor) > 0) {
             return true;
         }
         for (int i = 0; i < count; i++) {
             Sibling sibling = siblings[i];
-            boolean later = Record.compareVersion(sibling.hlc, sibling.actor, hlc, actor) > 0;
+            boolean later = Versions.compare(sibling.hlc, sibling.actor, hlc, actor) > 0;
             if (!later
                     && (sibling.expiries.size() == 0
-                            || Record.compareVersion(sibling.expiries.hlc(0), sibling.expiries.actor(0), hlc, actor) <= 0)) {
+                            || Versions.compare(sibling.expiries.hlc(0), sibling.expiries.actor(0), hlc, actor) <= 0)) {
                 return false;
             }
         }
@@ -555,7 +555,7 @@ public final class Causal {
         int high = count - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int order = Record.compareVersion(siblings[middle].hlc, siblings[middle].actor, hlc, actor);
+            int order = Versions.compare(siblings[middle].hlc, siblings[middle].actor, hlc, actor);
             if (order == 0) {
                 return middle;
             }
@@ -608,7 +608,7 @@ public final class Causal {
     }
 
     void raiseExpiry(long endMillis, long hlc, long actor) {
-        int order = hasExpiry ? Record.compareVersion(hlc, actor, expiryHlc, expiryActor) : 1;
+        int order = hasExpiry ? Versions.compare(hlc, actor, expiryHlc, expiryActor) : 1;
         if (order > 0 || (order == 0 && Long.compareUnsigned(endMillis, expireAtMillis) > 0)) {
             hasExpiry = true;
             expireAtMillis = endMillis;
@@ -624,7 +624,7 @@ public final class Causal {
             cleared.dropThrough(context.floorHlc, context.floorActor);
         }
         elements().dropVoid(cleared, context);
-        if (context.hasFloor && hasExpiry && Record.compareVersion(expiryHlc, expiryActor, context.floorHlc, context.floorActor) < 0) {
+        if (context.hasFloor && hasExpiry && Versions.compare(expiryHlc, expiryActor, context.floorHlc, context.floorActor) < 0) {
             hasExpiry = false;
         }
         for (int i = 0; i < count; i++) {
@@ -1123,7 +1123,7 @@ public final class Causal {
             int oldest = -1;
             for (int i = 0; i < vector.size(); i++) {
                 boolean older = oldest < 0
-                        || Record.compareVersion(vector.hlc(i), vector.actor(i), vector.hlc(oldest), vector.actor(oldest)) < 0;
+                        || Versions.compare(vector.hlc(i), vector.actor(i), vector.hlc(oldest), vector.actor(oldest)) < 0;
                 if (older && !isNeeded(vector.actor(i))) {
                     oldest = i;
                 }
@@ -1203,7 +1203,7 @@ public final class Causal {
         for (int i = sorted; i < count; i++) {
             Sibling moved = siblings[i];
             int at = i;
-            while (at > 0 && Record.compareVersion(siblings[at - 1].hlc, siblings[at - 1].actor, moved.hlc, moved.actor) < 0) {
+            while (at > 0 && Versions.compare(siblings[at - 1].hlc, siblings[at - 1].actor, moved.hlc, moved.actor) < 0) {
                 siblings[at] = siblings[at - 1];
                 at--;
             }

@@ -1,8 +1,26 @@
 package io.ringtail.engine.record;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static io.ringtail.engine.record.ContextFormat.FLAG_FLOOR;
+import static io.ringtail.engine.record.ContextFormat.MAX_COUNT;
+import static io.ringtail.engine.record.ContextFormat.bodySize;
+import static io.ringtail.engine.record.ContextFormat.check;
+import static io.ringtail.engine.record.ContextFormat.checkKnown;
+import static io.ringtail.engine.record.ContextFormat.countsSize;
+import static io.ringtail.engine.record.ContextFormat.putBody;
+import static io.ringtail.engine.record.ContextFormat.putCounts;
+import static io.ringtail.engine.record.ContextFormat.putFloor;
+import static io.ringtail.engine.record.ContextFormat.putLong;
+import static io.ringtail.engine.record.ContextFormat.putMembers;
+import static io.ringtail.engine.record.ContextFormat.putVarint;
+import static io.ringtail.engine.record.ContextFormat.putVector;
+import static io.ringtail.engine.record.ContextFormat.readActor;
+import static io.ringtail.engine.record.ContextFormat.readBody;
+import static io.ringtail.engine.record.ContextFormat.readCounts;
+import static io.ringtail.engine.record.ContextFormat.readFloor;
+import static io.ringtail.engine.record.ContextFormat.readMembers;
+import static io.ringtail.engine.record.ContextFormat.readVector;
+import static io.ringtail.engine.record.ContextFormat.varintSize;
+import static io.ringtail.engine.record.ContextFormat.vectorSize;
 
 /**
  * The bytes of a {@link Causal} record and of a {@link Context}; those of elements that a header holds are in
@@ -32,19 +50,15 @@ import java.nio.ByteOrder;
  * one, so equal states are equal bytes, and one that a last-write-wins record can say is one. Pure.
  */
 final class CausalFormat {
+    static final byte KIND_CAUSAL = 2;
+    static final byte KIND_COLLECTION = 3;
+    static final byte KIND_ELEMENTS = 4;
+
     /** Of what there is once: kind, flags, floor, expiry, type and the numbers of the lists. */
     private static final int FIXED_MAX = 2 + 16 + 24 + 1 + 6 * 5;
     /** Of an entry in any list but that of the elements. */
     private static final int ENTRY_MAX = 5 + 16 + 5;
-
-    /** More siblings, actors, counts or ends than a record is read with. */
-    static final int MAX_COUNT = 4096;
-
-    private static final int CONTEXT_FORMAT = 1;
-    private static final int FLAG_FLOOR = Record.FLAG_VALUE;
-    private static final int FLAG_EXPIRY = Record.FLAG_EXPIRY;
-    /** Of a context only; of a record the kind says it. */
-    private static final int FLAG_MEMBERS = 2;
+    private static final int FLAG_EXPIRY = 4;
 
     private static final int TOMBSTONE = 1;
     private static final int FLOOR = 2;
@@ -53,8 +67,6 @@ final class CausalFormat {
     private static final int OVER_COUNTS = 16;
     static final int COLLECTION = 32;
     private static final int SIBLING_FLAGS = TOMBSTONE | FLOOR | LATEST | ENDS | OVER_COUNTS | COLLECTION;
-
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private CausalFormat() {}
 
@@ -68,7 +80,7 @@ final class CausalFormat {
         for (int i = 0; i < record.siblingCount(); i++) {
             size += siblingSize(record.context, record.sibling(i));
         }
-        return kind(record) == Record.KIND_ELEMENTS ? size + ElementsFormat.size(record) : size;
+        return kind(record) == KIND_ELEMENTS ? size + ElementsFormat.size(record) : size;
     }
 
     /** No less than {@link #size}, and found out sooner. */
@@ -94,31 +106,9 @@ final class CausalFormat {
 
     private static int kind(Causal record) {
         if (record.context.type == 0) {
-            return Record.KIND_CAUSAL;
+            return KIND_CAUSAL;
         }
-        return record.elements().areImplied(record) ? Record.KIND_COLLECTION : Record.KIND_ELEMENTS;
-    }
-
-    static int contextSize(Context context) {
-        return 2 + bodySize(context) + (context.type == 0 ? 0 : 1 + vectorSize(context.members));
-    }
-
-    private static int bodySize(Context context) {
-        return (context.hasFloor ? 16 : 0)
-                + vectorSize(context.vector)
-                + countsSize(context.counts, context.vector);
-    }
-
-    private static int vectorSize(VersionVector vector) {
-        return varintSize(vector.size()) + 16 * vector.size();
-    }
-
-    private static int countsSize(ActorCounts counts, VersionVector vector) {
-        int size = varintSize(counts.size()) + 16 * counts.size();
-        for (int i = 0; i < counts.size(); i++) {
-            size += varintSize(vector.indexOf(counts.actor(i)));
-        }
-        return size;
+        return record.elements().areImplied(record) ? KIND_COLLECTION : KIND_ELEMENTS;
     }
 
     private static long siblingSize(Context context, Sibling sibling) {
@@ -150,17 +140,13 @@ final class CausalFormat {
         return context.vector.hlc(context.vector.indexOf(sibling.actor)) == sibling.hlc ? flags | LATEST : flags;
     }
 
-    static int varintSize(int value) {
-        return (38 - Integer.numberOfLeadingZeros(value | 1)) / 7;
-    }
-
     // ---- writing
 
     /** @param values whether with the siblings' bytes, or with their sizes only */
     static int encode(Causal record, byte[] target, int offset, boolean values) {
         int kind = kind(record);
         int at = encodeHead(record, kind, target, offset, values);
-        return (kind == Record.KIND_ELEMENTS ? ElementsFormat.encode(record, target, at, values) : at) - offset;
+        return (kind == KIND_ELEMENTS ? ElementsFormat.encode(record, target, at, values) : at) - offset;
     }
 
     /** Writes all but the elements; returns where they begin. */
@@ -183,51 +169,6 @@ final class CausalFormat {
         at = putVarint(target, at, record.siblingCount());
         for (int i = 0; i < record.siblingCount(); i++) {
             at = putSibling(context, record.sibling(i), target, at, values);
-        }
-        return at;
-    }
-
-    static int encodeContext(Context context, byte[] target, int offset) {
-        int at = offset;
-        target[at++] = CONTEXT_FORMAT;
-        target[at++] = (byte) ((context.hasFloor ? FLAG_FLOOR : 0) | (context.type != 0 ? FLAG_MEMBERS : 0));
-        at = putFloor(context, target, at);
-        at = putBody(context, target, at);
-        if (context.type != 0) {
-            at = putMembers(context, target, at);
-        }
-        return at - offset;
-    }
-
-    /** Writes the type and the members; returns where they end. */
-    static int putMembers(Context context, byte[] target, int offset) {
-        target[offset] = (byte) context.type;
-        return putVector(context.members, target, offset + 1);
-    }
-
-    private static int putFloor(Context context, byte[] target, int offset) {
-        return context.hasFloor ? putLong(target, putLong(target, offset, context.floorHlc), context.floorActor) : offset;
-    }
-
-    private static int putBody(Context context, byte[] target, int offset) {
-        return putCounts(context.counts, context.vector, target, putVector(context.vector, target, offset));
-    }
-
-    private static int putVector(VersionVector vector, byte[] target, int offset) {
-        int at = putVarint(target, offset, vector.size());
-        for (int i = 0; i < vector.size(); i++) {
-            at = putLong(target, at, vector.actor(i));
-            at = putLong(target, at, vector.hlc(i));
-        }
-        return at;
-    }
-
-    private static int putCounts(ActorCounts counts, VersionVector vector, byte[] target, int offset) {
-        int at = putVarint(target, offset, counts.size());
-        for (int i = 0; i < counts.size(); i++) {
-            at = putVarint(target, at, vector.indexOf(counts.actor(i)));
-            at = putLong(target, at, counts.hlc(i));
-            at = putLong(target, at, counts.sum(i));
         }
         return at;
     }
@@ -264,22 +205,6 @@ final class CausalFormat {
         return at;
     }
 
-    static int putLong(byte[] target, int offset, long value) {
-        LONG.set(target, offset, value);
-        return offset + 8;
-    }
-
-    static int putVarint(byte[] target, int offset, int value) {
-        int at = offset;
-        int rest = value;
-        while ((rest & ~0x7F) != 0) {
-            target[at++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        target[at++] = (byte) rest;
-        return at;
-    }
-
     // ---- reading
 
     /**
@@ -306,12 +231,12 @@ final class CausalFormat {
             into.raiseExpiry(in.i64(), in.i64(), in.i64());
             check(
                     !context.hasFloor
-                            || Record.compareVersion(into.expiryHlc, into.expiryActor, context.floorHlc, context.floorActor) >= 0,
+                            || Versions.compare(into.expiryHlc, into.expiryActor, context.floorHlc, context.floorActor) >= 0,
                     "an expiry that is void");
         }
         readBody(context, in);
         int typeOffset = in.offset();
-        if (kind != Record.KIND_CAUSAL) {
+        if (kind != KIND_CAUSAL) {
             readMembers(context, in);
             readVector(context, into.cleared, in);
             for (int i = 0; i < into.cleared.size(); i++) {
@@ -324,88 +249,20 @@ final class CausalFormat {
             readSibling(into, sibling, in);
             if (i > 0) {
                 Sibling before = into.sibling(i - 1);
-                check(Record.compareVersion(before.hlc, before.actor, sibling.hlc, sibling.actor) > 0, "siblings out of order");
+                check(Versions.compare(before.hlc, before.actor, sibling.hlc, sibling.actor) > 0, "siblings out of order");
             }
         }
-        if (kind == Record.KIND_ELEMENTS) {
+        if (kind == KIND_ELEMENTS) {
             if (mayPack && ElementsFormat.maybePack(into.packed, in, typeOffset)) {
                 return;
             }
             ElementsFormat.decode(into, in, isChecked);
             check(isChecked || !into.elements().areImplied(into), "elements that say nothing");
-        } else if (kind == Record.KIND_COLLECTION) {
+        } else if (kind == KIND_COLLECTION) {
             into.elements().imply(into);
         }
         in.requireEnd();
         check(!into.isRegister() && !into.isEmpty(), "a register in disguise");
-    }
-
-    /** @throws IllegalArgumentException when the bytes are no context */
-    static void decodeContext(Context into, byte[] source, int offset, int size) {
-        ByteSource in = new ByteSource().set(source, offset, size);
-        into.clear();
-        check(in.u8() == CONTEXT_FORMAT, "the format of a context");
-        int flags = in.u8();
-        check((flags & ~(FLAG_FLOOR | FLAG_MEMBERS)) == 0, "flags");
-        readFloor(into, in, (flags & FLAG_FLOOR) != 0);
-        readBody(into, in);
-        if ((flags & FLAG_MEMBERS) != 0) {
-            readMembers(into, in);
-        }
-        in.requireEnd();
-    }
-
-    private static void readFloor(Context context, ByteSource in, boolean present) {
-        if (present) {
-            context.raiseFloor(in.i64(), in.i64());
-        }
-    }
-
-    private static void readBody(Context context, ByteSource in) {
-        readVector(context, context.vector, in);
-        readCounts(context, context.counts, in);
-    }
-
-    private static void readMembers(Context context, ByteSource in) {
-        context.type = in.u8();
-        readVector(context, context.members, in);
-        check((context.type & ~Context.ADDS) != 0 && !context.members.isEmpty(), "a collection without a type or members");
-    }
-
-    private static void readVector(Context context, VersionVector vector, ByteSource in) {
-        int actors = in.varint(MAX_COUNT);
-        for (int i = 0; i < actors; i++) {
-            long actor = in.i64();
-            long hlc = in.i64();
-            check(i == 0 || Long.compareUnsigned(vector.actor(i - 1), actor) < 0, "actors out of order");
-            check(!context.isThroughFloor(hlc, actor), "an actor whose events the floor covers");
-            vector.append(actor, hlc);
-        }
-    }
-
-    private static void readCounts(Context context, ActorCounts counts, ByteSource in) {
-        int count = in.varint(MAX_COUNT);
-        int before = -1;
-        for (int i = 0; i < count; i++) {
-            int index = readActor(context, in);
-            long hlc = in.i64();
-            check(index > before, "counts out of order");
-            checkKnown(context, index, hlc);
-            counts.append(context.vector.actor(index), hlc, in.i64());
-            before = index;
-        }
-    }
-
-    private static int readActor(Context context, ByteSource in) {
-        return in.varint(context.vector.size() - 1);
-    }
-
-    /** An event that is here is in the vector, and none that the floor made void. */
-    private static void checkKnown(Context context, int actorIndex, long hlc) {
-        long actor = context.vector.actor(actorIndex);
-        check(
-                Long.compareUnsigned(hlc, context.vector.hlc(actorIndex)) <= 0 && !context.isThroughFloor(hlc, actor),
-                "an event outside the context");
     }
 
     private static void readSibling(Causal record, Sibling sibling, ByteSource in) {
@@ -450,22 +307,16 @@ final class CausalFormat {
             long hlc = in.i64();
             long actor = context.vector.actor(index);
             checkKnown(context, index, hlc);
-            check(Record.compareVersion(hlc, actor, sibling.hlc, sibling.actor) >= 0, "an end older than what ends");
+            check(Versions.compare(hlc, actor, sibling.hlc, sibling.actor) >= 0, "an end older than what ends");
             check(
-                    !record.hasExpiry || Record.compareVersion(hlc, actor, record.expiryHlc, record.expiryActor) > 0,
+                    !record.hasExpiry || Versions.compare(hlc, actor, record.expiryHlc, record.expiryActor) > 0,
                     "an end that is void");
             if (i > 0) {
                 check(
-                        Record.compareVersion(sibling.expiries.hlc(i - 1), sibling.expiries.actor(i - 1), hlc, actor) > 0,
+                        Versions.compare(sibling.expiries.hlc(i - 1), sibling.expiries.actor(i - 1), hlc, actor) > 0,
                         "ends out of order");
             }
             sibling.expiries.append(end, hlc, actor);
-        }
-    }
-
-    static void check(boolean condition, String otherwise) {
-        if (!condition) {
-            throw new IllegalArgumentException("malformed causal record: " + otherwise);
         }
     }
 }

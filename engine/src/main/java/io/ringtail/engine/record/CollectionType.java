@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * compiler asks for what a new kind lacks.
  */
 public enum CollectionType {
-    SET(Record.TYPE_SET, "set", Form.NAMES),
+    SET(1, "set", Form.NAMES),
     HASH(2, "hash", Form.NAMES_WITH_VALUES),
     LIST(3, "list", Form.TREE),
     SORTED_SET(4, "zset", Form.TREE),

@@ -38,9 +38,9 @@ public final class Context {
     }
 
     /** What somebody has seen who has read {@code record}. */
-    public Context of(Record record) {
-        if (record.isCausal()) {
-            return copy(record.causal().context);
+    public Context of(Versioned record) {
+        if (record.context() instanceof Context seen) {
+            return copy(seen);
         }
         clear();
         if (record.hasValue()) {
@@ -84,7 +84,7 @@ public final class Context {
             type = mine < 0 ? other.type : type;
             return;
         }
-        int order = Record.compareVersion(
+        int order = Versions.compare(
                 members.hlc(mine), members.actor(mine), other.members.hlc(theirs), other.members.actor(theirs));
         if (order < 0 || (order == 0 && other.type > type)) {
             type = other.type;
@@ -92,7 +92,7 @@ public final class Context {
     }
 
     void raiseFloor(long hlc, long actor) {
-        if (!hasFloor || Record.compareVersion(hlc, actor, floorHlc, floorActor) > 0) {
+        if (!hasFloor || Versions.compare(hlc, actor, floorHlc, floorActor) > 0) {
             hasFloor = true;
             floorHlc = hlc;
             floorActor = actor;
@@ -117,7 +117,7 @@ public final class Context {
     }
 
     boolean isThroughFloor(long hlc, long actor) {
-        return hasFloor && Record.compareVersion(hlc, actor, floorHlc, floorActor) <= 0;
+        return hasFloor && Versions.compare(hlc, actor, floorHlc, floorActor) <= 0;
     }
 
     boolean isFloor(long hlc, long actor) {
@@ -163,7 +163,7 @@ public final class Context {
         int changes = members.greatest();
         return changes >= 0
                         && (events < 0
-                                || Record.compareVersion(
+                                || Versions.compare(
                                                 members.hlc(changes), members.actor(changes), vector.hlc(events), vector.actor(events))
                                         > 0)
                 ? members
@@ -196,12 +196,12 @@ public final class Context {
 
     /** Bytes of the encoded context. */
     public int size() {
-        return CausalFormat.contextSize(this);
+        return ContextFormat.contextSize(this);
     }
 
     /** Writes it at {@code target[offset …]}; returns its size. */
     public int encode(byte[] target, int offset) {
-        return CausalFormat.encodeContext(this, target, offset);
+        return ContextFormat.encodeContext(this, target, offset);
     }
 
     /**
@@ -210,7 +210,7 @@ public final class Context {
      * @throws IllegalArgumentException when the bytes are none
      */
     public Context decode(byte[] source, int offset, int size) {
-        CausalFormat.decodeContext(this, source, offset, size);
+        ContextFormat.decodeContext(this, source, offset, size);
         return this;
     }
 

@@ -19,9 +19,7 @@ public record Delta(Link version, byte[] value) {
     public static final int OVERHEAD_BYTES = 96;
 
     /** In the place of a collection's type. */
-    private static final int SUBKEY_TYPE = 0x7E;
-
-    private static final int SUBKEY_SIZE = 1 + Link.SIZE;
+    private static final int SUBKEY_TYPE = MemberKeys.DELTA_TYPE;
 
     /** Returns null unless the record is a delta, with all its bytes. */
     public static @Nullable Delta of(Key key, Record record) {
@@ -36,7 +34,7 @@ public record Delta(Link version, byte[] value) {
     }
 
     public static boolean isKey(Key key) {
-        return key.size() == key.subkeyOffset() + SUBKEY_SIZE && key.bytes()[key.subkeyOffset()] == SUBKEY_TYPE;
+        return MemberKeys.isOfDelta(key);
     }
 
     /** Whether a key is that of a delta of the tree at {@code header}. */

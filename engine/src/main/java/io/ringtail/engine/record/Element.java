@@ -108,7 +108,7 @@ final class Element {
     int compareTo(Element other) {
         int order = Boolean.compare(kind != OUTSIDE, other.kind != OUTSIDE);
         order = order != 0 ? order : Long.compare(position, other.position);
-        order = order != 0 ? order : Record.compareVersion(hlc, actor, other.hlc, other.actor);
+        order = order != 0 ? order : Versions.compare(hlc, actor, other.hlc, other.actor);
         order = order != 0 ? order : Integer.compare(kind, other.kind);
         order = order != 0 ? order : Integer.compare(type, other.type);
         return order != 0

@@ -222,12 +222,6 @@ public final class ElementChanges {
         return get(index).endMillis;
     }
 
-    /** Writes the value that a change puts to the element's own record, in place of what {@code seen} has seen. */
-    public void putInto(int index, Record element, long hlc, long actor, Context seen) {
-        Change change = get(index);
-        element.addSibling(hlc, actor, seen, change.valueArray, change.valueOffset, change.valueSize, change.endMillis);
-    }
-
     /** Sets {@code into} to the key of the element that a change is about. */
     public Key key(int index, Key into, Key header) {
         Change change = get(index);

@@ -1,6 +1,6 @@
 package io.ringtail.engine.record;
 
-import static io.ringtail.engine.record.CausalFormat.putVarint;
+import static io.ringtail.engine.record.ContextFormat.putVarint;
 import static io.ringtail.engine.record.ElementsFormat.EMPTY;
 import static io.ringtail.engine.record.ElementsFormat.NEXT;
 import static io.ringtail.engine.record.ElementsFormat.SAME_EVENT;
@@ -77,7 +77,7 @@ final class ElementSplicer {
         }
         header.context.type = header.type() | (changes.leavesAny() ? Context.ADDS : 0);
         members.raise(actor, hlc);
-        int ignored = CausalFormat.putMembers(header.context, target, made.typeOffset);
+        int ignored = ContextFormat.putMembers(header.context, target, made.typeOffset);
         header.packed.copy(made);
         return true;
     }
@@ -93,7 +93,7 @@ final class ElementSplicer {
     void renewHead(Causal header) {
         PackedHeader packed = header.packed;
         beginTarget(packed.bytes, (int) CausalFormat.headSizeMax(header) + packed.size);
-        int countOffset = CausalFormat.encodeHead(header, Record.KIND_ELEMENTS, target, 0, true);
+        int countOffset = CausalFormat.encodeHead(header, CausalFormat.KIND_ELEMENTS, target, 0, true);
         targetSize = countOffset;
         copy(packed.bytes, packed.countOffset, packed.size);
         packed.set(target, targetSize, CausalFormat.typeOffset(header), countOffset, packed.count);

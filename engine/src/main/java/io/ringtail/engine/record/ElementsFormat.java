@@ -1,9 +1,9 @@
 package io.ringtail.engine.record;
 
-import static io.ringtail.engine.record.CausalFormat.check;
-import static io.ringtail.engine.record.CausalFormat.putLong;
-import static io.ringtail.engine.record.CausalFormat.putVarint;
-import static io.ringtail.engine.record.CausalFormat.varintSize;
+import static io.ringtail.engine.record.ContextFormat.check;
+import static io.ringtail.engine.record.ContextFormat.putLong;
+import static io.ringtail.engine.record.ContextFormat.putVarint;
+import static io.ringtail.engine.record.ContextFormat.varintSize;
 
 /**
  * The bytes of the {@link Elements} behind a header.
@@ -58,7 +58,7 @@ final class ElementsFormat {
     }
 
     private static int readCountAndPlain(ByteSource in) {
-        return in.varint(CausalFormat.MAX_COUNT << 1 | PLAIN);
+        return in.varint(ContextFormat.MAX_COUNT << 1 | PLAIN);
     }
 
     private static boolean arePlain(Causal header) {

@@ -66,7 +66,7 @@ final class Expiries {
     /** Adds an entry in its place; when its version is there already, of the two ends the later holds. */
     void add(long end, long hlc, long actor) {
         int at = 0;
-        while (at < size && Record.compareVersion(hlcs[at], actors[at], hlc, actor) > 0) {
+        while (at < size && Versions.compare(hlcs[at], actors[at], hlc, actor) > 0) {
             at++;
         }
         if (at < size && hlcs[at] == hlc && actors[at] == actor) {
@@ -136,7 +136,7 @@ final class Expiries {
 
     /** Leaves out what is not later than a version, which made it void. */
     void dropThrough(long floorHlc, long floorActor) {
-        while (size > 0 && Record.compareVersion(hlcs[size - 1], actors[size - 1], floorHlc, floorActor) <= 0) {
+        while (size > 0 && Versions.compare(hlcs[size - 1], actors[size - 1], floorHlc, floorActor) <= 0) {
             size--;
         }
     }

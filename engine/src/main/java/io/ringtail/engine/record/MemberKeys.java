@@ -17,6 +17,12 @@ import net.openhft.hashing.LongHashFunction;
  * with {@code 0xFF}: a key with that one byte is behind all members. Pure.
  */
 public final class MemberKeys {
+    /** The first byte of the subkey of a {@link Delta}. No type of collection has this number. */
+    static final int DELTA_TYPE = 0x7E;
+
+    /** That byte, and the version of the delta. */
+    private static final int DELTA_SUBKEY_SIZE = 1 + 2 * Long.BYTES;
+
     /** Bytes of a key and a member together, at most. */
     public static final int MAX_SIZE = Key.MAX_USER_KEY_SIZE;
 
@@ -85,7 +91,7 @@ public final class MemberKeys {
 
     /** Whether a key is that of a page, a large value or a delta of a tree. What these say never changes. */
     public static boolean isOfTree(Key key) {
-        return key.hasSubkey() && (Delta.isKey(key) || (CollectionType.of(key.bytes()[key.subkeyOffset()]) instanceof CollectionType type && type.isTree()));
+        return key.hasSubkey() && (isOfDelta(key) || (CollectionType.of(key.bytes()[key.subkeyOffset()]) instanceof CollectionType type && type.isTree()));
     }
 
     /** Of a member's key, the member's hash. */
@@ -100,5 +106,9 @@ public final class MemberKeys {
 
     public static int memberSize(Key member) {
         return member.size() - memberOffset(member);
+    }
+
+    static boolean isOfDelta(Key key) {
+        return key.size() == key.subkeyOffset() + DELTA_SUBKEY_SIZE && key.bytes()[key.subkeyOffset()] == DELTA_TYPE;
     }
 }

@@ -38,18 +38,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Long because it is one value with two forms, and each question asked of it is answered for both side by side: what
  * a causal record says it has {@link Causal} say.
  */
-public final class Record {
+public final class Record implements Versioned {
     /** The kind byte of a last-write-wins register. */
     public static final byte KIND_REGISTER = 1;
 
     /** The kind byte of a record with siblings or counts. */
-    public static final byte KIND_CAUSAL = 2;
+    public static final byte KIND_CAUSAL = CausalFormat.KIND_CAUSAL;
 
     /** The kind byte of the header of a collection: a causal record that also knows of its members. */
-    public static final byte KIND_COLLECTION = 3;
+    public static final byte KIND_COLLECTION = CausalFormat.KIND_COLLECTION;
 
     /** The kind byte of a header that holds elements itself, or says how many there are. */
-    public static final byte KIND_ELEMENTS = 4;
+    public static final byte KIND_ELEMENTS = CausalFormat.KIND_ELEMENTS;
 
     /** A collection that is a set. */
     public static final int TYPE_SET = 1;
@@ -409,6 +409,12 @@ public final class Record {
         return settle();
     }
 
+    /** Writes the value that a change puts to this record of its element; see {@link #addSibling}. */
+    public Record addSibling(long hlc, long actor, Context seen, ElementChanges changes, int index) {
+        ElementChanges.Change change = changes.get(index);
+        return addSibling(hlc, actor, seen, change.valueArray, change.valueOffset, change.valueSize, change.endMillis);
+    }
+
     /** Writes a tombstone in place of all that {@code seen} has seen; see {@link #addSibling}. */
     public Record addTombstone(long hlc, long actor, @Nullable Context seen) {
         Causal state = causalState();
@@ -711,22 +717,30 @@ public final class Record {
         return state();
     }
 
+    @Override
+    public @Nullable Context context() {
+        return causal ? state().context : null;
+    }
+
     public boolean isEmpty() {
         return flags == 0 && !causal;
     }
 
     /** Whether it says what the key holds (a value or a tombstone), and not only when it ends. */
+    @Override
     public boolean hasValue() {
         see();
         return (flags & FLAG_VALUE) != 0;
     }
 
     /** Whether it says that there is nothing: a deletion, or the header of a collection of which all is void. */
+    @Override
     public boolean isTombstone() {
         see();
         return (flags & FLAG_TOMBSTONE) != 0;
     }
 
+    @Override
     public boolean hasExpiry() {
         see();
         return (flags & FLAG_EXPIRY) != 0;
@@ -757,28 +771,33 @@ public final class Record {
     }
 
     /** The hybrid logical time of the value or tombstone; meaningful when {@link #hasValue}. */
+    @Override
     public long hlc() {
         see();
         return hlc;
     }
 
+    @Override
     public long actor() {
         see();
         return actor;
     }
 
     /** When the key ends, in milliseconds since 1970, or 0 when it does not. */
+    @Override
     public long expireAtMillis() {
         see();
         return (flags & FLAG_EXPIRY) != 0 ? expireAtMillis : 0;
     }
 
     /** The hybrid logical time of the expiry, or 0 when there is none. */
+    @Override
     public long expiryHlc() {
         see();
         return (flags & FLAG_EXPIRY) != 0 ? expiryHlc : 0;
     }
 
+    @Override
     public long expiryActor() {
         see();
         return (flags & FLAG_EXPIRY) != 0 ? expiryActor : 0;
@@ -855,16 +874,19 @@ public final class Record {
     }
 
     /** The array of which the value is the slice {@code [valueOffset(), valueOffset() + valueSize())}. */
+    @Override
     public byte[] valueArray() {
         see();
         return value;
     }
 
+    @Override
     public int valueOffset() {
         see();
         return valueOffset;
     }
 
+    @Override
     public int valueSize() {
         see();
         return valueSize;
@@ -1103,8 +1125,7 @@ public final class Record {
 
     /** The order of versions: by hybrid logical time, then by actor, both unsigned. */
     public static int compareVersion(long hlcA, long actorA, long hlcB, long actorB) {
-        int order = Long.compareUnsigned(hlcA, hlcB);
-        return order != 0 ? order : Long.compareUnsigned(actorA, actorB);
+        return Versions.compare(hlcA, actorA, hlcB, actorB);
     }
 
     // ---- the causal part

@@ -35,7 +35,7 @@ final class UsualHeader {
     /** Whether the record in {@code bytes[0, size)}, which this process has written, is such a header. */
     static boolean matches(byte[] bytes, int size) {
         return size > ELEMENTS
-                && bytes[0] == Record.KIND_ELEMENTS
+                && bytes[0] == CausalFormat.KIND_ELEMENTS
                 && bytes[FLAGS] == 0
                 && bytes[VECTOR] == 1
                 && bytes[COUNTS] == 0

@@ -117,7 +117,7 @@ public final class VersionVector {
     /** Leaves out what a floor of this version says as well. */
     void dropThrough(long floorHlc, long floorActor) {
         for (int i = size - 1; i >= 0; i--) {
-            if (Record.compareVersion(hlcs[i], actors[i], floorHlc, floorActor) <= 0) {
+            if (Versions.compare(hlcs[i], actors[i], floorHlc, floorActor) <= 0) {
                 remove(i);
             }
         }
@@ -127,7 +127,7 @@ public final class VersionVector {
     int greatest() {
         int greatest = -1;
         for (int i = 0; i < size; i++) {
-            if (greatest < 0 || Record.compareVersion(hlcs[i], actors[i], hlcs[greatest], actors[greatest]) > 0) {
+            if (greatest < 0 || Versions.compare(hlcs[i], actors[i], hlcs[greatest], actors[greatest]) > 0) {
                 greatest = i;
             }
         }

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** One collection in the {@link ResidentTable}. Guarded by the store's write lock. */
-abstract sealed class Resident permits KeptTree, KeptChain, KeptElements {
+abstract class Resident {
     final long token;
 
     /** The next in its bucket. */

@@ -7,7 +7,7 @@ package io.ringtail.engine.tree;
  * <p>It stands at one entry, which is valid until the next call that finds or changes one. Any call may have to read a
  * page, and may throw if it cannot. Confined to one thread.
  */
-public abstract sealed class Tree permits PagedTree, ResidentCursor {
+public abstract class Tree {
     public static final int KEY_SIZE_MAX = Run.KEY_SIZE_MAX;
 
     Tree() {}

@@ -435,7 +435,7 @@ class CausalRecordTest {
         assertThat(many.causal().siblingCount()).isEqualTo(300);
         assertThat(many.causal().actorCount()).isEqualTo(300);
         assertThat(copy(many).causal().siblingCount()).isEqualTo(300);
-        for (int actor = 301; actor <= CausalFormat.MAX_COUNT + 1; actor++) {
+        for (int actor = 301; actor <= ContextFormat.MAX_COUNT + 1; actor++) {
             many.merge(write(new Record(), 10, actor, NOTHING, ""));
         }
         assertThatThrownBy(() -> copy(many)).isInstanceOf(IllegalArgumentException.class);

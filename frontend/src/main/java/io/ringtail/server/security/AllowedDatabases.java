@@ -53,7 +53,7 @@ final class AllowedDatabases {
         if (command.name().equals("flushall") || (usesSelected(command) && !numbers.contains(selected))) {
             return new Denial(Denial.Reason.DATABASE, 0, command.fullName());
         }
-        for (int index : NamedDatabases.arguments(command, request)) {
+        for (int index : NamedDatabases.arguments(command.name(), request)) {
             if (!numbers.contains(NamedDatabases.at(request, index))) {
                 return Denial.of(Denial.Reason.DATABASE, request, index);
             }

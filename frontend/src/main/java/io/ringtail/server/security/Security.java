@@ -170,7 +170,7 @@ public final class Security {
                 Request queued = transaction.queue().get(i);
                 Command next = table.require(queued);
                 denial = check(session.caller(), next, queued, database);
-                database = NamedDatabases.after(next, queued, database, configuration.integer(Settings.DATABASES));
+                database = NamedDatabases.after(next.name(), queued, database, configuration.integer(Settings.DATABASES));
             }
         }
         if (denial != null) {

@@ -3,6 +3,7 @@ package io.ringtail.lua.library;
 import io.ringtail.lua.vm.Arguments;
 import io.ringtail.lua.vm.Budget;
 import io.ringtail.lua.vm.Builtin;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.LuaError;
 import io.ringtail.lua.vm.Numbers;
 import io.ringtail.lua.vm.Table;
@@ -20,7 +21,7 @@ final class BasicFunctions {
         Table globals = new Table(budget, 0, 128);
         globals.set("_G", globals);
         globals.set("_VERSION", "Lua 5.1");
-        return globals.define("assert", BasicFunctions::check)
+        return new Builtins(globals).define("assert", BasicFunctions::check)
                 .define("collectgarbage", BasicFunctions::collectGarbage)
                 .define("error", BasicFunctions::error)
                 .define("gcinfo", _ -> (double) (budget.reachableBytes() >> 10))
@@ -38,7 +39,8 @@ final class BasicFunctions {
                 .define("tostring", BasicFunctions::describe)
                 .define("type", call -> Values.typeOf(call.any(1)))
                 .define("unpack", BasicFunctions::unpack)
-                .define("xpcall", BasicFunctions::xpcall);
+                .define("xpcall", BasicFunctions::xpcall)
+                .table();
     }
 
     private static Object check(Arguments call) {

@@ -2,6 +2,7 @@ package io.ringtail.lua.library;
 
 import io.ringtail.lua.vm.Arguments;
 import io.ringtail.lua.vm.Budget;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.Table;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -12,7 +13,7 @@ final class BitLibrary {
     private BitLibrary() {}
 
     static Table create(Budget budget) {
-        return new Table(budget)
+        return new Builtins(new Table(budget))
                 .define("tobit", call -> (double) bits(call, 1))
                 .define("bnot", call -> (double) ~bits(call, 1))
                 .define("band", call -> fold(call, (x, y) -> x & y))
@@ -24,7 +25,8 @@ final class BitLibrary {
                 .define("rol", call -> (double) Integer.rotateLeft(bits(call, 1), bits(call, 2)))
                 .define("ror", call -> (double) Integer.rotateRight(bits(call, 1), bits(call, 2)))
                 .define("bswap", call -> (double) Integer.reverseBytes(bits(call, 1)))
-                .define("tohex", BitLibrary::toHex);
+                .define("tohex", BitLibrary::toHex)
+                .table();
     }
 
     /** The sum rounds the number to an integer, and moves that to the low bits of the mantissa. */

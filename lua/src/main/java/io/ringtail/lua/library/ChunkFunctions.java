@@ -2,6 +2,7 @@ package io.ringtail.lua.library;
 
 import io.ringtail.lua.vm.Arguments;
 import io.ringtail.lua.vm.Buffer;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.Closure;
 import io.ringtail.lua.vm.Compiler;
 import io.ringtail.lua.vm.LuaError;
@@ -15,7 +16,7 @@ final class ChunkFunctions {
     private ChunkFunctions() {}
 
     static void addTo(Table globals) {
-        globals.define("loadstring", call -> compile(call, call.string(1), call.string(2, call.string(1))))
+        new Builtins(globals).define("loadstring", call -> compile(call, call.string(1), call.string(2, call.string(1))))
                 .define("load", ChunkFunctions::load)
                 .define("getfenv", ChunkFunctions::getEnvironment)
                 .define("setfenv", ChunkFunctions::setEnvironment);

@@ -3,6 +3,7 @@ package io.ringtail.lua.library;
 import io.ringtail.lua.vm.Arguments;
 import io.ringtail.lua.vm.Budget;
 import io.ringtail.lua.vm.Builtin;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.Closure;
 import io.ringtail.lua.vm.Coroutine;
 import io.ringtail.lua.vm.LuaError;
@@ -16,13 +17,14 @@ final class CoroutineLibrary {
     private CoroutineLibrary() {}
 
     static Table create(Budget budget) {
-        return new Table(budget)
+        return new Builtins(new Table(budget))
                 .define("create", CoroutineLibrary::newCoroutine)
                 .define("resume", call -> call.machine().resume(coroutine(call), call.from(2)))
                 .define("running", call -> call.machine().running())
                 .define("status", call -> coroutine(call).status().text().intern())
                 .define("wrap", call -> wrap(budget, newCoroutine(call)))
-                .define("yield", call -> call.machine().suspend());
+                .define("yield", call -> call.machine().suspend())
+                .table();
     }
 
     private static Coroutine newCoroutine(Arguments call) {

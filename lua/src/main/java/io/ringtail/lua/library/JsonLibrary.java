@@ -3,6 +3,7 @@ package io.ringtail.lua.library;
 import io.ringtail.lua.vm.Arguments;
 import io.ringtail.lua.vm.Budget;
 import io.ringtail.lua.vm.Builtin;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.Numbers;
 import io.ringtail.lua.vm.Table;
 import io.ringtail.lua.vm.Userdata;
@@ -66,7 +67,7 @@ final class JsonLibrary {
         json.set("null", nullValue);
         json.set("_NAME", "cjson");
         json.set("_VERSION", "2.1.0");
-        return json.define("encode", call -> new JsonEncoder(budget, this).encode(single(call).get(1)))
+        return new Builtins(json).define("encode", call -> new JsonEncoder(budget, this).encode(single(call).get(1)))
                 .define("decode", call -> new JsonDecoder(budget, this, single(call).string(1)).decode())
                 .define("encode_sparse_array",
                         access(Setting.SPARSE_AS_OBJECT, Setting.SPARSE_RATIO, Setting.SPARSE_SAFE_LENGTH))
@@ -76,7 +77,8 @@ final class JsonLibrary {
                 .define("encode_keep_buffer", access(Setting.KEEP_BUFFER))
                 .define("encode_invalid_numbers", access(Setting.ENCODE_INVALID_NUMBERS))
                 .define("decode_invalid_numbers", access(Setting.DECODE_INVALID_NUMBERS))
-                .define("new", _ -> new JsonLibrary(nullValue).create(budget));
+                .define("new", _ -> new JsonLibrary(nullValue).create(budget))
+                .table();
     }
 
     private static Arguments single(Arguments call) {

@@ -2,6 +2,7 @@ package io.ringtail.lua.library;
 
 import io.ringtail.lua.vm.Arguments;
 import io.ringtail.lua.vm.Budget;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.LuaError;
 import io.ringtail.lua.vm.Operators;
 import io.ringtail.lua.vm.Table;
@@ -29,7 +30,7 @@ final class MathLibrary {
         Table math = new Table(budget);
         math.set("pi", Math.PI);
         math.set("huge", Double.POSITIVE_INFINITY);
-        return math.define("abs", call -> Math.abs(call.number(1)))
+        return new Builtins(math).define("abs", call -> Math.abs(call.number(1)))
                 .define("acos", call -> Math.acos(call.number(1)))
                 .define("asin", call -> Math.asin(call.number(1)))
                 .define("atan", call -> Math.atan(call.number(1)))
@@ -57,7 +58,8 @@ final class MathLibrary {
                 .define("sinh", call -> Math.sinh(call.number(1)))
                 .define("sqrt", call -> Math.sqrt(call.number(1)))
                 .define("tan", call -> Math.tan(call.number(1)))
-                .define("tanh", call -> Math.tanh(call.number(1)));
+                .define("tanh", call -> Math.tanh(call.number(1)))
+                .table();
     }
 
     private static double extreme(Arguments call, boolean largest) {

@@ -3,6 +3,7 @@ package io.ringtail.lua.library;
 import io.ringtail.lua.vm.Arguments;
 import io.ringtail.lua.vm.Budget;
 import io.ringtail.lua.vm.Buffer;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.LuaError;
 import io.ringtail.lua.vm.Table;
 import java.util.ArrayList;
@@ -17,10 +18,11 @@ final class MessagePackLibrary {
         Table table = new Table(budget);
         table.set("_NAME", "cmsgpack");
         table.set("_VERSION", "lua-cmsgpack 0.4.0");
-        return table.define("pack", MessagePackLibrary::pack)
+        return new Builtins(table).define("pack", MessagePackLibrary::pack)
                 .define("unpack", call -> unpack(call, 0, 0))
                 .define("unpack_one", call -> unpack(call, 1, call.integer(2, 0)))
-                .define("unpack_limit", call -> unpack(call, call.integer(2), call.integer(3, 0)));
+                .define("unpack_limit", call -> unpack(call, call.integer(2), call.integer(3, 0)))
+                .table();
     }
 
     private static String pack(Arguments call) {

@@ -1,6 +1,7 @@
 package io.ringtail.lua.library;
 
 import io.ringtail.lua.vm.Budget;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.Machine;
 import io.ringtail.lua.vm.Table;
 import io.ringtail.lua.vm.Userdata;
@@ -30,7 +31,7 @@ public final class StandardLibraries {
         tables.put("struct", StructLibrary.create(budget));
         tables.put("cmsgpack", MessagePackLibrary.create(budget));
         tables.put("bit", BitLibrary.create(budget));
-        tables.put("os", new Table(budget).define("clock", _ -> (System.nanoTime() - START_NANOS) / 1000 / 1e6));
+        tables.put("os", new Builtins(new Table(budget)).define("clock", _ -> (System.nanoTime() - START_NANOS) / 1000 / 1e6).table());
         tables.values().forEach(Table::freeze);
         machine.operators().stringMetatable(Table.of(budget, "__index", tables.get("string")).freeze());
     }

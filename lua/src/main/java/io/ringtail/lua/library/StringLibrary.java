@@ -3,6 +3,7 @@ package io.ringtail.lua.library;
 import io.ringtail.lua.vm.Arguments;
 import io.ringtail.lua.vm.Budget;
 import io.ringtail.lua.vm.Buffer;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.Closure;
 import io.ringtail.lua.vm.LuaError;
 import io.ringtail.lua.vm.Numbers;
@@ -15,7 +16,7 @@ final class StringLibrary {
     private StringLibrary() {}
 
     static Table create(Budget budget) {
-        return new Table(budget)
+        return new Builtins(new Table(budget))
                 .define("byte", StringLibrary::bytes)
                 .define("char", StringLibrary::ofBytes)
                 .define("dump", StringLibrary::dump)
@@ -30,7 +31,8 @@ final class StringLibrary {
                 .define("rep", StringLibrary::repeat)
                 .define("reverse", StringLibrary::reverse)
                 .define("sub", StringLibrary::sub)
-                .define("upper", call -> flipCase(call, 'a', 'z'));
+                .define("upper", call -> flipCase(call, 'a', 'z'))
+                .table();
     }
 
     /** A position that counts from the end if it is negative, as one between 0 and the length plus 1. */

@@ -3,6 +3,7 @@ package io.ringtail.lua.library;
 import io.ringtail.lua.vm.Arguments;
 import io.ringtail.lua.vm.Budget;
 import io.ringtail.lua.vm.Buffer;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.LuaError;
 import io.ringtail.lua.vm.Numbers;
 import io.ringtail.lua.vm.Table;
@@ -15,10 +16,11 @@ final class StructLibrary {
     private StructLibrary() {}
 
     static Table create(Budget budget) {
-        return new Table(budget)
+        return new Builtins(new Table(budget))
                 .define("pack", StructLibrary::pack)
                 .define("unpack", StructLibrary::unpack)
-                .define("size", StructLibrary::size);
+                .define("size", StructLibrary::size)
+                .table();
     }
 
     private static String pack(Arguments call) {

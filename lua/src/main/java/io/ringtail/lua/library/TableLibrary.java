@@ -3,6 +3,7 @@ package io.ringtail.lua.library;
 import io.ringtail.lua.vm.Arguments;
 import io.ringtail.lua.vm.Budget;
 import io.ringtail.lua.vm.Buffer;
+import io.ringtail.lua.vm.Builtins;
 import io.ringtail.lua.vm.LuaError;
 import io.ringtail.lua.vm.Numbers;
 import io.ringtail.lua.vm.Table;
@@ -14,7 +15,7 @@ final class TableLibrary {
     private TableLibrary() {}
 
     static Table create(Budget budget) {
-        return new Table(budget)
+        return new Builtins(new Table(budget))
                 .define("concat", TableLibrary::concat)
                 .define("foreach", TableLibrary::forEach)
                 .define("foreachi", TableLibrary::forEachIndex)
@@ -25,7 +26,8 @@ final class TableLibrary {
                 .define("setn", _ -> {
                     throw LuaError.library("'setn' is obsolete");
                 })
-                .define("sort", TableSort::sort);
+                .define("sort", TableSort::sort)
+                .table();
     }
 
     private static String concat(Arguments call) {

@@ -3,7 +3,7 @@ package io.ringtail.lua.vm;
 import org.jspecify.annotations.Nullable;
 
 /** A function that is written in Java. */
-public final class Builtin extends HeapObject {
+public final class Builtin extends FunctionValue {
     private static final int BYTES = 128;
 
     final Body body;

@@ -8,6 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /** One walk over all that scripts can reach, which estimates its bytes. It takes steps, so the host can abort it. */
 final class Census {
+    /** Something that several machines may share, so that it cannot remember which census has counted it. */
+    interface Shared {
+        /** See {@link HeapObject#measure}. */
+        long measure(Census census);
+    }
+
     /** A shorter string is counted for every reference to it: remembering it would take about as much memory. */
     private static final int SHARED_STRING_BYTES = 48;
 
@@ -29,8 +35,8 @@ final class Census {
             pending.add(object);
         } else if (value instanceof String text && (text.length() < SHARED_STRING_BYTES || seen.add(text))) {
             size += Budget.STRING_BYTES + text.length();
-        } else if (value instanceof Code code && seen.add(code)) {
-            long own = code.measure(this);
+        } else if (value instanceof Shared shared && seen.add(shared)) {
+            long own = shared.measure(this);
             size += own;
         }
     }

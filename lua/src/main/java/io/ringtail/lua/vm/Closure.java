@@ -1,7 +1,7 @@
 package io.ringtail.lua.vm;
 
 /** A function that is written in Lua: its code, the outer variables that it uses, and its globals. */
-public final class Closure extends HeapObject {
+public final class Closure extends FunctionValue {
     final Code code;
     final Upvalue[] upvalues;
     private Table environment;

@@ -10,7 +10,7 @@ import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Prototype;
 
 /** A compiled function: Lua 5.1 instructions, their constants, and names and lines for error messages. Immutable. */
-public final class Code {
+public final class Code implements Census.Shared {
     private static final int MAX_FIELD_BYTES = 64;
 
     final String source;
@@ -78,8 +78,8 @@ public final class Code {
         return strings.computeIfAbsent(string, s -> Strings.of(s.m_bytes, s.m_offset, s.m_length).intern());
     }
 
-    int line(Frame frame) {
-        return lines[Math.max(0, frame.next - 1)];
+    int line(int next) {
+        return lines[Math.max(0, next - 1)];
     }
 
     /** The variable that a register holds at an instruction, or null. */
@@ -93,7 +93,8 @@ public final class Code {
         return null;
     }
 
-    long measure(Census census) {
+    @Override
+    public long measure(Census census) {
         census.add(source);
         census.addAll(constants);
         census.addAll(functions);

@@ -5,7 +5,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** A stack of values and of calls. A script begins on the main coroutine of its machine. No coroutine is a thread. */
-public final class Coroutine extends HeapObject {
+public final class Coroutine extends ValueStack {
     private static final int MAX_CALLS = 20_000;
     private static final int FRAME_BYTES = 72;
     private static final int KEPT_SLOTS = 1024;
@@ -21,8 +21,6 @@ public final class Coroutine extends HeapObject {
             return name().toLowerCase(Locale.ROOT);
         }
     }
-
-    @Nullable Object[] stack = new Object[16];
 
     /** Frame 0 belongs to no function. */
     Frame[] frames = new Frame[4];
@@ -175,5 +173,10 @@ public final class Coroutine extends HeapObject {
     long measure(Census census) {
         census.addAll(stack);
         return (long) stack.length * Budget.SLOT_BYTES + (long) frames.length * FRAME_BYTES;
+    }
+
+    @Override
+    String typeName() {
+        return "thread";
     }
 }

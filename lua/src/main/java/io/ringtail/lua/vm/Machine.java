@@ -163,7 +163,7 @@ public final class Machine {
             return "";
         }
         Code code = closure.code;
-        return Compiler.shortName(code.source, NAME_BYTES) + ":" + code.line(current.frames[depth]) + ": ";
+        return Compiler.shortName(code.source, NAME_BYTES) + ":" + code.line(current.frames[depth].next) + ": ";
     }
 
     /** The source and line of the error that has ended the run; null if no function was running. */
@@ -173,7 +173,7 @@ public final class Machine {
         if (closure == null) {
             return depth > 0 ? "=[C]:-1" : null;
         }
-        return closure.code.source + ":" + closure.code.line(current.frames[depth]);
+        return closure.code.source + ":" + closure.code.line(current.frames[depth].next);
     }
 
     /** The value of an error that has just been caught. */

@@ -16,7 +16,7 @@ public final class Table extends HeapObject {
     private static final int BYTES = 56;
     private static final int MAX_ARRAY_BITS = 26;
 
-    private final Budget budget;
+    final Budget budget;
     private @Nullable Object[] array;
     private HashPart hash;
     private @Nullable Table metatable;
@@ -86,12 +86,6 @@ public final class Table extends HeapObject {
             makeRoomFor(key);
             force(key, value);
         }
-    }
-
-    /** Adds a function. */
-    public Table define(String name, Builtin.Body body) {
-        set(name, new Builtin(budget, body));
-        return this;
     }
 
     /** Makes the table read-only for good. */
@@ -279,5 +273,10 @@ public final class Table extends HeapObject {
         census.addAll(array);
         hash.showTo(census);
         return BYTES + size(array.length, hash.capacity());
+    }
+
+    @Override
+    String typeName() {
+        return "table";
     }
 }

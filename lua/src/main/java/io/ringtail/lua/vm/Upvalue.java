@@ -7,14 +7,14 @@ final class Upvalue {
     final int slot;
 
     /** The coroutine with the stack; null once the variable is closed. */
-    @Nullable Coroutine owner;
+    @Nullable ValueStack owner;
 
     /** The next open variable further down the stack. */
     @Nullable Upvalue below;
 
     private @Nullable Object value;
 
-    Upvalue(Coroutine owner, int slot, @Nullable Upvalue below) {
+    Upvalue(ValueStack owner, int slot, @Nullable Upvalue below) {
         this.owner = owner;
         this.slot = slot;
         this.below = below;

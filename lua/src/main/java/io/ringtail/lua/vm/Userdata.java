@@ -10,4 +10,9 @@ public final class Userdata extends HeapObject {
     long measure(Census census) {
         return 0;
     }
+
+    @Override
+    String describe() {
+        return "userdata: (nil)";
+    }
 }

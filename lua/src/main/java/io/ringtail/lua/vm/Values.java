@@ -1,6 +1,5 @@
 package io.ringtail.lua.vm;
 
-import java.util.HexFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ public final class Values {
     }
 
     public static boolean isFunction(@Nullable Object value) {
-        return value instanceof Closure || value instanceof Builtin;
+        return value instanceof FunctionValue;
     }
 
     public static boolean isStringOrNumber(@Nullable Object value) {
@@ -32,10 +31,8 @@ public final class Values {
             case null -> "nil";
             case String _ -> "string";
             case Double _ -> "number";
-            case Table _ -> "table";
             case Boolean _ -> "boolean";
-            case Closure _, Builtin _ -> "function";
-            case Coroutine _ -> "thread";
+            case HeapObject object -> object.typeName();
             default -> "userdata";
         };
     }
@@ -62,8 +59,7 @@ public final class Values {
         return switch (value) {
             case null -> "nil";
             case Double number -> Numbers.toString(number);
-            case Userdata _ -> "userdata: (nil)";
-            case HeapObject object -> typeOf(value) + ": 0x" + HexFormat.of().toHexDigits(object.id);
+            case HeapObject object -> object.describe();
             default -> value.toString();
         };
     }

@@ -53,7 +53,7 @@ public final class DumpPayload {
     static final int STRING = 0;
     public static final int SET = 2;
     public static final int HASH = 4;
-    static final int MODULE = 7;
+    static final int MODULE = ModuleId.RDB_TYPE;
     static final int HASH_ZIPMAP = 9;
     static final int SET_INTSET = 11;
     static final int HASH_ZIPLIST = 13;

@@ -7,6 +7,9 @@ import java.util.Optional;
  * the version of the encoding has the lowest ten.
  */
 public record ModuleId(String name, int version) {
+    /** The first byte of a payload that a module has written. */
+    static final int RDB_TYPE = 7;
+
     private static final String CHARACTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     private static final int NAME_SIZE = 9;
     private static final int CHARACTER_BITS = 6;
@@ -21,7 +24,7 @@ public record ModuleId(String name, int version) {
 
     /** The id of a whole {@link DumpPayload}; empty if the value is not one of a module. */
     public static Optional<ModuleId> ofPayload(byte[] payload) {
-        return payload[0] == DumpPayload.MODULE
+        return payload[0] == RDB_TYPE
                 ? Optional.of(of(new RdbReader(payload, 1, payload.length, _ -> {}).unsigned()))
                 : Optional.empty();
     }

@@ -17,7 +17,7 @@ public final class ModuleWriter {
     private final RdbWriter out = new RdbWriter(0);
 
     public ModuleWriter(ModuleId id) {
-        out.type(DumpPayload.MODULE);
+        out.type(ModuleId.RDB_TYPE);
         out.length(id.bits());
     }
 

@@ -188,7 +188,8 @@ final class CommandChecks {
             return reject(job, command, reply, "ERR transaction is too large");
         }
         int databaseCount = runner.call.databaseCount();
-        transaction.select(NamedDatabases.after(command, job.request(), transaction.database(-1), databaseCount));
+        transaction.select(
+                NamedDatabases.after(command.name(), job.request(), transaction.database(-1), databaseCount));
         reply.queued();
         return JobState.ANSWERED;
     }

@@ -285,7 +285,8 @@ public final class Dispatcher implements JobExecutor {
         boolean wasRun = reply[offset] == '*' && reply[offset + 1] != '-';
         int database = job.caller().database();
         for (int i = 0; wasRun && i < queued.count(); i++) {
-            database = NamedDatabases.after(queued.command(i), queued.request(i), database, call.databaseCount());
+            database =
+                    NamedDatabases.after(queued.command(i).name(), queued.request(i), database, call.databaseCount());
             MonitorFeed.send(services, session, database, queued.request(i));
         }
         MonitorFeed.send(services, session, database, Job.EXEC);

@@ -62,7 +62,7 @@ public final class PartsCutter {
         try {
             for (int i = 0; i < queued.count(); i++) {
                 Command command = queued.command(i);
-                database = NamedDatabases.after(command, queued.request(i), database, call.databaseCount());
+                database = NamedDatabases.after(command.name(), queued.request(i), database, call.databaseCount());
                 if (!command.has(CommandFlag.WRITE)) {
                     continue;
                 }

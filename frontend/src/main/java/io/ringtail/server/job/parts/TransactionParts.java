@@ -96,7 +96,7 @@ final class TransactionParts implements Parts {
         for (int i = 0; i < queue.size(); i++) {
             Request request = queue.get(i);
             Command command = table.require(request);
-            database = NamedDatabases.after(command, request, database, databaseCount);
+            database = NamedDatabases.after(command.name(), request, database, databaseCount);
             Set<Integer> slots = slots(command, request, database);
             if (isAlone(command, request, slots)) {
                 close(open, changed);

@@ -76,7 +76,8 @@ public final class Plan extends AbstractList<Key> implements RandomAccess {
                 nextKey().set(watched.database(), watched.key());
             }
             for (int i = 0; i < queued.count(); i++) {
-                database = NamedDatabases.after(queued.command(i), queued.request(i), database, call.databaseCount());
+                database = NamedDatabases.after(
+                        queued.command(i).name(), queued.request(i), database, call.databaseCount());
                 add(queued.command(i), queued.request(i), database, withElements);
             }
         }

@@ -38,7 +38,7 @@ public final class Preparation {
             }
             int database = call.database();
             for (int i = 0; i < queued.count(); i++) {
-                database = NamedDatabases.after(queued.command(i), queued.request(i), database, call.databaseCount());
+                database = NamedDatabases.after(queued.command(i).name(), queued.request(i), database, call.databaseCount());
                 prepare(call, queued.command(i), queued.request(i), database);
             }
         } catch (UncheckedIOException | QuorumException | OutOfMemoryError e) {

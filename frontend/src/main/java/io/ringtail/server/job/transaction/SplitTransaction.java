@@ -123,7 +123,7 @@ public final class SplitTransaction implements Parts {
             if (!runsHere(command)) {
                 replies.add(answers.next());
                 int count = context.call().databaseCount();
-                session.database(NamedDatabases.after(command, request, session.database(), count));
+                session.database(NamedDatabases.after(command.name(), request, session.database(), count));
             } else if (command.has(CommandFlag.WORKER) != isOnWorker) {
                 // A postponed command goes back to the event loop.
                 return isOnWorker ? Wait.POSTPONED : Wait.FOR_WORKER;

@@ -1,0 +1,14 @@
+package io.ringtail.engine.record;
+
+/**
+ * The order of versions. Pure.
+ */
+final class Versions {
+    private Versions() {}
+
+    /** Orders by hybrid logical time, then by actor, both unsigned. */
+    static int compare(long hlcA, long actorA, long hlcB, long actorB) {
+        int order = Long.compareUnsigned(hlcA, hlcB);
+        return order != 0 ? order : Long.compareUnsigned(actorA, actorB);
+    }
+}
