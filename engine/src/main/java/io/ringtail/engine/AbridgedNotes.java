@@ -64,7 +64,7 @@ public final class AbridgedNotes {
     }
 
     private int copyLogged(Key key, byte[] into) {
-        return store.view().active.memtable.copyCausal(key, into, true);
+        return store.parts().memtables.view().active.memtable.copyCausal(key, into, true);
     }
 
     /** The newest copy in a memtable is nearly always all of a header, and costs no merge with what tables hold. */
@@ -74,8 +74,8 @@ public final class AbridgedNotes {
             return size;
         }
         areBasesLogged = false;
-        size = store.view().active.memtable.copyCausal(key, into, false);
-        List<MemtableHandle> full = store.view().full;
+        size = store.parts().memtables.view().active.memtable.copyCausal(key, into, false);
+        List<MemtableHandle> full = store.parts().memtables.view().full;
         for (int i = 0; size == 0 && i < full.size(); i++) {
             size = full.get(i).memtable.copyCausal(key, into, false);
         }

@@ -1,7 +1,10 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.compaction.CompactionOptions;
+import io.ringtail.engine.compaction.CompactionPacer;
 import io.ringtail.engine.compaction.CompactionPicker;
 import io.ringtail.engine.compaction.CompactionResult;
+import io.ringtail.engine.compaction.CompactionRunner;
 import io.ringtail.engine.compaction.CompactionTask;
 import io.ringtail.engine.compaction.Horizon;
 import io.ringtail.engine.compaction.ReclaimPass;
@@ -52,7 +55,14 @@ final class Compactor {
     /** A memtable with the deletion of a large collection is written out so many times sooner. */
     private static final int SOONER_TIMES = 10;
 
-    private final Store store;
+    private final StoreListener listener;
+    private final Memtables memtables;
+    private final WriteAdmission admission;
+    private final Rest rest;
+    private final CompactionRunner tableWriter;
+    private final TableInstaller installer;
+    private final CompactionOptions compactionOptions;
+    private final CompactionPacer pacer;
     private final @Nullable Thread thread;
     private final LongSupplier nanos;
     private final long memtableAgeNanos;
@@ -81,11 +91,18 @@ final class Compactor {
     private volatile long bytesRead;
     private volatile long bytesWritten;
 
-    Compactor(Store store, StoreOptions storeOptions) {
-        this.store = store;
-        this.voidMembers = new VoidMembers(store.compactionOptions(), this::voidsInMemory);
+    Compactor(TableWork shared, StoreOptions storeOptions, CompactionOptions compactionOptions, CompactionPacer pacer) {
+        this.listener = shared.listener();
+        this.memtables = shared.memtables();
+        this.admission = shared.admission();
+        this.rest = shared.rest();
+        this.tableWriter = shared.writer();
+        this.installer = shared.installer();
+        this.compactionOptions = compactionOptions;
+        this.pacer = pacer;
+        this.voidMembers = new VoidMembers(compactionOptions, this::voidsInMemory);
         this.nanos = storeOptions.sources().nanos();
-        this.reclaimPass = new ReclaimPass(store.tableWriter(), nanos);
+        this.reclaimPass = new ReclaimPass(tableWriter, nanos);
         this.memtableAgeNanos = TimeUnit.MILLISECONDS.toNanos(storeOptions.memtableAgeMillis());
         this.nextLookNanos = nanos.getAsLong();
         ThreadFactory threads = storeOptions.threads();
@@ -157,11 +174,11 @@ final class Compactor {
     }
 
     private long retryMillis(IOException e) {
-        return e instanceof DiskFullException && store.pressure() != null ? RETRY_FOR_ROOM_MILLIS : RETRY_MILLIS;
+        return e instanceof DiskFullException && admission.pressure() != null ? RETRY_FOR_ROOM_MILLIS : RETRY_MILLIS;
     }
 
     private void noteFailure(IOException e) {
-        store.listener()
+        listener
                 .backgroundFailure(
                         e instanceof CorruptionException
                                 ? "compaction met damage, nothing was dropped"
@@ -210,9 +227,9 @@ final class Compactor {
             rotateWhenOld();
             // In turns, so that neither starves the other.
             boolean reclaimed = reclaimForRoom();
-            View view = store.retainView();
+            View view = memtables.retainView();
             try {
-                Horizon horizon = store.horizon(view, null);
+                Horizon horizon = installer.horizon(view, null);
                 Optional<CompactionTask> task = pick(view, horizon);
                 if (task.isEmpty()
                         && (thorough ? voidMembers.lookIntoAll(view.tables, horizon) : voidMembers.look(view.tables, horizon))) {
@@ -220,18 +237,18 @@ final class Compactor {
                 }
                 return (task.isPresent() ? execute(task.get(), view, horizon) : reclaimAtRest(view)) || reclaimed;
             } finally {
-                store.releaseView(view);
+                memtables.releaseView(view);
             }
         }
     }
 
     /** Looks at the next table of a tight disk, and writes it again if that makes room. False when none is due. */
     private boolean reclaimForRoom() throws IOException {
-        DiskPressure pressure = store.pressure();
+        DiskPressure pressure = admission.pressure();
         if (pressure == null || !pressure.isOn()) {
             return false;
         }
-        View view = store.retainView();
+        View view = memtables.retainView();
         try {
             Sstable table = reclaimPass.next(view.tables, pressure.isShort());
             if (table != null && reclaim(table, view, pressure.isShort())) {
@@ -239,13 +256,12 @@ final class Compactor {
             }
             return table != null;
         } finally {
-            store.releaseView(view);
+            memtables.releaseView(view);
         }
     }
 
     /** The same for a store at rest. */
     private boolean reclaimAtRest(View view) throws IOException {
-        Rest rest = store.rest();
         boolean begins = reclaimPass.isBetweenPasses();
         if (!rest.allowsReclaim() || !view.full.isEmpty() || (begins && !rest.wantsPass())) {
             return false;
@@ -263,8 +279,8 @@ final class Compactor {
 
     /** Returns whether the table was written again. */
     private boolean reclaim(Sstable table, View view, boolean isDiskShort) throws IOException {
-        Horizon horizon = store.horizon(view, null);
-        long roomBytes = store.pressure() instanceof DiskPressure pressure ? pressure.roomForTable() : Long.MAX_VALUE;
+        Horizon horizon = installer.horizon(view, null);
+        long roomBytes = admission.pressure() instanceof DiskPressure pressure ? pressure.roomForTable() : Long.MAX_VALUE;
         Optional<CompactionTask> task = reclaimPass.taskFor(table, view.tables, horizon, isDiskShort, roomBytes);
         return task.isPresent() && execute(task.get(), view, horizon);
     }
@@ -281,18 +297,18 @@ final class Compactor {
                 damaged.add(table.fileId());
             }
         }
-        Optional<CompactionTask> task = CompactionPicker.pick(tables, store.compactionOptions(), horizon, Set.of());
+        Optional<CompactionTask> task = CompactionPicker.pick(tables, compactionOptions, horizon, Set.of());
         boolean reads = task.isPresent() && task.get().kind() != CompactionTask.Kind.DROP;
         Set<Long> leftOut = new HashSet<>();
         if (reads && !Collections.disjoint(damaged, task.get().inputIds())) {
             leftOut.addAll(damaged);
-            task = CompactionPicker.pick(tables, store.compactionOptions(), horizon, leftOut);
+            task = CompactionPicker.pick(tables, compactionOptions, horizon, leftOut);
         }
-        DiskPressure pressure = store.pressure();
+        DiskPressure pressure = admission.pressure();
         while (pressure != null && task.isPresent() && !pressure.admits(task.get())) {
             leftOut.addAll(damaged);
             leftOut.add(Collections.max(task.get().inputs(), Comparator.comparingLong(TableInfo::bytes)).fileId());
-            task = CompactionPicker.pick(tables, store.compactionOptions(), horizon, leftOut);
+            task = CompactionPicker.pick(tables, compactionOptions, horizon, leftOut);
         }
         return task;
     }
@@ -303,7 +319,7 @@ final class Compactor {
             if (isStopping()) {
                 throw new IOException("the store is closed");
             }
-            View view = store.retainView();
+            View view = memtables.retainView();
             try {
                 // After the view: what is written once the caller has changed its mind is in none of these tables.
                 TokenRanges ranges = wanted.get();
@@ -313,7 +329,7 @@ final class Compactor {
                     }
                     if (hasAny(table, ranges)) {
                         CompactionTask task = new CompactionTask(CompactionTask.Kind.DISCARD, -1, List.of(TableInfo.of(table)));
-                        return execute(task, view, store.horizon(view, null), ranges, wanted);
+                        return execute(task, view, installer.horizon(view, null), ranges, wanted);
                     }
                     without.add(table.fileId());
                 }
@@ -321,7 +337,7 @@ final class Compactor {
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             } finally {
-                store.releaseView(view);
+                memtables.releaseView(view);
             }
         }
     }
@@ -341,25 +357,25 @@ final class Compactor {
     }
 
     private boolean voidsInMemory(Key header, Record member) {
-        View view = store.retainView();
+        View view = memtables.retainView();
         try {
             Record held = new Record();
             return view.active.memtable.get(header, held, ValuePart.NONE) && held.voids(member);
         } finally {
-            store.releaseView(view);
+            memtables.releaseView(view);
         }
     }
 
     /** Has the active memtable written out when it has held something for long. */
     private void rotateWhenOld() {
-        MemtableHandle active = store.view().active;
+        MemtableHandle active = memtables.view().active;
         isAwaited = (voidMembers.takeAwaitsFlush() || isAwaited) && active == aging;
         long ageNanos = isAwaited ? memtableAgeNanos / SOONER_TIMES : memtableAgeNanos;
         if (active != aging) {
             aging = active.memtable.isEmpty() ? null : active;
             agingSinceNanos = nanos.getAsLong();
-        } else if (aging != null && store.view().full.isEmpty() && nanos.getAsLong() - agingSinceNanos >= ageNanos) {
-            store.rotateIfActive(active);
+        } else if (aging != null && memtables.view().full.isEmpty() && nanos.getAsLong() - agingSinceNanos >= ageNanos) {
+            memtables.rotateIfActive(active);
             aging = null;
         }
     }
@@ -380,16 +396,16 @@ final class Compactor {
         CompactionResult result;
         running = true;
         try {
-            Optional<CompactionResult> ended = store.tableWriter().run(task, inputs, outside, horizon, discarded);
+            Optional<CompactionResult> ended = tableWriter.run(task, inputs, outside, horizon, discarded);
             if (ended.isEmpty()) {
                 return false;
             }
             result = ended.get();
-            store.installOutputs(result.outputs(), tables -> {
+            installer.installOutputs(result.outputs(), tables -> {
                 if (wanted.get() != discarded) {
                     throw new IOException("what was to be dropped is kept after all");
                 }
-                store.installCompaction(inputs, tables);
+                installer.installCompaction(inputs, tables);
             });
         } finally {
             running = false;
@@ -398,7 +414,7 @@ final class Compactor {
         compactions = compactions + 1;
         bytesRead = bytesRead + result.bytesRead();
         bytesWritten = bytesWritten + result.bytesWritten();
-        store.listener()
+        listener
                 .compacted(
                         inputs.size(),
                         result.outputs().size(),
@@ -413,7 +429,7 @@ final class Compactor {
             stopping = true;
             notifyAll();
         }
-        store.cancelCompaction();
+        pacer.cancel();
         if (thread != null) {
             Threads.join(thread);
         }

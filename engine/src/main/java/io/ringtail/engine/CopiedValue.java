@@ -37,18 +37,18 @@ final class CopiedValue implements AutoCloseable {
     }
 
     /** Copies a value; null when there is none, or something else has taken its place meanwhile. */
-    static @Nullable CopiedValue of(Store store, StoreSession session, Key from, Key to) throws IOException {
+    static @Nullable CopiedValue of(ValueCopies copies, StoreSession session, Key from, Key to) throws IOException {
         Record versions = new Record();
         if (session.get(from, versions, ValuePart.NONE, true) != Lookup.FOUND || !ValueCopies.canBeChanged(versions)) {
             return null;
         }
         int size = versions.wholeValueSize();
-        ValueCopies.Place place = store.valueCopies().take(to, size);
+        ValueCopies.Place place = copies.take(to, size);
         boolean isMade = false;
         CopiedValue made = null;
         try {
             made = new CopiedValue(copyOf(from), copyOf(to), versions, place.target(), place.room());
-            isMade = made.fill(store, session, versions);
+            isMade = made.fill(copies, session, versions);
             return isMade ? made : null;
         } finally {
             if (!isMade) {
@@ -64,8 +64,8 @@ final class CopiedValue implements AutoCloseable {
         return new Key().setEncoded(key.bytes(), 0, key.size());
     }
 
-    private boolean fill(Store store, StoreSession session, Record versions) throws IOException {
-        store.valueCopies().whileCopying.run();
+    private boolean fill(ValueCopies copies, StoreSession session, Record versions) throws IOException {
+        copies.whileCopying.run();
         boolean isWhole = ValueCopies.readParts(session, from, versions, (start, bytes, offset, size) -> {
             target.memtable.fill(room, start, bytes, offset, size);
             logged.fill(start, bytes, offset, size);

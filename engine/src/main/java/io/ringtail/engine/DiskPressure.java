@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,11 @@ final class DiskPressure {
     private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long FLUSH_NANOS_WHEN_SHORT = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final Store store;
+    private final StoreListener listener;
+    private final Memtables memtables;
+    private final StoreLog log;
+    private final StoreBackups backups;
+    private final Supplier<StoreStatistics> statistics;
     private final DiskReserve reserve;
     private final Path directory;
     private final LongSupplier nanos;
@@ -36,8 +41,19 @@ final class DiskPressure {
     private long flushedLogBytes;
     private boolean wasShort;
 
-    DiskPressure(Store store, DiskReserve reserve, StoreOptions options) {
-        this.store = store;
+    DiskPressure(
+            DiskReserve reserve,
+            StoreOptions options,
+            StoreListener listener,
+            Memtables memtables,
+            StoreLog log,
+            StoreBackups backups,
+            Supplier<StoreStatistics> statistics) {
+        this.listener = listener;
+        this.memtables = memtables;
+        this.log = log;
+        this.backups = backups;
+        this.statistics = statistics;
         this.reserve = reserve;
         directory = options.directory();
         nanos = options.sources().nanos();
@@ -95,7 +111,7 @@ final class DiskPressure {
         if (cause == null) {
             return kind.adds() && reserve.isTooLarge(bytes) ? refuseLarge(bytes) : null;
         }
-        long logged = store.loggedBytes() + (kind.adds() ? bytes : 0);
+        long logged = log.loggedBytes() + (kind.adds() ? bytes : 0);
         if (kind == WriteKind.URGENT || (kind != WriteKind.ADDS && budget.takes(kind, logged))) {
             return null;
         }
@@ -114,16 +130,16 @@ final class DiskPressure {
     boolean asksToWait(WriteKind kind) {
         return isShort()
                 && (kind == WriteKind.MIXED || kind == WriteKind.REMOVES)
-                && budget.asksToWait(kind, store.loggedBytes(), nanos.getAsLong());
+                && budget.asksToWait(kind, log.loggedBytes(), nanos.getAsLong());
     }
 
     void look() throws IOException {
-        StoreStatistics held = store.statistics();
+        StoreStatistics held = statistics.get();
         reserve.look(directory, held.tableBytes() + Math.max(held.logBytes(), held.memtableBytes()));
-        View view = store.view();
+        View view = memtables.view();
         long unflushedBytes = Math.min(view.active.memtable.usedBytes() / 2, reserve.sizeBytes() / 8);
         long spareBytes = reserve.spareBytes() - unflushedBytes;
-        budget.renew(spareBytes, reserve.sizeBytes(), store.loggedBytes(), nanos.getAsLong());
+        budget.renew(spareBytes, reserve.sizeBytes(), log.loggedBytes(), nanos.getAsLong());
         if (!isShort()) {
             roomNanos = nanos.getAsLong();
         }
@@ -133,17 +149,17 @@ final class DiskPressure {
         // A slow backup must not keep the disk full. One that begins on the full disk may be the rescue, and goes on.
         boolean isShort = isShort();
         if (isShort && !wasShort) {
-            store.backups().unpinAll();
+            backups.unpinAll();
         }
         wasShort = isShort;
-        if (isShort && store.backups().dropArchive()) {
-            store.listener().archiveDropped();
+        if (isShort && backups.dropArchive()) {
+            listener.archiveDropped();
         }
         // The log also grows by notes, while the memtable stays empty.
         boolean hasNews = held.memtableEntries() > 0 || held.logBytesWritten() != flushedLogBytes;
         boolean isDue = nanos.getAsLong() - flushedNanos >= (isShort() ? FLUSH_NANOS_WHEN_SHORT : FLUSH_NANOS);
         if (isOn() && hasNews && isDue && view.full.isEmpty()) {
-            store.rotateIfActive(view.active);
+            memtables.rotateIfActive(view.active);
             flushedNanos = nanos.getAsLong();
             flushedLogBytes = held.logBytesWritten();
         }

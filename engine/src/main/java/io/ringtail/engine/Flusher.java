@@ -3,10 +3,12 @@ package io.ringtail.engine;
 import io.ringtail.engine.compaction.CompactionResult;
 import io.ringtail.engine.compaction.CompactionRunner;
 import io.ringtail.engine.io.ThreadNice;
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.resident.Residents;
 import io.ringtail.engine.resident.Residents.Maintenance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,7 +46,16 @@ final class Flusher {
     /** A rewrite of the log pays only if it leaves at most this part of it. */
     private static final int REWRITTEN_SHARE = 3;
 
-    private final Store store;
+    private final StoreListener listener;
+    private final Memtables memtables;
+    private final WriteAdmission admission;
+    private final Rest rest;
+    private final CompactionRunner tableWriter;
+    private final TableInstaller installer;
+    private final StoreDirectory directory;
+    private final WriteLock writeLock;
+    private final StoreLog log;
+    private final Residents residents;
     private final @Nullable Thread thread;
     private final LongSupplier nanos;
     private final StoreOptions options;
@@ -66,8 +77,23 @@ final class Flusher {
     private volatile long flushes;
     private volatile long bytesWritten;
 
-    Flusher(Store store, StoreOptions options) {
-        this.store = store;
+    Flusher(
+            TableWork shared,
+            StoreOptions options,
+            StoreDirectory directory,
+            WriteLock writeLock,
+            StoreLog log,
+            Residents residents) {
+        this.listener = shared.listener();
+        this.memtables = shared.memtables();
+        this.admission = shared.admission();
+        this.rest = shared.rest();
+        this.tableWriter = shared.writer();
+        this.installer = shared.installer();
+        this.directory = directory;
+        this.writeLock = writeLock;
+        this.log = log;
+        this.residents = residents;
         this.nanos = options.sources().nanos();
         this.options = options;
         this.deadBytes = new DeadBytes(options);
@@ -92,8 +118,8 @@ final class Flusher {
 
     /** One flush that is due, for a store without threads; whether there was one. */
     boolean runOnce() {
-        store.lookAtDisk();
-        store.rest().look();
+        admission.lookAtDisk();
+        rest.look();
         synchronized (this) {
             if (lastFailure != null && nanos.getAsLong() - retryAtNanos < 0) {
                 return false;
@@ -116,8 +142,8 @@ final class Flusher {
 
     /** Makes up for what a full disk kept the start from; whether there was anything. */
     private boolean finishStart() throws IOException {
-        boolean finished = store.finishStart();
-        if (finished && !store.tooManyWait()) {
+        boolean finished = directory.begin();
+        if (finished && !memtables.tooManyWait()) {
             noteFlushed(); // else what is flushed next says whether there is room
         }
         return finished;
@@ -125,16 +151,18 @@ final class Flusher {
 
     /** One step of write-back or eviction; whether more may be due. */
     private boolean maintainResidents() throws IOException {
-        DiskPressure pressure = store.pressure();
+        DiskPressure pressure = admission.pressure();
         try {
             long begunNanos = nanos.getAsLong();
-            boolean rests = store.rest().wantsWriteBack();
-            Maintenance left = store.residents().maintain(pressure != null && pressure.isShort(), rests);
+            boolean rests = rest.wantsWriteBack();
+            Maintenance left = residents.maintain(pressure != null && pressure.isShort(), rests);
             if (rests && left == Maintenance.DONE) {
-                store.rest().writtenBack();
+                rest.writtenBack();
                 return true;
             }
-            if (left == Maintenance.PACED && thread != null && store.view().full.isEmpty()) {
+            if (left == Maintenance.PACED
+                    && thread != null
+                    && memtables.view().full.isEmpty()) {
                 LockSupport.parkNanos(Math.min(REST_NANOS_MAX, REST * (nanos.getAsLong() - begunNanos)));
             } else {
                 ThreadNice.courtesy().worked(RESIDENTS_STEP_BYTES);
@@ -163,10 +191,10 @@ final class Flusher {
             return;
         }
         wake();
-        List<MemtableHandle> waitedFor = store.view().full;
+        List<MemtableHandle> waitedFor = memtables.view().full;
         synchronized (this) {
             lastFailure = null;
-            while (store.view().full.stream().anyMatch(waitedFor::contains)) {
+            while (memtables.view().full.stream().anyMatch(waitedFor::contains)) {
                 IOException failure = lastFailure;
                 if (failure != null) {
                     throw failure;
@@ -189,9 +217,9 @@ final class Flusher {
         boolean ignored = ThreadNice.yieldToOthers(5);
         while (awaitWork()) {
             try {
-                store.lookAtDisk();
-                store.rest().look();
-                store.prepareSpare();
+                admission.lookAtDisk();
+                rest.look();
+                memtables.prepareSpare();
                 maybeShortenLog();
                 maybeDropDead();
                 finishStart();
@@ -199,8 +227,8 @@ final class Flusher {
                     hasWork = flushOldest();
                     if (hasWork) {
                         noteFlushed();
-                        store.lookAtDisk();
-                        store.prepareSpare();
+                        admission.lookAtDisk();
+                        memtables.prepareSpare();
                     }
                     hasWork |= maintainResidents();
                 }
@@ -217,10 +245,10 @@ final class Flusher {
      * while other memtables wait for their flush: those keep the log, and more of them would have writes refused.
      */
     private void maybeShortenLog() throws IOException {
-        View view = store.retainView();
+        View view = memtables.retainView();
         boolean needsFlush = false;
         try {
-            long logBytes = store.statistics().logBytesWritten();
+            long logBytes = log.commitLog().statistics().bytes();
             if (view.active != seen) {
                 seen = view.active;
                 logBytesBefore = logBytes;
@@ -228,20 +256,22 @@ final class Flusher {
             long usedBytes = view.active.memtable.usedBytes();
             long logBytesMax = options.logBytesMax(usedBytes);
             needsFlush = logBytes - logBytesBefore >= logBytesMax && view.full.isEmpty();
-            if (needsFlush && usedBytes <= logBytesMax / REWRITTEN_SHARE && store.rewriteOf(view.active).run()) {
+            if (needsFlush
+                    && usedBytes <= logBytesMax / REWRITTEN_SHARE
+                    && new LogRewrite(writeLock, memtables, log, installer, view.active).run()) {
                 needsFlush = false;
                 logBytesBefore = logBytes;
             }
         } finally {
-            store.releaseView(view);
+            memtables.releaseView(view);
             if (needsFlush) {
-                store.rotateIfActive(view.active);
+                memtables.rotateIfActive(view.active);
             }
         }
     }
 
     private void maybeDropDead() {
-        View view = store.retainView();
+        View view = memtables.retainView();
         boolean isMostlyDead;
         try {
             isMostlyDead = view.full.isEmpty() && deadBytes.areMostOf(view.active.memtable);
@@ -249,10 +279,10 @@ final class Flusher {
                 view.active.allowanceBytes = deadBytes.allowanceBytes(view.active.memtable);
             }
         } finally {
-            store.releaseView(view);
+            memtables.releaseView(view);
         }
         if (isMostlyDead) {
-            store.rotateIfActive(view.active);
+            memtables.rotateIfActive(view.active);
         }
     }
 
@@ -279,19 +309,19 @@ final class Flusher {
     private synchronized void noteFlushed() {
         lastFailure = null;
         notifyAll();
-        store.flushSucceeded();
+        admission.flushSucceeded();
     }
 
     private synchronized void noteFailure(IOException failure) {
         lastFailure = failure;
         retryAtNanos = nanos.getAsLong() + RETRY_MILLIS * 1_000_000;
         notifyAll();
-        store.flushFailed(failure);
+        admission.flushFailed(failure);
     }
 
     /** Writes the oldest full memtable out; false when there is none. */
     boolean flushOldest() throws IOException {
-        View view = store.retainView();
+        View view = memtables.retainView();
         running = true;
         try {
             if (view.full.isEmpty()) {
@@ -301,7 +331,7 @@ final class Flusher {
             return true;
         } finally {
             running = false;
-            store.releaseView(view);
+            memtables.releaseView(view);
         }
     }
 
@@ -327,23 +357,21 @@ final class Flusher {
         List<CompactionResult.Output> outputs;
         try {
             BiPredicate<Key, Record> deletions =
-                    store.flushesSparingly() ? view.deletedAfter(flushed) : (_, _) -> false;
-            outputs = store.tableWriter()
-                    .flush(new Full(flushed.memtable, deletions), view.tables, store.horizon(view, flushed));
+                    admission.flushesSparingly() ? view.deletedAfter(flushed) : (_, _) -> false;
+            outputs = tableWriter.flush(
+                    new Full(flushed.memtable, deletions), view.tables, installer.horizon(view, flushed));
         } catch (UncheckedIOException e) {
             // A value that there is no memory for just now: tried again, as any other failure.
             throw e.getCause();
         }
-        store.installOutputs(outputs, tables -> store.installFlush(flushed, tables));
-        long bytes = outputs.stream().mapToLong(output -> output.properties().storedBytes()).sum();
+        installer.installOutputs(outputs, tables -> installer.installFlush(flushed, tables));
+        long bytes = outputs.stream()
+                .mapToLong(output -> output.properties().storedBytes())
+                .sum();
         bytesWritten = bytesWritten + bytes;
         flushes = flushes + 1;
-        store.listener()
-                .flushed(
-                        flushed.memtable.entryCount(),
-                        flushed.memtable.usedBytes(),
-                        bytes,
-                        nanos.getAsLong() - startNanos);
+        listener.flushed(
+                flushed.memtable.entryCount(), flushed.memtable.usedBytes(), bytes, nanos.getAsLong() - startNanos);
     }
 
     void stop() {

@@ -1,10 +1,11 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
-import io.ringtail.engine.commitlog.LogPosition;
 import io.ringtail.engine.commitlog.EntryBatch;
+import io.ringtail.engine.commitlog.LogPosition;
 import io.ringtail.engine.io.Courtesy;
 import io.ringtail.engine.io.ThreadNice;
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePart;
 import java.io.IOException;
@@ -25,14 +26,25 @@ final class LogRewrite {
     /** Bytes that are copied under the write lock at a time, and the largest value that is. */
     private static final int BATCH_BYTES = 128 << 10;
 
-    private final Store store;
+    private final WriteLock writeLock;
+    private final Memtables memtables;
+    private final StoreLog storeLog;
+    private final TableInstaller installer;
     private final CommitLog log;
     private final MemtableHandle active;
 
     /** The caller holds a view with that memtable, and no full one. */
-    LogRewrite(Store store, CommitLog log, MemtableHandle active) {
-        this.store = store;
-        this.log = log;
+    LogRewrite(
+            WriteLock writeLock,
+            Memtables memtables,
+            StoreLog storeLog,
+            TableInstaller installer,
+            MemtableHandle active) {
+        this.writeLock = writeLock;
+        this.memtables = memtables;
+        this.storeLog = storeLog;
+        this.installer = installer;
+        this.log = storeLog.commitLog();
         this.active = active;
     }
 
@@ -43,29 +55,29 @@ final class LogRewrite {
             return false;
         }
         log.sync();
-        store.installLogStart(start, List.of(), null);
+        installer.installLogStart(start, List.of(), null);
         return true;
     }
 
     /** Returns null if the memtable has to be flushed instead. */
     private @Nullable LogPosition restart() {
-        store.writeLock().lock();
+        writeLock.lock();
         try {
             if (!canRun() || !active.memtable.forgetBases()) {
                 return null;
             }
-            LogPosition start = store.restartLog();
+            LogPosition start = storeLog.restart();
             // At once: a quote behind the restart may be a base, and so needs its note.
-            store.notes().logAgain();
+            storeLog.notes().logAgain();
             return start;
         } finally {
-            store.writeLock().unlock();
+            writeLock.unlock();
         }
     }
 
     /** The caller holds the write lock. */
     private boolean canRun() {
-        return !active.isPatched && store.view().active == active && log.writable();
+        return !active.isPatched && memtables.view().active == active && log.writable();
     }
 
     private boolean copyRecords() throws IOException {
@@ -89,14 +101,14 @@ final class LogRewrite {
     }
 
     private boolean add(Runnable entries) throws IOException {
-        store.writeLock().lock();
+        writeLock.lock();
         try {
             if (!canRun()) {
                 return false;
             }
             entries.run();
         } finally {
-            store.writeLock().unlock();
+            writeLock.unlock();
         }
         long ignored = log.append();
         return true;

@@ -2,6 +2,7 @@ package io.ringtail.engine;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Has a store that is hardly used give back what load has taken: its log, its memtable, and the room of records that
@@ -31,14 +32,16 @@ final class Rest {
         RESTING
     }
 
-    private final Store store;
+    private final Memtables memtables;
+    private final StoreLog log;
+    private final Supplier<StoreStatistics> statistics;
     private final LongSupplier nanos;
     private final long quietNanosMin;
     private final long segmentBytes;
     private volatile Phase phase = Phase.IN_USE;
     private volatile boolean isUsed;
 
-    // Confined to the thread that flushes. The bytes are counted as by Store.loggedBytes.
+    // Confined to the thread that flushes. The bytes are counted as by StoreLog.loggedBytes.
     private long lookedNanos;
     private long quietNanos;
     private long quietSinceBytes;
@@ -47,14 +50,19 @@ final class Rest {
     /** Confined to the thread that compacts. */
     private long reclaimedBytes;
 
-    /** @param replayedBytes of the log that the store has found, which count as load */
-    Rest(Store store, StoreOptions options, long replayedBytes) {
-        this.store = store;
+    Rest(StoreOptions options, Memtables memtables, StoreLog log, Supplier<StoreStatistics> statistics) {
+        this.memtables = memtables;
+        this.log = log;
+        this.statistics = statistics;
         nanos = options.sources().nanos();
         quietNanosMin = TimeUnit.MILLISECONDS.toNanos(Math.min(QUIET_MILLIS_MAX, options.memtableAgeMillis()));
         segmentBytes = options.logSegmentBytes();
         lookedNanos = nanos.getAsLong();
-        quietSinceBytes = store.loggedBytes();
+    }
+
+    /** Called once, when the log is open. The bytes that the store has found in it count as load. */
+    void replayed(long replayedBytes) {
+        quietSinceBytes = log.loggedBytes();
         flushedBytes = quietSinceBytes - replayedBytes;
         reclaimedBytes = flushedBytes;
     }
@@ -68,7 +76,7 @@ final class Rest {
     /** Called about twice a second. */
     void look() {
         long nowNanos = nanos.getAsLong();
-        long loggedBytes = store.loggedBytes();
+        long loggedBytes = log.loggedBytes();
         quietNanos += Math.min(nowNanos - lookedNanos, LOOK_NANOS_MAX);
         lookedNanos = nowNanos;
         if (isUsed || (phase != Phase.WRITING_BACK && loggedBytes - quietSinceBytes > segmentBytes / QUIET_SHARE)) {
@@ -87,8 +95,8 @@ final class Rest {
 
     /** No tree is dirty any more. */
     void writtenBack() {
-        store.rotateIfActive(store.view().active);
-        flushedBytes = store.loggedBytes();
+        memtables.rotateIfActive(memtables.view().active);
+        flushedBytes = log.loggedBytes();
         quietSinceBytes = flushedBytes;
         phase = Phase.RESTING;
     }
@@ -96,17 +104,17 @@ final class Rest {
     // ---- for the thread that compacts
 
     boolean allowsReclaim() {
-        return phase == Phase.RESTING && !isUsed && store.view().full.isEmpty();
+        return phase == Phase.RESTING && !isUsed && memtables.view().full.isEmpty();
     }
 
     /** Whether another pass over all tables pays. */
     boolean wantsPass() {
-        long writtenBytes = store.loggedBytes() - reclaimedBytes;
+        long writtenBytes = log.loggedBytes() - reclaimedBytes;
         return writtenBytes >= segmentBytes / LOAD_SHARE
-                && writtenBytes >= store.statistics().tableBytes() / RECLAIMED_SHARE;
+                && writtenBytes >= statistics.get().tableBytes() / RECLAIMED_SHARE;
     }
 
     void passBegun() {
-        reclaimedBytes = store.loggedBytes();
+        reclaimedBytes = log.loggedBytes();
     }
 }

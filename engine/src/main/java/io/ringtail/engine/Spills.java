@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One for each store. Safe for concurrent use; the queue of spills is guarded by the store's write lock.
  */
 public final class Spills {
-    static final String DIRECTORY = "spill";
+    static final String DIRECTORY = StoreDirectory.SPILLS;
 
     /** What is merged in one hold of the write lock: a fraction of a millisecond. */
     private static final int STEP_RECORDS = 256;
@@ -60,8 +61,11 @@ public final class Spills {
         }
     }
 
-    private final Store store;
+    private final StoreListener listener;
     private final WriteLock writeLock;
+    private final StoreWrites writes;
+    private final StoreLog log;
+    private final LongSupplier throttleNanos;
     private final FileSystem files;
     private final Path directory;
     private final AtomicLong nextNumber = new AtomicLong(1);
@@ -76,9 +80,18 @@ public final class Spills {
     private volatile long[] mergingTokens = NONE;
     private volatile boolean isStopped;
 
-    Spills(Store store, StoreOptions options) {
-        this.store = store;
-        this.writeLock = store.writeLock();
+    Spills(
+            StoreOptions options,
+            StoreListener listener,
+            WriteLock writeLock,
+            StoreWrites writes,
+            StoreLog log,
+            LongSupplier throttleNanos) {
+        this.listener = listener;
+        this.writeLock = writeLock;
+        this.writes = writes;
+        this.log = log;
+        this.throttleNanos = throttleNanos;
         this.files = options.fileSystem();
         this.directory = options.directory().resolve(DIRECTORY);
         this.threads = options.threads();
@@ -86,7 +99,7 @@ public final class Spills {
 
     /** Goes on with the spills that the log names, and deletes all other files. */
     void recover() throws IOException {
-        byte[] note = store.notes().all().getOrDefault(SpillNote.ID, new byte[0]);
+        byte[] note = log.notes().all().getOrDefault(SpillNote.ID, new byte[0]);
         Map<Long, Set<Long>> committed = SpillNote.decode(note).stream()
                 .collect(Collectors.groupingBy(
                         SpillNote.Item::spillNumber,
@@ -120,7 +133,7 @@ public final class Spills {
     }
 
     private void tellLoss(IOException cause) {
-        store.listener().backgroundFailure("merge of a long command's changes, whose key is incomplete now", cause);
+        listener.backgroundFailure("merge of a long command's changes, whose key is incomplete now", cause);
     }
 
     private Path path(long number) {
@@ -220,9 +233,9 @@ public final class Spills {
         merges.forEach(merge -> merge.tokens.forEach(token -> items.add(new SpillNote.Item(merge.number, token))));
         mergingTokens = items.stream().mapToLong(SpillNote.Item::token).toArray();
         if (items.isEmpty()) {
-            store.notes().remove(SpillNote.ID);
+            log.notes().remove(SpillNote.ID);
         } else {
-            store.notes().put(SpillNote.ID, SpillNote.encode(items));
+            log.notes().put(SpillNote.ID, SpillNote.encode(items));
             wake();
         }
     }
@@ -246,7 +259,7 @@ public final class Spills {
 
     private void run() {
         while (!isStopped) {
-            if (mergingTokens.length > 0 && store.throttleNanos() > 0) {
+            if (mergingTokens.length > 0 && throttleNanos.getAsLong() > 0) {
                 // Other writers would be slowed too if this went on.
                 LockSupport.parkNanos(PAUSE_NANOS);
             } else if (!runOnce()) {
@@ -266,14 +279,12 @@ public final class Spills {
             if (mergingTokens.length == 0 || !mergeChunk()) {
                 return false;
             }
-            long ignored = store.append();
+            long ignored = writes.append();
         } catch (IOException e) {
-            store.listener().backgroundFailure("logging of a long command's changes, which the log keeps for later", e);
+            listener.backgroundFailure("logging of a long command's changes, which the log keeps for later", e);
         } catch (UncheckedIOException e) {
-            store.listener()
-                    .backgroundFailure(
-                            "removal of a spill, which is left to the next start",
-                            Objects.requireNonNull(e.getCause()));
+            listener.backgroundFailure(
+                    "removal of a spill, which is left to the next start", Objects.requireNonNull(e.getCause()));
         }
         return true;
     }
@@ -306,7 +317,7 @@ public final class Spills {
                 merge.nextChunk++;
                 return false;
             }
-            store.merge(cursor.key, cursor.record(), false);
+            writes.merge(cursor.key, cursor.record(), false);
         }
         return true;
     }
@@ -328,8 +339,8 @@ public final class Spills {
     private void deleteWhenDurable(ChunkFile file) {
         try {
             try {
-                long ignored = store.append();
-                store.awaitDurable();
+                long ignored = writes.append();
+                log.awaitDurable();
             } catch (IOException e) {
                 boolean ignored = file.leave();
                 throw e;

@@ -40,7 +40,11 @@ public final class StoreBackups {
     /** With the log from {@code logStart} on, this is all that the store holds. */
     public record Checkpoint(long logStart, SortedMap<Integer, Long> floors, List<Item> tables) {}
 
-    private final Store store;
+    private final StoreListener listener;
+    private final Memtables memtables;
+    private final StoreWrites writes;
+    private final StoreLog log;
+    private final Spills spills;
     private final StoreDirectory directory;
     private final FileSystem files;
     private final LongSupplier nanos;
@@ -49,8 +53,19 @@ public final class StoreBackups {
     private volatile long usedNanos;
     private volatile long archiveBytesMax = Long.MAX_VALUE;
 
-    StoreBackups(Store store, StoreDirectory directory, StoreOptions options) {
-        this.store = store;
+    StoreBackups(
+            StoreDirectory directory,
+            StoreOptions options,
+            StoreListener listener,
+            Memtables memtables,
+            StoreWrites writes,
+            StoreLog log,
+            Spills spills) {
+        this.listener = listener;
+        this.memtables = memtables;
+        this.writes = writes;
+        this.log = log;
+        this.spills = spills;
         this.directory = directory;
         this.files = options.fileSystem();
         this.nanos = options.sources().nanos();
@@ -75,7 +90,7 @@ public final class StoreBackups {
         directory.manifestLock().lock();
         try {
             state = directory.state();
-            tables = store.view().tables.stream().filter(Sstable::tryRetain).toList();
+            tables = memtables.view().tables.stream().filter(Sstable::tryRetain).toList();
             pinned.put(name, tables);
         } finally {
             directory.manifestLock().unlock();
@@ -125,15 +140,15 @@ public final class StoreBackups {
     public @Nullable List<Item> logFrom(long position) throws IOException {
         // Outside of the monitor, which a flush needs. The backup gets no spill, so the log has to have its records.
         // A spill that is committed during this wait is later than the backup's moment, and a restore leaves it out.
-        store.spills().awaitMerged();
+        spills.awaitMerged();
         return listLogFrom(position);
     }
 
     private synchronized @Nullable List<Item> listLogFrom(long position) throws IOException {
-        store.append();
-        store.awaitDurable();
+        writes.append();
+        log.awaitDurable();
         LogPosition from = LogPosition.of(position);
-        LogPosition end = LogPosition.of(store.durablePosition());
+        LogPosition end = LogPosition.of(log.durablePosition());
         if (end.compareTo(from) < 0 || !files.exists(archive)) {
             return null;
         }
@@ -141,7 +156,8 @@ public final class StoreBackups {
         all.putAll(ArchivedLog.segments(files, archive));
         List<Item> items = new ArrayList<>();
         long lastId = from.segmentId();
-        for (Map.Entry<Long, Path> segment : all.subMap(from.segmentId(), true, end.segmentId(), true).entrySet()) {
+        for (Map.Entry<Long, Path> segment :
+                all.subMap(from.segmentId(), true, end.segmentId(), true).entrySet()) {
             long id = segment.getKey();
             Path file = segment.getValue();
             if (id == lastId || ArchivedLog.link(files, file, id) >>> Integer.SIZE == lastId) {
@@ -195,14 +211,17 @@ public final class StoreBackups {
             return;
         }
         try {
-            for (Path segment : ArchivedLog.segments(files, directory.log()).headMap(start.segmentId()).values()) {
+            for (Path segment : ArchivedLog.segments(files, directory.log())
+                    .headMap(start.segmentId())
+                    .values()) {
                 Path link = archive.resolve(segment.getFileName());
                 if (!files.exists(link)) {
                     files.link(segment, link);
                 }
             }
             long bytes = 0;
-            for (Path segment : ArchivedLog.segments(files, archive).descendingMap().values()) {
+            for (Path segment :
+                    ArchivedLog.segments(files, archive).descendingMap().values()) {
                 bytes += files.size(segment);
                 if (bytes > archiveBytesMax && pinned.isEmpty()) {
                     files.delete(segment);
@@ -210,7 +229,7 @@ public final class StoreBackups {
             }
             files.syncDirectory(archive);
         } catch (IOException e) {
-            store.listener().backgroundFailure("archiving the commit log", e);
+            listener.backgroundFailure("archiving the commit log", e);
         }
     }
 }

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreDirectory implements Closeable {
     static final String TABLES = "tables";
+    static final String SPILLS = "spill";
     static final String LOG = "log";
 
     private static final long ATTRIBUTE_NODE_ID = ManifestState.ATTRIBUTE_NODE_ID;
@@ -49,7 +50,6 @@ final class StoreDirectory implements Closeable {
     private static final int MAX_INCARNATION = 0xFFFF;
     /** The first name that the store's owner may give. */
     static final long ATTRIBUTES_OF_OTHERS = 64;
-
 
     private final FileSystem files;
     private final Path path;
@@ -150,7 +150,7 @@ final class StoreDirectory implements Closeable {
 
     /** Programs such as {@code cp} do not sync. A power cut would damage files that the store takes for durable. */
     private void syncCopy() throws IOException {
-        for (Path directory : List.of(tables(), log(), path.resolve(Spills.DIRECTORY), path)) {
+        for (Path directory : List.of(tables(), log(), path.resolve(SPILLS), path)) {
             if (files.exists(directory)) {
                 files.syncFiles(directory);
             }

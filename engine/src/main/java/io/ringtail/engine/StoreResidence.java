@@ -1,5 +1,6 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -12,14 +13,28 @@ import java.util.function.LongSupplier;
 
 /** A store as its resident collections see it. Guarded by the write lock, as {@link ResidentHost} says. */
 final class StoreResidence implements ResidentHost {
-    private final Store store;
+    private final WriteLock writeLock;
+    private final Memtables memtables;
+    private final StoreWrites writes;
+    private final StoreLog log;
+    private final Maintainers work;
     private final LongSupplier nanos;
     private final StoreSession session;
 
-    StoreResidence(Store store, LongSupplier nanos) {
-        this.store = store;
+    StoreResidence(
+            WriteLock writeLock,
+            Memtables memtables,
+            StoreWrites writes,
+            StoreLog log,
+            Maintainers work,
+            LongSupplier nanos) {
+        this.writeLock = writeLock;
+        this.memtables = memtables;
+        this.writes = writes;
+        this.log = log;
+        this.work = work;
         this.nanos = nanos;
-        this.session = store.session();
+        this.session = new StoreSession(memtables, writes, writeLock);
     }
 
     @Override
@@ -39,7 +54,7 @@ final class StoreResidence implements ResidentHost {
 
     @Override
     public RecordCursor scanMembers(Key key, int type, Record header) {
-        try (StoreSession own = store.session()) {
+        try (StoreSession own = new StoreSession(memtables, writes, writeLock)) {
             if (own.get(key, header, true) == Lookup.MISSING) {
                 header.clear();
             }
@@ -51,7 +66,7 @@ final class StoreResidence implements ResidentHost {
 
     @Override
     public void warm(Key key) {
-        try (StoreSession own = store.session()) {
+        try (StoreSession own = new StoreSession(memtables, writes, writeLock)) {
             Lookup ignored = own.get(key, new Record(), true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -60,32 +75,32 @@ final class StoreResidence implements ResidentHost {
 
     @Override
     public void writeBack(Key key, Record record) {
-        store.writeBack(key, record);
+        writes.writeBack(key, record);
     }
 
     @Override
     public void logAhead(Key key, Record record) {
-        store.logAhead(key, record);
+        writes.logAhead(key, record);
     }
 
     @Override
     public void logDelta(Key key, long hlc, long actor, byte[] array, int offset, int size) {
-        store.logDelta(key, hlc, actor, array, offset, size);
+        writes.logDelta(key, hlc, actor, array, offset, size);
     }
 
     @Override
     public long floor(int database) {
-        return store.view().floors.of(database);
+        return memtables.view().floors.of(database);
     }
 
     @Override
     public long logStart() {
-        return store.lastRestart().toLong();
+        return log.lastRestart().toLong();
     }
 
     @Override
     public long loggedBytes() {
-        return store.loggedBytes();
+        return log.loggedBytes();
     }
 
     @Override
@@ -95,13 +110,13 @@ final class StoreResidence implements ResidentHost {
 
     @Override
     public void wake() {
-        store.wakeFlusher();
+        work.flushIsDue();
     }
 
     @Override
     public void append() {
         try {
-            long ignored = store.append();
+            long ignored = writes.append();
         } catch (IOException keptByTheLog) {
             // The log keeps the frame and has writes refused, until a later append succeeds.
             return;

@@ -1,5 +1,6 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MergingCursor;
@@ -49,7 +50,9 @@ public final class StoreSession implements AutoCloseable {
     /** A batch of keys is prefetched from the tables if the one before has found so many records there. */
     private static final int TABLE_HITS_MIN = 2;
 
-    private final Store store;
+    private final Memtables memtables;
+    private final StoreWrites writes;
+    private final WriteLock writeLock;
     private final Record older = new Record();
     private final Record expiry = new Record();
     private final Record patchBase = new Record();
@@ -70,19 +73,21 @@ public final class StoreSession implements AutoCloseable {
     @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
     private long touched;
 
-    StoreSession(Store store) {
-        this.store = store;
+    StoreSession(Memtables memtables, StoreWrites writes, WriteLock writeLock) {
+        this.memtables = memtables;
+        this.writes = writes;
+        this.writeLock = writeLock;
     }
 
     /** The store's newest view, held until {@link #release} or until there is a newer one. */
     private View view() {
         View view = held;
-        return view != null && view == store.view() ? view : hold();
+        return view != null && view == memtables.view() ? view : hold();
     }
 
     private View hold() {
         release();
-        View view = store.retainView();
+        View view = memtables.retainView();
         held = view;
         return view;
     }
@@ -94,7 +99,7 @@ public final class StoreSession implements AutoCloseable {
         View view = held;
         if (view != null) {
             held = null;
-            store.releaseView(view);
+            memtables.releaseView(view);
         }
     }
 
@@ -102,7 +107,7 @@ public final class StoreSession implements AutoCloseable {
     public void prefetch(Key[] keys, int count, boolean values) {
         if (hasWritten) {
             hasWritten = false;
-            touched = store.prefetchMarks(keys, count);
+            touched = writes.prefetchMarks(keys, count);
         }
         View view = view();
         view.active.memtable.prefetch(keys, count, values, prefetch);
@@ -197,13 +202,13 @@ public final class StoreSession implements AutoCloseable {
         MemtableHandle active = view().active;
         Lookup lookup = get(key, into, part, false);
         if (lookup == Lookup.FOUND && !into.hasAll() && into.isCollection()
-                && store.writeLock().tryLock(Stripes.of(key))) {
+                && writeLock.tryLock(Stripes.of(key))) {
             try {
-                if (store.view().active == active && active.memtable.get(key, older) && older.covers(into)) {
+                if (memtables.view().active == active && active.memtable.get(key, older) && older.covers(into)) {
                     active.memtable.markHasAll(key);
                 }
             } finally {
-                store.writeLock().unlock();
+                writeLock.unlock();
             }
         }
         return lookup;
@@ -238,7 +243,7 @@ public final class StoreSession implements AutoCloseable {
      * @param copiedMax the largest value that may be copied now
      */
     public boolean patch(Key key, ValuePatch patch, boolean mayBlock, int copiedMax) throws IOException {
-        if (store.patch(key, patch, copiedMax)) {
+        if (writes.patch(key, patch, copiedMax)) {
             return true;
         }
         if (copiedMax < Integer.MAX_VALUE) {
@@ -255,7 +260,7 @@ public final class StoreSession implements AutoCloseable {
         if (lookup == Lookup.MISSING || !patch.isOf(patchBase)) {
             throw new IllegalStateException("the value to be changed is not there: " + patch);
         }
-        store.mergeGrowing(key, patch.applyTo(patchBase, patched));
+        writes.mergeGrowing(key, patch.applyTo(patchBase, patched));
         patched.clear();
         return true;
     }
@@ -268,7 +273,7 @@ public final class StoreSession implements AutoCloseable {
      * @param size how long it is to become
      */
     public boolean canPatch(Key key, Record held, int size, int copiedMax) {
-        ValueCopies copies = store.valueCopies();
+        ValueCopies copies = writes.valueCopies();
         return size <= copiedMax
                 || !copies.isUnderWay(key)
                         && (copies.isMade(key, held) || copies.hasRoom(key, held.wholeValueSize(), size));
@@ -282,7 +287,7 @@ public final class StoreSession implements AutoCloseable {
      * @param size how long the value is to become
      */
     public void copyAhead(Key key, int size) throws IOException {
-        store.valueCopies().make(this, key, size);
+        writes.valueCopies().make(this, key, size);
     }
 
     /**
@@ -290,7 +295,7 @@ public final class StoreSession implements AutoCloseable {
      * bytes.
      */
     public void zerosAhead(Key key, int size) throws IOException {
-        store.valueCopies().makeZeros(key, size);
+        writes.valueCopies().makeZeros(key, size);
     }
 
     /**
@@ -299,7 +304,7 @@ public final class StoreSession implements AutoCloseable {
      */
     public void copyAhead(Key from, Key to) throws IOException {
         forgetCopied();
-        copied = CopiedValue.of(store, this, from, to);
+        copied = CopiedValue.of(writes.valueCopies(), this, from, to);
     }
 
     /**
@@ -307,7 +312,7 @@ public final class StoreSession implements AutoCloseable {
      * the write lock.
      */
     public boolean hasCopied(Key from, Record read, Key to) {
-        return copied != null && copied.target == store.view().active && copied.isOf(from, read, to);
+        return copied != null && copied.target == memtables.view().active && copied.isOf(from, read, to);
     }
 
     /**
@@ -317,7 +322,7 @@ public final class StoreSession implements AutoCloseable {
      * @return false, and nothing done, when the other key holds something that has to be merged with it
      */
     public boolean mergeCopied(Key to, Record header) {
-        return copied != null && store.mergeCopied(to, header, copied);
+        return copied != null && writes.mergeCopied(to, header, copied);
     }
 
     /** Lets go of a copy that was made ahead. */
@@ -392,7 +397,7 @@ public final class StoreSession implements AutoCloseable {
      */
     public void merge(Key key, Record record) {
         hasWritten = true;
-        store.merge(key, record, false);
+        writes.merge(key, record, false);
     }
 
     /**
@@ -402,7 +407,7 @@ public final class StoreSession implements AutoCloseable {
     public void replace(Key key, Record whole) {
         assert hasAllHeld(key, whole);
         hasWritten = true;
-        store.merge(key, whole, true);
+        writes.merge(key, whole, true);
     }
 
     /**
@@ -411,7 +416,7 @@ public final class StoreSession implements AutoCloseable {
      */
     public void acceptWhole(Key key, Record whole) {
         hasWritten = true;
-        store.acceptWhole(key, whole);
+        writes.acceptWhole(key, whole);
     }
 
     private boolean hasAllHeld(Key key, Record whole) {
@@ -451,7 +456,7 @@ public final class StoreSession implements AutoCloseable {
         while (true) {
             // Stays the newest, and held by the store, for as long as the caller has the write lock and the memtable
             // has room.
-            View view = store.view();
+            View view = memtables.view();
             long floor = view.floors.of(key.database());
             if (floor != 0 && Long.compareUnsigned(hlc, floor) <= 0) {
                 return acceptBelow(floor, key, record, mayBlock);
@@ -462,12 +467,12 @@ public final class StoreSession implements AutoCloseable {
                     return known;
                 }
             }
-            switch (store.accept(key, record)) {
+            switch (writes.accept(key, record)) {
                 case MERGED, UNCHANGED -> {
                     return Acceptance.ACCEPTED;
                 }
                 case REFUSED, REFUSED_MERGED -> {
-                    return refused(store.refuser().refusedHlc(), store.refuser().refusedActor());
+                    return refused(writes.refuser().refusedHlc(), writes.refuser().refusedActor());
                 }
                 case NO_ROOM -> {
                     // There is a new memtable, and the one that was active is among the full ones.
@@ -557,7 +562,7 @@ public final class StoreSession implements AutoCloseable {
     private Acceptance refusedBy(Record holder, Key key, Record record) {
         refused(holder.hidingHlc(record), holder.hidingActor(record));
         if (!holder.covers(record)) {
-            store.merge(key, record, false);
+            writes.merge(key, record, false);
         }
         return Acceptance.REFUSED;
     }
@@ -567,9 +572,9 @@ public final class StoreSession implements AutoCloseable {
      * which leaves it out. The caller holds the store's write lock.
      */
     public void clear(int database, long hlc) {
-        store.clear(database, hlc);
-        MemtableHandle active = store.view().active;
-        writeOutIfWorn(store, active, active.memtable.entryCount());
+        writes.clear(database, hlc);
+        MemtableHandle active = memtables.view().active;
+        writeOutIfWorn(memtables, active, active.memtable.entryCount());
     }
 
     /**
@@ -577,7 +582,7 @@ public final class StoreSession implements AutoCloseable {
      * {@link Lookup#MISSING} a tombstone of that time.
      */
     public long floor(int database) {
-        return store.view().floors.of(database);
+        return memtables.view().floors.of(database);
     }
 
     /**
@@ -634,7 +639,7 @@ public final class StoreSession implements AutoCloseable {
 
     private StoreCursor scan(
             long fromToken, long throughToken, @Nullable Key behind, int database, long voidThrough, ValuePart part) {
-        View view = store.retainView();
+        View view = memtables.retainView();
         long floor = database == ALL_DATABASES ? 0 : later(view.floors.of(database), voidThrough);
         List<RecordCursor> sources = new ArrayList<>();
         try {
@@ -656,10 +661,10 @@ public final class StoreSession implements AutoCloseable {
                             : new BehindCursor(view.tableArray[i].cursorNear(behind, throughToken, part), behind));
                 }
             }
-            return new ViewCursor(store, view, new MergingCursor(sources), database != ALL_DATABASES);
+            return new ViewCursor(memtables, view, new MergingCursor(sources), database != ALL_DATABASES);
         } catch (RuntimeException e) {
             sources.forEach(RecordCursor::close);
-            store.releaseView(view);
+            memtables.releaseView(view);
             throw e;
         }
     }
@@ -734,15 +739,15 @@ public final class StoreSession implements AutoCloseable {
 
     /** Holds a view for as long as a scan reads it, and passes over what has been cleared, or has it be empty. */
     private static final class ViewCursor implements StoreCursor {
-        private final Store store;
+        private final Memtables memtables;
         private final View view;
         private final RecordCursor merged;
         private final boolean meetsCleared;
         private int metInVain;
         private boolean closed;
 
-        ViewCursor(Store store, View view, RecordCursor merged, boolean meetsCleared) {
-            this.store = store;
+        ViewCursor(Memtables memtables, View view, RecordCursor merged, boolean meetsCleared) {
+            this.memtables = memtables;
             this.view = view;
             this.merged = merged;
             this.meetsCleared = meetsCleared;
@@ -789,9 +794,9 @@ public final class StoreSession implements AutoCloseable {
                 closed = true;
                 merged.close();
                 if (metInVain > 0) {
-                    writeOutIfWorn(store, view.active, view.metInVain.addAndGet(metInVain));
+                    writeOutIfWorn(memtables, view.active, view.metInVain.addAndGet(metInVain));
                 }
-                store.releaseView(view);
+                memtables.releaseView(view);
             }
         }
     }
@@ -800,9 +805,9 @@ public final class StoreSession implements AutoCloseable {
      * What is written out is rid of most that is no more. It is written out once walks have spent as much on that as
      * writing costs.
      */
-    private static void writeOutIfWorn(Store store, MemtableHandle active, int metInVain) {
+    private static void writeOutIfWorn(Memtables memtables, MemtableHandle active, int metInVain) {
         if (metInVain >= Math.max(WORN_MIN, active.memtable.entryCount())) {
-            store.rotateIfActive(active);
+            memtables.rotateIfActive(active);
         }
     }
 }

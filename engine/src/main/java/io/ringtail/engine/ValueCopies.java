@@ -1,5 +1,6 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.memtable.MemtableWriter;
 import io.ringtail.engine.record.Key;
@@ -65,13 +66,15 @@ final class ValueCopies {
         }
     }
 
-    private final Store store;
+    private final Memtables memtables;
+    private final WriteLock writeLock;
     private final List<Copy> copies = new CopyOnWriteArrayList<>();
     /** Called by whoever makes a copy, when others may not change the value any more and before it is read. */
     Runnable whileCopying = () -> {};
 
-    ValueCopies(Store store) {
-        this.store = store;
+    ValueCopies(Memtables memtables, WriteLock writeLock) {
+        this.memtables = memtables;
+        this.writeLock = writeLock;
     }
 
     /** Whether a value is being copied just now. The caller holds the write lock. */
@@ -116,7 +119,7 @@ final class ValueCopies {
      * @param held empty for a value that is to be made of nothing
      */
     boolean isMade(Key key, Record held) {
-        MemtableHandle active = store.view().active;
+        MemtableHandle active = memtables.view().active;
         return copies.stream()
                 .anyMatch(copy -> copy.isMade
                         && copy.target == active
@@ -129,7 +132,7 @@ final class ValueCopies {
      * the write lock.
      */
     boolean hasRoom(Key key, int sizeBefore, int size) {
-        return size - sizeBefore <= GAP_MAX && store.view().active.memtable.hasRoomToGrow(key, size);
+        return size - sizeBefore <= GAP_MAX && memtables.view().active.memtable.hasRoomToGrow(key, size);
     }
 
     /**
@@ -167,16 +170,16 @@ final class ValueCopies {
 
     /** Takes room for a copy; null when somebody else has made one, who was waited for, or when none is needed. */
     private @Nullable Copy begin(Key key, int sizeBefore, int size) throws IOException {
-        store.prepareSpareFor(key, size);
+        memtables.prepareSpareFor(key, size);
         Copy others;
-        store.writeLock().lock();
+        writeLock.lock();
         try {
             others = underWay(key);
             if (others == null) {
                 return hasRoom(key, sizeBefore, size) ? null : takeRoom(key, size);
             }
         } finally {
-            store.writeLock().unlock();
+            writeLock.unlock();
         }
         await(others);
         return null;
@@ -196,7 +199,7 @@ final class ValueCopies {
     }
 
     private Copy takeRoom(Key key, int size) {
-        MemtableHandle active = store.view().active;
+        MemtableHandle active = memtables.view().active;
         boolean areMany = copies.size() >= UNUSED_MAX;
         copies.removeIf(copy -> copy.isMade && (areMany || copy.target != active || copy.isOf(key)));
         Place place = takePlace(key, size);
@@ -210,20 +213,20 @@ final class ValueCopies {
 
     /** Takes room for a value of another key. Not to be called with the write lock held. */
     Place take(Key key, int size) {
-        store.prepareSpareFor(key, size);
-        store.writeLock().lock();
+        memtables.prepareSpareFor(key, size);
+        writeLock.lock();
         try {
             return takePlace(key, size);
         } finally {
-            store.writeLock().unlock();
+            writeLock.unlock();
         }
     }
 
     private Place takePlace(Key key, int size) {
-        MemtableHandle active = store.view().active;
+        MemtableHandle active = memtables.view().active;
         Memtable.Room room = active.memtable.writer().takeRoom(key, size);
         if (room == null) {
-            active = store.rotateFor(key, size);
+            active = memtables.rotateFor(key, size);
             room = active.memtable.writer().takeRoom(key, size);
         }
         if (room == null) {
@@ -252,7 +255,7 @@ final class ValueCopies {
     }
 
     private void end(Copy copy, Record versions, boolean isMade) {
-        store.writeLock().lock();
+        writeLock.lock();
         try {
             copy.hlc = versions.hlc();
             copy.actor = versions.actor();
@@ -261,7 +264,7 @@ final class ValueCopies {
                 copies.remove(copy);
             }
         } finally {
-            store.writeLock().unlock();
+            writeLock.unlock();
         }
         copy.ended.countDown();
         copy.target.release();

@@ -80,7 +80,8 @@ final class DeadRecordsTest {
             write(store, "later:", laterCount, EXPIRED_MILLIS);
 
             assertThat(store.statistics().fullMemtables()).isOne();
-            assertThat(WriteThrottle.nanosForFlushes(store.view(), 4) > 0).isEqualTo(isSlowed);
+            assertThat(WriteThrottle.nanosForFlushes(store.parts().memtables.view(), 4) > 0)
+                    .isEqualTo(isSlowed);
         }
     }
 

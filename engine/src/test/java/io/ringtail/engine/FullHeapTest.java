@@ -91,8 +91,8 @@ class FullHeapTest {
                 StoreSession session = store.session()) {
             for (int i = 1; i <= TABLES; i++) {
                 write(store, session, key, i);
-                store.rotateIfActive(store.view().active);
-                while (store.view().full.size() > 0) {
+                store.parts().memtables.rotateIfActive(store.parts().memtables.view().active);
+                while (store.parts().memtables.view().full.size() > 0) {
                     assertThat(store.runMaintenance()).isTrue();
                 }
             }

@@ -155,12 +155,12 @@ class HeaderDifferencesTest {
     void aHeaderInANoteIsLoggedAsADifferenceAndBecomesTheNextBase() throws IOException {
         Store store = open(1 << 20);
         fill(store, 0);
-        long before = store.loggedBytes();
+        long before = store.parts().log.loggedBytes();
         for (int i = 0; i < 10; i++) {
             write(store, session -> acceptFromNote(store, session, 0, withField(read(store, 0), 1, 3, 24)));
         }
         store.append();
-        assertThat(store.loggedBytes() - before).isLessThan(10 * 140);
+        assertThat(store.parts().log.loggedBytes() - before).isLessThan(10 * 140);
         List<String> expected = state(store);
         store.abandon();
 
@@ -202,7 +202,9 @@ class HeaderDifferencesTest {
                         number = random.nextBoolean() ? number : random.nextInt(KEYS);
                         changeAny(store, session, number, stale);
                         if (random.nextInt(rotationOdds) == 0) {
-                            store.rotateIfActive(store.view().active);
+                            store.parts()
+                                    .memtables
+                                    .rotateIfActive(store.parts().memtables.view().active);
                         }
                     }
                 });
@@ -234,7 +236,7 @@ class HeaderDifferencesTest {
             store.append();
         }
         assertThat(store.statistics().tableCount()).isZero();
-        assertThat(store.statistics().logBytes()).isLessThan(store.loggedBytes() - (64 << 10));
+        assertThat(store.statistics().logBytes()).isLessThan(store.parts().log.loggedBytes() - (64 << 10));
         List<String> expected = state(store);
         store.abandon();
 
@@ -247,10 +249,10 @@ class HeaderDifferencesTest {
     void aChangedFieldIsLoggedWithoutTheOthers() throws IOException {
         try (Store store = open(1 << 20)) {
             fill(store, 0);
-            long before = store.loggedBytes();
+            long before = store.parts().log.loggedBytes();
             setField(store, 0, 3);
             store.append();
-            assertThat(store.loggedBytes() - before).isLessThan(110);
+            assertThat(store.parts().log.loggedBytes() - before).isLessThan(110);
         }
     }
 
@@ -258,12 +260,13 @@ class HeaderDifferencesTest {
     void manyChangesInARowAreLoggedAsOneHeader() throws IOException {
         try (Store store = open(1 << 20)) {
             fill(store, 0);
-            long before = store.loggedBytes();
+            long before = store.parts().log.loggedBytes();
             for (int i = 0; i < 100; i++) {
                 setField(store, 0, 3);
             }
             store.append();
-            assertThat(store.loggedBytes() - before).isLessThan(read(store, 0).size() + 50);
+            assertThat(store.parts().log.loggedBytes() - before)
+                    .isLessThan(read(store, 0).size() + 50);
         }
     }
 
@@ -289,7 +292,7 @@ class HeaderDifferencesTest {
         Store store = open(1 << 20);
         for (int number = 0; number < 3; number++) {
             setField(store, number, 0);
-            store.rotateIfActive(store.view().active);
+            store.parts().memtables.rotateIfActive(store.parts().memtables.view().active);
         }
         store.append();
         store.awaitDurable();

@@ -67,8 +67,8 @@ final class UnreadableTableTest {
     private static void flush(Store store) {
         store.writeLock().lock();
         store.writeLock().unlock();
-        store.rotateIfActive(store.view().active);
-        while (store.view().full.size() > 0) {
+        store.parts().memtables.rotateIfActive(store.parts().memtables.view().active);
+        while (store.parts().memtables.view().full.size() > 0) {
             assertThat(store.runMaintenance()).isTrue();
         }
     }
@@ -171,7 +171,7 @@ final class UnreadableTableTest {
             flush(store);
             Path table = onlyTable();
             cut(table, 0);
-            assertThatThrownBy(() -> store.view().tables.getFirst().isLargeValue(0))
+            assertThatThrownBy(() -> store.parts().memtables.view().tables.getFirst().isLargeValue(0))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasCauseInstanceOf(CorruptionException.class)
                     .hasMessageContaining(table.toString());

@@ -58,12 +58,12 @@ class ValueCopiesTest {
 
     private void writeOut() throws IOException {
         store.writeLock().lock();
-        store.rotateFor(key, 0);
+        store.parts().memtables.rotateFor(key, 0);
         store.writeLock().unlock();
         while (store.runMaintenance()) {
             continue;
         }
-        assertThat(store.view().full).isEmpty();
+        assertThat(store.parts().memtables.view().full).isEmpty();
     }
 
     /**
@@ -105,7 +105,7 @@ class ValueCopiesTest {
         writeOut();
         assertThat(append("one")).as("without a copy").isNegative();
         boolean[] wasLocked = {true};
-        store.valueCopies().whileCopying = () -> wasLocked[0] = store.writeLock().isHeldByCurrentThread();
+        store.parts().writes.valueCopies().whileCopying = () -> wasLocked[0] = store.writeLock().isHeldByCurrentThread();
         session.copyAhead(key, SIZE + 3);
         assertThat(wasLocked[0]).isFalse();
         assertHeld();
@@ -133,8 +133,8 @@ class ValueCopiesTest {
     void whatTakesTheValuesPlaceMeanwhileIsNotLost() throws IOException {
         put(3);
         writeOut();
-        store.valueCopies().whileCopying = () -> {
-            store.valueCopies().whileCopying = () -> {};
+        store.parts().writes.valueCopies().whileCopying = () -> {
+            store.parts().writes.valueCopies().whileCopying = () -> {};
             try {
                 assertThat(append("two")).as("while it is copied").isNegative();
                 put(4);
@@ -189,7 +189,7 @@ class ValueCopiesTest {
         writeOut();
         Thread[] other = new Thread[1];
         int[] copies = {0};
-        store.valueCopies().whileCopying = () -> {
+        store.parts().writes.valueCopies().whileCopying = () -> {
             copies[0]++;
             Thread waiting = Thread.ofPlatform().start(() -> {
                 try (StoreSession another = store.session()) {
@@ -238,7 +238,7 @@ class ValueCopiesTest {
         put(8);
         writeOut();
         boolean[] wasLocked = {true};
-        store.valueCopies().whileCopying = () -> wasLocked[0] = store.writeLock().isHeldByCurrentThread();
+        store.parts().writes.valueCopies().whileCopying = () -> wasLocked[0] = store.writeLock().isHeldByCurrentThread();
         session.copyAhead(key, to);
         assertThat(wasLocked[0]).isFalse();
         assertThat(session.get(to, new Record(), true)).as("before it is written").isEqualTo(Lookup.MISSING);

@@ -19,7 +19,7 @@ final class SourceTreeTest {
     private static final int MODULE_LINES_MAX = 45_000;
 
     /** Lower this number when a file leaves the list. Never raise it. */
-    private static final int OLDER_FILE_COUNT = 1462;
+    private static final int OLDER_FILE_COUNT = 1455;
 
     static List<String> modules() throws IOException {
         return Pattern.compile("<module>(.+)</module>")

@@ -89,7 +89,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
         this.beginTurn = beginTurn;
         calls = new Calls(transport, loop);
         reachability = id -> transport.isResponsive(id) && !node.liveness().isDown(id);
-        HintSink hints = node.hintSink();
+        HintSink hints = node.upkeep().hintSink();
         SlotCounts counts = (database, firstSlot, endSlot, taker) ->
                 node.local().census().countEach(database, firstSlot, endSlot, taker::slot);
         ReplicaData data = new ReplicaData(
@@ -143,7 +143,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
     }
 
     private VersionGate versionGate() {
-        SpokenVersions spoken = node.spokenVersions(calls);
+        SpokenVersions spoken = node.versions().spokenVersions(calls);
         return new VersionGate() {
             @Override
             public boolean hasReached(int version) {
@@ -357,7 +357,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
     /** Syncs the log on a thread that may wait, if that is asked for; told on the loop whether it is synced. */
     private void syncHere(Consumer<Boolean> synced, boolean sync) {
         boolean taken = sync && loop.offload(() -> {
-            boolean done = node.syncLog();
+            boolean done = node.upkeep().syncLog();
             loop.execute(() -> synced.accept(done));
         });
         if (!taken) {

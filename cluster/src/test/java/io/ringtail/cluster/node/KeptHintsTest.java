@@ -76,7 +76,7 @@ class KeptHintsTest {
         assertThat(node.hints.add(GONE, of, new Record().setValue(HLC, 7, 0, new byte[] {'v'}, 0, 1))).isTrue();
         HintBatch batch = ReadHints.of(node.hints, GONE);
         assertThat(batch.count()).isEqualTo(1);
-        return node.node.keepHere(batch, List.of(0));
+        return node.node.upkeep().keepHere(batch, List.of(0));
     }
 
     @Test

@@ -8,15 +8,8 @@ import io.ringtail.engine.record.ValuePatch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -49,30 +42,17 @@ import org.jspecify.annotations.Nullable;
  *       second sync that succeeds would say nothing about it.
  * </ol>
  *
- * The log has one thread, which syncs, makes the next segment ahead of need, seals full ones, and retries failed
- * writes. Without a thread factory there is none, and somebody calls {@link #runOnce}.
- *
- * <p>Files and the memory of the buffers are freed by {@link #close}.
- *
- * <p>Longer than most classes, because appending, syncing and releasing share the list of segments under one lock; what
- * could be told apart is in {@link FrameBuffer}, {@link SegmentWriter} and {@link Recovery}.
+ * {@link Segments} has the files and the last three locks, and {@link LogSyncer} the log's thread. Files and the memory
+ * of the buffers are freed by {@link #close}.
  */
 public final class CommitLog implements EntrySink, Closeable {
     /** Some tens of microseconds: about as long as another thread takes to write its frame. */
     private static final int APPEND_SPINS = 2048;
 
-    private static final long IDLE_NANOS = 1_000_000_000L;
-    /** The size of a segment that has to come out of the reserve of a full disk. */
-    private static final long SEGMENT_BYTES_WHEN_FULL = 256 << 10;
-
-    private final FileSystem fileSystem;
-    private final Path directory;
-    private final CommitLogOptions options;
     private final Lock frameLock;
     private final CommitLogListener listener;
-    private final long syncIntervalNanos;
-    private final long retryIntervalNanos;
-    private final @Nullable Thread thread;
+    private final Segments segments;
+    private final LogSyncer syncer;
 
     // Guarded by frameLock (pending is swapped under appendLock and frameLock).
     private FrameBuffer pending = new FrameBuffer();
@@ -85,54 +65,6 @@ public final class CommitLog implements EntrySink, Closeable {
     private FrameBuffer writing = new FrameBuffer();
     private boolean closed;
 
-    // Guarded by stateLock; the volatile ones are written under it and read anywhere.
-    private final Object stateLock = new Object();
-    private @Nullable SegmentWriter current;
-    private @Nullable SegmentWriter prepared;
-    private final List<SegmentWriter> full = new ArrayList<>();
-    private final NavigableMap<Long, Recovery.Segment> sealed;
-    private long lastId;
-    private long unsyncedSinceNanos;
-    private boolean unsynced;
-    private volatile long appended;
-    private volatile long synced;
-    private volatile @Nullable IOException writeFailure;
-    private volatile @Nullable IOException failure;
-    private volatile boolean preparationWanted;
-    /** Why the next segment could not be made ahead of time; null when it could, or was not tried. */
-    private volatile @Nullable IOException preparationFailure;
-
-    /** Held while a segment is made. */
-    private final ReentrantLock createLock = new ReentrantLock();
-
-    // Guarded by syncLock.
-    private final ReentrantLock syncLock = new ReentrantLock();
-    /** Also read without the lock by the thread that writes it. */
-    private volatile long lastSyncStartNanos;
-    /** When what is being synced now was written; meaningful while {@link #syncing}. Guarded by stateLock. */
-    private long syncingSinceNanos;
-
-    private boolean syncing;
-
-    private volatile SyncPolicy policy;
-    private volatile boolean stopping;
-    /** Somebody has something for the log's thread since it last began to look. */
-    private volatile boolean wanted;
-
-    // Statistics, guarded by stateLock.
-    private long appendCount;
-    private long entryCount;
-    /** Also read without the lock. */
-    private volatile long byteCount;
-    private long failedAppendCount;
-    private long syncCount;
-    private long syncNanos;
-    private long lastSyncNanos;
-    private @Nullable String lastError;
-    private final long replayedFrames;
-    private final long replayedEntries;
-    private final long cutBytes;
-
     private CommitLog(
             FileSystem fileSystem,
             Path directory,
@@ -140,28 +72,11 @@ public final class CommitLog implements EntrySink, Closeable {
             Recovery recovery,
             Lock frameLock,
             CommitLogListener listener) {
-        this.fileSystem = fileSystem;
-        this.directory = directory;
-        this.options = options;
         this.frameLock = frameLock;
         this.listener = listener;
-        this.policy = options.policy();
-        this.syncIntervalNanos = options.syncInterval().toNanos();
-        this.retryIntervalNanos = options.retryInterval().toNanos();
-        this.sealed = new TreeMap<>(recovery.segments());
-        this.lastId = recovery.lastId();
-        this.lastRestart = recovery.replayFrom();
-        this.appended = recovery.end();
-        this.synced = recovery.end();
-        this.replayedFrames = recovery.frameCount();
-        this.replayedEntries = recovery.entryCount();
-        this.cutBytes = recovery.cutBytes();
-        this.lastSyncStartNanos = options.nanoClock().getAsLong() - syncIntervalNanos;
-        ThreadFactory threads = options.threads();
-        this.thread = threads == null ? null : threads.newThread(this::runUntilStopped);
-        if (thread != null) {
-            thread.setName("store-log");
-        }
+        lastRestart = recovery.replayFrom();
+        segments = new Segments(fileSystem, directory, options, listener, recovery);
+        syncer = new LogSyncer(options, segments, this::append);
     }
 
     /**
@@ -183,11 +98,8 @@ public final class CommitLog implements EntrySink, Closeable {
             throws IOException {
         Recovery recovery = Recovery.run(fileSystem, directory, options, replayFrom, target, listener);
         CommitLog log = new CommitLog(fileSystem, directory, options, recovery, frameLock, listener);
-        log.prepareSegment();
-        Thread thread = log.thread;
-        if (thread != null) {
-            thread.start();
-        }
+        log.segments.prepareSegment();
+        log.syncer.start();
         return log;
     }
 
@@ -233,7 +145,7 @@ public final class CommitLog implements EntrySink, Closeable {
      * all records that were added before this call. The caller holds the frame lock.
      */
     public LogPosition restart() {
-        long position = appended;
+        long position = segments.appended();
         FrameBuffer frame = frame();
         if (hasHeaders) {
             // If two restarts share a position, a replay from there may be meant for the first one.
@@ -321,28 +233,22 @@ public final class CommitLog implements EntrySink, Closeable {
             writeFrame(); // the one kept from an attempt that failed, if any
             swapBuffers();
             writeFrame();
-            position = appended;
-            IOException noRoom = makeRoomAhead();
-            recovered = writeFailure != null && noRoom == null;
-            isExhausted = writeFailure == null && noRoom != null;
-            writeFailure = noRoom;
+            position = segments.appended();
+            IOException noRoom = segments.makeRoomAhead();
+            recovered = segments.writeFailure() != null && noRoom == null;
+            isExhausted = segments.writeFailure() == null && noRoom != null;
+            segments.writeFailure(noRoom);
         } catch (IOException e) {
             problem = e;
-            synchronized (stateLock) {
-                failedAppendCount++;
-                lastError = e.getMessage();
-            }
-            if (failure == null) {
-                writeFailure = e;
-            }
+            segments.appendFailed(e);
         } finally {
             appendLock.unlock();
         }
         if (problem != null) {
-            if (failure == null) {
+            if (segments.failure() == null) {
                 listener.writeFailed(problem);
-                if (Thread.currentThread() != thread) {
-                    wake(); // the log's own thread, when it tries again, is to pause before the next attempt
+                if (!syncer.isCurrentThread()) {
+                    syncer.wake(); // the log's own thread, when it tries again, is to pause before the next attempt
                 }
             }
             throw problem;
@@ -350,31 +256,15 @@ public final class CommitLog implements EntrySink, Closeable {
         if (recovered) {
             listener.writableAgain();
         } else if (isExhausted) {
-            listener.writeFailed(Objects.requireNonNull(writeFailure));
+            listener.writeFailed(Objects.requireNonNull(segments.writeFailure()));
         }
         return position;
     }
 
-    /**
-     * Sees to it that what is added next can be written. A frame that the disk has no room for would stay in memory,
-     * where it is read, and be gone with the process: so writes are refused while the last segment still has room for
-     * what is under way.
-     *
-     * @return why there is no room; null when there is. Called with the append lock held
-     */
-    private @Nullable IOException makeRoomAhead() {
-        if (hasRoom()) {
-            return null;
-        }
-        IOException known = preparationFailure;
-        if (known != null) {
-            return known;
-        }
-        try {
-            makeNextSegment();
-            return null;
-        } catch (IOException e) {
-            return e;
+    /** Writes the writing buffer, if there is anything in it. Called with the append lock held. */
+    private void writeFrame() throws IOException {
+        if (!writing.isEmpty() && (segments.write(writing) || syncer.policy() == SyncPolicy.ALWAYS)) {
+            syncer.wake();
         }
     }
 
@@ -391,152 +281,6 @@ public final class CommitLog implements EntrySink, Closeable {
         }
     }
 
-    private boolean hasRoom() {
-        synchronized (stateLock) {
-            return prepared != null || (current != null && !current.isNearlyFull());
-        }
-    }
-
-    /** Writes the writing buffer, if there is anything in it. Called with the append lock held. */
-    private void writeFrame() throws IOException {
-        if (writing.isEmpty()) {
-            return;
-        }
-        IOException failed = failure;
-        if (failed != null) {
-            throw new CommitLogFailedException(failed);
-        }
-        SegmentWriter segment = segmentFor(writing.frameSize(true));
-        long before = segment.end();
-        segment.write(writing, synced, appended);
-        int entries = writing.entryCount();
-        writing.reset();
-        long now = options.nanoClock().getAsLong();
-        synchronized (stateLock) {
-            appendCount++;
-            entryCount += entries;
-            byteCount += segment.end() - before;
-            if (!unsynced) {
-                unsynced = true;
-                unsyncedSinceNanos = now;
-            }
-            appended = segment.endPosition();
-        }
-        if (segment.isHalfFull() && !preparationWanted) {
-            preparationWanted = true;
-            wake();
-        } else if (policy == SyncPolicy.ALWAYS || segment.hasCacheToDrop()) {
-            wake();
-        }
-    }
-
-    /** The segment the next frame goes to; a new one when it does not fit. Called with the append lock held. */
-    private SegmentWriter segmentFor(int frameSize) throws IOException {
-        SegmentWriter segment = current;
-        if (segment != null && segment.hasRoomFor(frameSize)) {
-            return segment;
-        }
-        if (segment != null && !segment.hasFrames()) {
-            segment.extend(frameSize);
-            return segment;
-        }
-        createLock.lock();
-        try {
-            SegmentWriter next = prepared;
-            if (next == null) {
-                next = createSegment(SegmentWriter.capacityFor(frameSize));
-            } else if (!next.hasRoomFor(frameSize)) {
-                next.extend(frameSize);
-            }
-            synchronized (stateLock) {
-                if (segment != null) {
-                    full.add(segment);
-                }
-                current = next;
-                prepared = null;
-            }
-            // A log that has filled a segment may fill the next during one sync. The writer would then have to make a
-            // segment itself, and wait for the disk.
-            preparationWanted = segment != null;
-        } finally {
-            createLock.unlock();
-        }
-        wake(); // to seal the full one
-        return current;
-    }
-
-    private void noteError(IOException e) {
-        synchronized (stateLock) {
-            lastError = e.getMessage();
-        }
-    }
-
-    /** Called with the create lock held. */
-    private SegmentWriter createSegment(long neededBytes) throws IOException {
-        long least = Math.max(neededBytes, Math.min(options.segmentSize(), SEGMENT_BYTES_WHEN_FULL));
-        long wanted = Math.max(neededBytes, options.segmentSize());
-        // An id is used once, even when making the segment fails.
-        long id = ++lastId;
-        return SegmentWriter.create(
-                fileSystem, directory, options.storeId(), id, options.salts().getAsLong(), least, wanted);
-    }
-
-    /** Makes the next segment ahead of time; that it fails is told, and no failure as long as the current one lasts. */
-    private void prepareSegment() {
-        try {
-            makeNextSegment();
-        } catch (IOException e) {
-            if (!hasRoom()) {
-                writeFailure = e;
-            }
-            listener.segmentNotCreated(e);
-        }
-    }
-
-    /** Makes the next segment if there is none. */
-    private void makeNextSegment() throws IOException {
-        createLock.lock();
-        try {
-            if (prepared == null && !stopping) {
-                SegmentWriter made = createSegment(0);
-                synchronized (stateLock) {
-                    prepared = made;
-                }
-            }
-            preparationFailure = null;
-        } catch (IOException e) {
-            preparationFailure = e;
-            noteError(e);
-            throw e;
-        } finally {
-            createLock.unlock();
-        }
-    }
-
-    // ---- making it durable
-
-    private void runUntilStopped() {
-        while (!stopping) {
-            wanted = false;
-            long waitNanos = runOnce();
-            if (waitNanos > 0 && !stopping && !wanted) {
-                LockSupport.parkNanos(this, waitNanos);
-                boolean ignored = Thread.interrupted(); // an interrupt wakes it, and says nothing else
-            }
-        }
-    }
-
-    /**
-     * The flag stays where the permit may go: a thread that waits for a lock takes what was meant to wake it from its
-     * rest.
-     */
-    private void wake() {
-        wanted = true;
-        if (thread != null) {
-            LockSupport.unpark(thread);
-        }
-    }
-
     /**
      * Does what is due: retries a failed write, makes the next segment, seals full ones, syncs as the policy says.
      * Called by the log's thread; by somebody else when it has none.
@@ -544,58 +288,7 @@ public final class CommitLog implements EntrySink, Closeable {
      * @return nanoseconds until something may be due again, unless something is written before
      */
     public long runOnce() {
-        if (failure != null) {
-            return IDLE_NANOS;
-        }
-        if (writeFailure != null) {
-            retry();
-        }
-        if ((preparationWanted || preparationFailure != null) && prepared == null) {
-            prepareSegment();
-        }
-        dropFromCache();
-        long waitNanos = IDLE_NANOS;
-        switch (policy) {
-            case ALWAYS -> {
-                sync(true);
-                if (appended > synced && failure == null) {
-                    waitNanos = 0;
-                }
-            }
-            case EVERYSEC -> {
-                sync(nanosToNextSync() <= 0);
-                waitNanos = Math.max(0, nanosToNextSync()); // from start to start, however long a sync takes
-            }
-            case NO -> sync(false);
-        }
-        return writeFailure != null || preparationFailure != null ? Math.min(waitNanos, retryIntervalNanos) : waitNanos;
-    }
-
-    private void dropFromCache() {
-        SegmentWriter segment;
-        synchronized (stateLock) {
-            segment = current;
-        }
-        if (segment != null && segment.hasCacheToDrop()) {
-            segment.dropFromCache();
-        }
-    }
-
-    private long nanosToNextSync() {
-        return lastSyncStartNanos + syncIntervalNanos - options.nanoClock().getAsLong();
-    }
-
-    private void retry() {
-        if (!hasRoom()) {
-            prepareSegment();
-        }
-        if (hasRoom()) {
-            try {
-                append();
-            } catch (IOException e) {
-                assert writeFailure != null || failure != null : e; // told and counted by append
-            }
-        }
+        return syncer.runOnce();
     }
 
     /**
@@ -604,98 +297,23 @@ public final class CommitLog implements EntrySink, Closeable {
      * @throws CommitLogFailedException when that failed, now or earlier
      */
     public void sync() throws CommitLogFailedException {
-        sync(true);
-        IOException failed = failure;
+        segments.sync(true);
+        IOException failed = segments.failure();
         if (failed != null) {
             throw new CommitLogFailedException(failed);
         }
-    }
-
-    /** Seals full segments and, if {@code currentToo}, syncs the current one; tells of the outcome. */
-    private void sync(boolean currentToo) {
-        List<Path> sealedNow = new ArrayList<>(0);
-        boolean advanced = false;
-        IOException problem = null;
-        syncLock.lock();
-        try {
-            advanced = failure == null && syncLocked(currentToo, sealedNow);
-        } catch (IOException e) {
-            problem = e;
-            noteError(e);
-            failure = e;
-        } finally {
-            syncLock.unlock();
-        }
-        for (Path file : sealedNow) {
-            listener.segmentSealed(file);
-        }
-        if (problem != null) {
-            listener.failed(problem);
-        } else if (advanced) {
-            listener.synced(synced);
-        }
-    }
-
-    private boolean syncLocked(boolean currentToo, List<Path> sealedNow) throws IOException {
-        List<SegmentWriter> toSeal;
-        SegmentWriter toSync;
-        long target;
-        long startNanos = options.nanoClock().getAsLong();
-        synchronized (stateLock) {
-            toSeal = full.isEmpty() ? List.of() : List.copyOf(full);
-            toSync = currentToo && appended > synced ? current : null;
-            if (toSync != null) {
-                target = appended;
-                syncing = true;
-                syncingSinceNanos = unsyncedSinceNanos;
-                unsynced = false;
-            } else {
-                target = toSeal.isEmpty() ? synced : toSeal.getLast().endPosition();
-            }
-        }
-        if (currentToo) {
-            lastSyncStartNanos = startNanos;
-        }
-        if (toSeal.isEmpty() && toSync == null) {
-            return false;
-        }
-        for (SegmentWriter segment : toSeal) {
-            segment.seal();
-            sealedNow.add(segment.path());
-        }
-        if (toSync != null && toSync.hasFrames()) {
-            toSync.sync();
-        }
-        long tookNanos = options.nanoClock().getAsLong() - startNanos;
-        synchronized (stateLock) {
-            syncCount++;
-            syncNanos += tookNanos;
-            lastSyncNanos = tookNanos;
-            for (SegmentWriter segment : toSeal) {
-                full.remove(segment);
-                sealed.put(segment.id(), segment.sealed());
-            }
-            if (toSync != null) {
-                syncing = false;
-            }
-            synced = Math.max(synced, target);
-            if (synced == appended) {
-                unsynced = false;
-            }
-        }
-        return true;
     }
 
     // ---- what others may know
 
     /** End of what has been written to files. */
     public long appendedPosition() {
-        return appended;
+        return segments.appended();
     }
 
     /** End of what would survive a power cut. */
     public long syncedPosition() {
-        return synced;
+        return segments.synced();
     }
 
     /**
@@ -703,88 +321,56 @@ public final class CommitLog implements EntrySink, Closeable {
      * before the call may be too.
      */
     public LogPosition position() {
-        return LogPosition.of(appended);
+        return LogPosition.of(segments.appended());
     }
 
     /** Bytes of frames written since the log was opened. */
     public long appendedBytes() {
-        return byteCount;
+        return segments.appendedBytes();
     }
 
     /** Whether writes can be taken. When not, {@link #unwritableReason} says why. */
     public boolean writable() {
-        return writeFailure == null && failure == null;
+        return segments.writeFailure() == null && segments.failure() == null;
     }
 
     /** Why writes are refused now, or null. */
     public @Nullable IOException unwritableReason() {
-        IOException failed = failure;
-        return failed != null ? failed : writeFailure;
+        IOException failed = segments.failure();
+        return failed != null ? failed : segments.writeFailure();
     }
 
     /** Why the log has failed for good, or null. */
     public @Nullable IOException failure() {
-        return failure;
+        return segments.failure();
     }
 
     /** Age of the oldest write that is not durable yet; 0 when there is none, and under {@link SyncPolicy#NO}. */
     public long syncLagMillis() {
-        if (policy == SyncPolicy.NO) {
-            return 0;
-        }
-        long now = options.nanoClock().getAsLong();
-        synchronized (stateLock) {
-            long sinceNanos = syncing ? syncingSinceNanos : unsynced ? unsyncedSinceNanos : now;
-            return Math.max(0, (now - sinceNanos) / 1_000_000);
-        }
+        return syncer.policy() == SyncPolicy.NO ? 0 : segments.syncLagMillis();
     }
 
     public SyncPolicy policy() {
-        return policy;
+        return syncer.policy();
     }
 
     /** Changes the sync policy from now on. */
     public void policy(SyncPolicy newPolicy) {
-        policy = newPolicy;
-        wake();
+        syncer.policy(newPolicy);
     }
 
     /** Bytes of all segments' frames, and of what frames them. */
     public long bytes() {
-        synchronized (stateLock) {
-            long bytes = current == null ? 0 : current.end();
-            for (SegmentWriter segment : full) {
-                bytes += segment.end();
-            }
-            for (Recovery.Segment segment : sealed.values()) {
-                bytes += segment.size();
-            }
-            return bytes;
-        }
+        return segments.bytes();
     }
 
     /** How many segments hold frames. */
     public int segments() {
-        synchronized (stateLock) {
-            return sealed.size() + full.size() + (current == null ? 0 : 1);
-        }
+        return segments.count();
     }
 
     public CommitLogStatistics statistics() {
-        synchronized (stateLock) {
-            return new CommitLogStatistics(
-                    appendCount,
-                    entryCount,
-                    byteCount,
-                    failedAppendCount,
-                    syncCount,
-                    syncNanos,
-                    lastSyncNanos,
-                    replayedFrames,
-                    replayedEntries,
-                    cutBytes,
-                    lastError);
-        }
+        return segments.statistics();
     }
 
     // ---- letting go
@@ -794,31 +380,7 @@ public final class CommitLog implements EntrySink, Closeable {
      * the place to replay from.
      */
     public void releaseBefore(LogPosition position) throws IOException {
-        sync(false); // a full segment can go once it is sealed
-        List<Map.Entry<Long, Recovery.Segment>> released;
-        synchronized (stateLock) {
-            NavigableMap<Long, Recovery.Segment> before = sealed.headMap(position.segmentId(), false);
-            released = List.copyOf(before.entrySet());
-            before.clear();
-        }
-        for (int i = 0; i < released.size(); i++) {
-            Path file = released.get(i).getValue().path();
-            try {
-                fileSystem.delete(file);
-            } catch (IOException e) {
-                putBack(released.subList(i, released.size()));
-                throw e;
-            }
-            listener.segmentDeleted(file);
-        }
-    }
-
-    private void putBack(List<Map.Entry<Long, Recovery.Segment>> segments) {
-        synchronized (stateLock) {
-            for (Map.Entry<Long, Recovery.Segment> segment : segments) {
-                sealed.put(segment.getKey(), segment.getValue());
-            }
-        }
+        segments.releaseBefore(position);
     }
 
     /**
@@ -835,25 +397,19 @@ public final class CommitLog implements EntrySink, Closeable {
             return;
         }
         // First the thread, which would go on retrying a failed write after the log is closed.
-        stopping = true;
-        joinThread();
+        syncer.stop();
         try {
             append();
         } catch (IOException e) {
             problem = e;
         }
-        appendLock.lock();
+        markClosed();
         try {
-            closed = true;
-        } finally {
-            appendLock.unlock();
-        }
-        try {
-            closeSegments();
+            segments.closeSegments();
         } catch (IOException e) {
             problem = e;
         }
-        IOException failed = failure;
+        IOException failed = segments.failure();
         if (failed != null) {
             problem = new CommitLogFailedException(failed);
         }
@@ -868,28 +424,10 @@ public final class CommitLog implements EntrySink, Closeable {
         if (isClosed()) {
             return;
         }
-        stopping = true;
-        joinThread();
-        List<SegmentWriter> open = new ArrayList<>();
-        appendLock.lock();
+        syncer.stop();
+        markClosed();
         try {
-            closed = true;
-        } finally {
-            appendLock.unlock();
-        }
-        synchronized (stateLock) {
-            open.addAll(full);
-            if (current != null) {
-                open.add(current);
-            }
-            if (prepared != null) {
-                open.add(prepared);
-            }
-        }
-        try {
-            for (SegmentWriter segment : open) {
-                segment.close();
-            }
+            segments.abandon();
         } finally {
             closeBuffers();
         }
@@ -914,45 +452,12 @@ public final class CommitLog implements EntrySink, Closeable {
         }
     }
 
-    private void closeSegments() throws IOException {
-        List<SegmentWriter> unused = new ArrayList<>();
-        synchronized (stateLock) {
-            if (prepared != null) {
-                unused.add(prepared);
-                prepared = null;
-            }
-            if (current != null) {
-                (current.hasFrames() ? full : unused).add(current);
-                current = null;
-            }
-        }
-        sync(false);
-        for (SegmentWriter segment : unused) {
-            segment.close();
-            fileSystem.delete(segment.path());
-        }
-        if (failure != null) {
-            for (SegmentWriter segment : full) {
-                segment.close();
-            }
-        }
-    }
-
-    private void joinThread() {
-        if (thread == null || thread == Thread.currentThread()) {
-            return;
-        }
-        boolean interrupted = false;
-        wake();
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+    private void markClosed() {
+        appendLock.lock();
+        try {
+            closed = true;
+        } finally {
+            appendLock.unlock();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.ringtail.cluster.membership;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Links;
 import io.ringtail.cluster.transport.Loop;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
@@ -26,4 +27,10 @@ public record Surroundings(
         BooleanSupplier holdsNoData,
         RandomGenerator random,
         SpokenVersions versions,
-        LongPredicate isDown) {}
+        LongPredicate isDown) {
+
+    /** So many milliseconds, and up to as many more, in nanoseconds. */
+    long nanosAndAsManyAtRandom(int millis) {
+        return TimeUnit.MILLISECONDS.toNanos(millis + random.nextInt(millis));
+    }
+}

@@ -1,0 +1,80 @@
+package io.ringtail.cluster.node;
+
+import io.ringtail.cluster.gossip.Gossiper;
+import io.ringtail.cluster.membership.Membership;
+import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.transfer.Transfers;
+import io.ringtail.cluster.transport.Calls;
+import io.ringtail.cluster.transport.ReplyPath;
+import io.ringtail.cluster.transport.TransportListener;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands what arrives on the links of the control loop to the parts of a node. Confined to that loop.
+ */
+final class ControlMessages implements TransportListener {
+    private final Gossiper gossiper;
+    private final Calls calls;
+    private final Transfers transfers;
+    private final NodeVersions versions;
+    private final Supplier<@Nullable Membership> membership;
+    private final MessageReader reader = new MessageReader();
+
+    ControlMessages(
+            Gossiper gossiper,
+            Calls calls,
+            Transfers transfers,
+            NodeVersions versions,
+            Supplier<@Nullable Membership> membership) {
+        this.gossiper = gossiper;
+        this.calls = calls;
+        this.transfers = transfers;
+        this.versions = versions;
+        this.membership = membership;
+    }
+
+    @Override
+    public void request(ReplyPath from, byte[] message, int offset, int size) {
+        MessageType type = reader.begin(message, offset, size);
+        if (type == MessageType.GOSSIP) {
+            gossiper.request(from, message, offset, size);
+            return;
+        }
+        if (type == MessageType.TRANSFERS) {
+            transfers.request(from, reader);
+            return;
+        }
+        if (type == MessageType.JOIN) {
+            versions.followVersions();
+        }
+        Membership begun = membership.get();
+        if (begun != null && !begun.request(from, type, reader)) {
+            throw new MalformedMessageException(type + " on a control link");
+        }
+    }
+
+    @Override
+    public void reply(long memberId, byte[] message, int offset, int size) {
+        calls.reply(memberId, message, offset, size);
+    }
+
+    @Override
+    public void linkUp(long memberId) {
+        Membership begun = membership.get();
+        if (begun != null) {
+            begun.linkUp(memberId);
+        }
+    }
+
+    @Override
+    public void linkDown(long memberId) {
+        calls.linkDown(memberId);
+        Membership begun = membership.get();
+        if (begun != null) {
+            begun.linkDown(memberId);
+        }
+    }
+}

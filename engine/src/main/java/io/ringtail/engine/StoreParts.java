@@ -1,0 +1,333 @@
+package io.ringtail.engine;
+
+import io.ringtail.engine.commitlog.CommitLogStatistics;
+import io.ringtail.engine.compaction.CompactionOptions;
+import io.ringtail.engine.compaction.CompactionPacer;
+import io.ringtail.engine.compaction.CompactionRunner;
+import io.ringtail.engine.compaction.Shares;
+import io.ringtail.engine.io.DiskFullException;
+import io.ringtail.engine.lock.WriteLock;
+import io.ringtail.engine.manifest.ManifestState;
+import io.ringtail.engine.record.ClearFloors;
+import io.ringtail.engine.resident.DeltaReplay;
+import io.ringtail.engine.resident.Residents;
+import io.ringtail.engine.sstable.BlockCache;
+import io.ringtail.engine.sstable.Sstable;
+import io.ringtail.engine.sstable.SstableContext;
+import io.ringtail.engine.sstable.SstableOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Makes and wires the parts of a {@link Store}, starts them, and takes them apart again in the right order. It decides
+ * nothing else. Safe for concurrent use once it is made.
+ */
+final class StoreParts implements Maintainers {
+    /** A disk is small if it has no room for memtables of this size. */
+    private static final long SMALL_DISK_MEMTABLE_BYTES = 256 << 20;
+
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
+    final StoreOptions options;
+    final StoreDirectory directory;
+    final WriteLock writeLock;
+    final StoreLog log;
+    final Memtables memtables;
+    final Residents residents;
+    final StoreWrites writes;
+    final Spills spills;
+    final StoreBackups backups;
+    final TableInstaller installer;
+    final WriteAdmission admission;
+    final Rest rest;
+    final Flusher flusher;
+    final Compactor compactor;
+    final StoreRecovery recovery;
+
+    private final StoreListener listener;
+    private final Reclaimer reclaimer;
+    private final BlockCache blockCache;
+    private final ReadAhead readAhead;
+    private final long recoveryNanos;
+
+    StoreParts(StoreOptions asked, StoreListener listener, StoreDirectory directory, Reclaimer reclaimer)
+            throws IOException {
+        long startNanos = asked.sources().nanos().getAsLong();
+        DiskReserve reserve = DiskReserve.of(asked);
+        options = reserve == null ? asked : reserve.fit(asked);
+        this.listener = listener;
+        this.directory = directory;
+        this.reclaimer = reclaimer;
+        writeLock = new WriteLock(options.cores() > 1, this::needsWholeLock);
+        log = new StoreLog(directory, writeLock, options.syncPolicy());
+        memtables = new Memtables(options, writeLock, log, reclaimer, this);
+        residents = new Residents(
+                this::newResidence, writeLock, residentBytes(asked, options), directory.actor() * GOLDEN_RATIO);
+        writes = new StoreWrites(writeLock, memtables, log, residents);
+        spills = new Spills(options, listener, writeLock, writes, log, this::throttleNanos);
+        backups = new StoreBackups(directory, options, listener, memtables, writes, log, spills);
+        DiskPressure pressure = reserve == null
+                ? null
+                : new DiskPressure(reserve, options, listener, memtables, log, backups, this::statistics);
+        admission = new WriteAdmission(options, listener, directory, memtables, log, pressure);
+        rest = new Rest(options, memtables, log, this::statistics);
+
+        blockCache = new BlockCache(options.blockCacheBytes());
+        readAhead = new ReadAhead(options.threads(), options.cores());
+        SstableContext tableContext = new SstableContext(
+                options.fileSystem(),
+                blockCache,
+                reclaimer,
+                (path, e) -> listener.backgroundFailure("delete " + path, e),
+                listener::damageFound,
+                readAhead);
+        installer = new TableInstaller(
+                options, directory, tableContext, writeLock, memtables, log, residents, backups, this);
+        CompactionOptions compactionOptions = compactionOptions(options);
+        CompactionPacer pacer = new CompactionPacer(CompactionPacer.UNLIMITED);
+        CompactionRunner tableWriter = new CompactionRunner(
+                options.fileSystem(),
+                directory.tables(),
+                directory.state().storeId(),
+                directory::newFileId,
+                compactionOptions,
+                pacer,
+                new Shares(options.threads(), options.cores()));
+        TableWork shared = new TableWork(listener, memtables, admission, rest, tableWriter, installer);
+        flusher = new Flusher(shared, options, directory, writeLock, log, residents);
+        compactor = new Compactor(shared, options, compactionOptions, pacer);
+        recovery = new StoreRecovery(
+                options, listener, directory, writeLock, memtables, log, writes, residents, admission, flusher);
+
+        openTables(tableContext, asked.memtableBytes());
+        recover();
+        recoveryNanos = options.sources().nanos().getAsLong() - startNanos;
+        recovery.tellFullDisk();
+        admission.lookAtDisk();
+        flusher.start();
+        compactor.start();
+        spills.start();
+    }
+
+    /** A small disk has small memtables, and no room for a large write-back either. */
+    private static long residentBytes(StoreOptions asked, StoreOptions fitted) {
+        boolean isDiskSmall = fitted.memtableBytes() < Math.min(asked.memtableBytes(), SMALL_DISK_MEMTABLE_BYTES);
+        return Math.min(fitted.residentBytes(), isDiskSmall ? fitted.memtableBytes() : Long.MAX_VALUE);
+    }
+
+    private StoreResidence newResidence() {
+        return new StoreResidence(
+                writeLock, memtables, writes, log, this, options.sources().nanos());
+    }
+
+    StoreSession session() {
+        return new StoreSession(memtables, writes, writeLock);
+    }
+
+    private long throttleNanos() {
+        return admission.throttleNanos();
+    }
+
+    /** Only the holder of the whole lock can replace the memtable, or finish the merge of a spill. */
+    private boolean needsWholeLock() {
+        return log.isReplaying() || memtables.view().active.memtable.isOverfull() || spills.isMerging();
+    }
+
+    @Override
+    public void flushIsDue() {
+        flusher.wake();
+    }
+
+    @Override
+    public void compactionIsDue() {
+        compactor.wake();
+    }
+
+    private void openTables(SstableContext context, long replayedMemtableBytes) throws IOException {
+        List<Sstable> tables = directory.openTables(context);
+        tellUnusualFiles(tables);
+        memtables.begin(replayedMemtableBytes, tables, floors(directory.state()));
+        // By the thread that would unmap them, so never after that.
+        tables.forEach(table -> reclaimer.execute(table::mapWhatIsInMemory));
+        tables.forEach(Sstable::release);
+    }
+
+    private void recover() throws IOException {
+        Map<Long, byte[]> noted = new HashMap<>();
+        DeltaReplay deltas = new DeltaReplay();
+        try {
+            log.opened(recovery.openLog(noted, deltas), noted);
+        } catch (IOException | RuntimeException e) {
+            deltas.close();
+            memtables.free();
+            throw e;
+        }
+        admission.begin();
+        rest.replayed(log.commitLog().bytes());
+        try {
+            recovery.apply(deltas);
+            spills.recover();
+        } catch (IOException | RuntimeException e) {
+            log.commitLog().abandon();
+            residents.close();
+            memtables.free();
+            throw e;
+        }
+        if (flusher.flushes() > 0
+                || !memtables.view().full.isEmpty()
+                || memtables.replayedMemtableBytes() != options.memtableBytes()) {
+            memtables.rotateReplayed();
+        }
+    }
+
+    private void tellUnusualFiles(List<Sstable> tables) throws IOException {
+        directory.unknownTables().forEach(listener::unknownFile);
+        List<Path> untold = tables.stream()
+                .filter(table -> !table.tellsResidency())
+                .map(Sstable::path)
+                .toList();
+        if (!untold.isEmpty()) {
+            listener.residencyUnknown(untold.getFirst(), untold.size());
+        }
+    }
+
+    private static ClearFloors floors(ManifestState state) {
+        ClearFloors floors = ClearFloors.NONE;
+        for (Map.Entry<Integer, Long> floor : state.clearFloors().entrySet()) {
+            floors = floors.raise(floor.getKey(), floor.getValue());
+        }
+        return floors;
+    }
+
+    private static CompactionOptions compactionOptions(StoreOptions options) {
+        CompactionOptions defaults = CompactionOptions.DEFAULT;
+        return new CompactionOptions(
+                options.compactionScaling(),
+                Math.max(1, options.memtableBytes() / 2),
+                options.tableBytes(),
+                defaults.maxInputs(),
+                defaults.garbageRatio(),
+                defaults.clockSkewMillis(),
+                SstableOptions.DEFAULT.withCompression(options.compression()));
+    }
+
+    StoreStatistics statistics() {
+        View current = memtables.retainView();
+        try {
+            CommitLogStatistics logged = log.commitLog().statistics();
+            long memtableBytes = current.active.memtable.usedBytes();
+            long memtableEntries = current.active.memtable.entryCount();
+            for (MemtableHandle handle : current.full) {
+                memtableBytes += handle.memtable.usedBytes();
+                memtableEntries += handle.memtable.entryCount();
+            }
+            long tableBytes = 0;
+            long tableEntries = 0;
+            long lookupBytes = 0;
+            for (Sstable table : current.tables) {
+                tableBytes += table.bytes();
+                tableEntries += table.properties().entries();
+                lookupBytes += table.lookupBytes();
+            }
+            return new StoreStatistics(
+                    memtableBytes,
+                    memtableEntries,
+                    current.full.size(),
+                    blockCache.bytes(),
+                    blockCache.hits(),
+                    blockCache.misses(),
+                    current.tables.size(),
+                    tableBytes,
+                    tableEntries,
+                    lookupBytes,
+                    log.commitLog().bytes(),
+                    logged.bytes(),
+                    logged.syncs(),
+                    logged.lastSyncNanos(),
+                    log.commitLog().appendedPosition() - log.commitLog().syncedPosition(),
+                    log.commitLog().syncLagMillis(),
+                    logged.replayedEntries(),
+                    recoveryNanos,
+                    flusher.flushes(),
+                    flusher.bytesWritten(),
+                    compactor.compactions(),
+                    compactor.bytesRead(),
+                    compactor.bytesWritten(),
+                    flusher.isRunning(),
+                    compactor.isRunning());
+        } finally {
+            memtables.releaseView(current);
+        }
+    }
+
+    boolean runMaintenance() {
+        if (options.threads() != null) {
+            throw new IllegalStateException("the store has threads that do its maintenance");
+        }
+        long synced = log.commitLog().syncedPosition();
+        long ignored = log.commitLog().runOnce();
+        boolean did = log.commitLog().syncedPosition() != synced;
+        did |= spills.runOnce();
+        did |= flusher.runOnce();
+        did |= compactor.runOnce();
+        did |= reclaimer.runOnce();
+        return did;
+    }
+
+    void abandon() throws IOException {
+        if (!memtables.beginClosing()) {
+            return;
+        }
+        try {
+            spills.stop();
+            compactor.stop();
+            flusher.stop();
+            log.commitLog().abandon();
+        } finally {
+            free();
+        }
+    }
+
+    void close() throws IOException {
+        if (!memtables.beginClosing()) {
+            return;
+        }
+        try {
+            spills.stop();
+            compactor.stop();
+            flusher.stop();
+            log.commitLog().close();
+            if (log.commitLog().failure() == null) {
+                noteCleanStop();
+            }
+        } finally {
+            free();
+        }
+    }
+
+    /**
+     * A full disk may have no room for the note. All data are durable then too; the next run only takes a new
+     * incarnation, which it need not.
+     */
+    private void noteCleanStop() throws IOException {
+        try {
+            directory.noteCleanStop(
+                    installer.maxHlc(memtables.view()), log.commitLog().appendedPosition());
+        } catch (DiskFullException e) {
+            listener.backgroundFailure("noting a clean stop", e);
+        }
+    }
+
+    private void free() throws IOException {
+        residents.close();
+        log.writers().close();
+        readAhead.stop();
+        backups.unpinAll();
+        memtables.free();
+        reclaimer.stop();
+        directory.close();
+    }
+}

@@ -1,0 +1,192 @@
+package io.ringtail.engine;
+
+import io.ringtail.engine.commitlog.CommitLog;
+import io.ringtail.engine.commitlog.CommitLogDump;
+import io.ringtail.engine.commitlog.CommitLogOptions;
+import io.ringtail.engine.commitlog.CommitLogReplay;
+import io.ringtail.engine.io.DiskFullException;
+import io.ringtail.engine.lock.WriteLock;
+import io.ringtail.engine.memtable.MemtableWriter;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.resident.DeltaReplay;
+import io.ringtail.engine.resident.Residents;
+import io.ringtail.engine.sstable.Lookup;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replays the commit log into the memtables when a store opens, and flushes as many of them as it has to. A tool that
+ * fills a store takes the same way. Confined to the thread that opens the store.
+ */
+final class StoreRecovery {
+    private final StoreOptions options;
+    private final StoreListener listener;
+    private final StoreDirectory directory;
+    private final WriteLock writeLock;
+    private final Memtables memtables;
+    private final StoreLog log;
+    private final StoreWrites writes;
+    private final Residents residents;
+    private final WriteAdmission admission;
+    private final Flusher flusher;
+
+    /** Why what was replayed could not be flushed, and how many full memtables there were then. */
+    private @Nullable IOException replayFlushFailure;
+
+    private int replayUnflushed;
+
+    StoreRecovery(
+            StoreOptions options,
+            StoreListener listener,
+            StoreDirectory directory,
+            WriteLock writeLock,
+            Memtables memtables,
+            StoreLog log,
+            StoreWrites writes,
+            Residents residents,
+            WriteAdmission admission,
+            Flusher flusher) {
+        this.options = options;
+        this.listener = listener;
+        this.directory = directory;
+        this.writeLock = writeLock;
+        this.memtables = memtables;
+        this.log = log;
+        this.writes = writes;
+        this.residents = residents;
+        this.admission = admission;
+        this.flusher = flusher;
+    }
+
+    CommitLogReplay replayInto(Map<Long, byte[]> noted, DeltaReplay deltas) {
+        return new CommitLogReplay() {
+            @Override
+            public void record(Key key, Record record) throws IOException {
+                writeLock.lock();
+                try {
+                    MemtableWriter ignored = memtables.putIntoMemtable(null, key, record, false);
+                } finally {
+                    writeLock.unlock();
+                }
+                deltas.met(key, record);
+                flushReplayed();
+            }
+
+            @Override
+            public void delta(Key key, ByteBuffer delta) {
+                deltas.add(key, delta);
+            }
+
+            @Override
+            public void end() throws IOException {
+                apply(deltas);
+            }
+
+            @Override
+            public void patch(Key key, ValuePatch patch) throws IOException {
+                replayPatch(key, patch);
+                flushReplayed();
+            }
+
+            @Override
+            public void clear(int database, long hlc) {
+                memtables.raiseFloor(database, hlc);
+            }
+
+            @Override
+            public void note(long id, byte[] note) {
+                noted.compute(id, (_, _) -> note.length == 0 ? null : note);
+            }
+        };
+    }
+
+    void apply(DeltaReplay deltas) throws IOException {
+        try (deltas) {
+            for (Key key : deltas.apply(residents)) {
+                String what = "the last changes of the key " + CommitLogDump.printable(key) + " in database "
+                        + key.database() + " are left out, because an earlier change or a page of it is lost";
+                listener.backgroundFailure("replay of the commit log", new IOException(what));
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    CommitLog openLog(Map<Long, byte[]> noted, DeltaReplay deltas) throws IOException {
+        return CommitLog.open(
+                options.fileSystem(),
+                directory.log(),
+                CommitLogOptions.of(directory.state().storeId(), options.threads())
+                        .withPolicy(options.syncPolicy())
+                        .withSegmentSize(options.logSegmentBytes())
+                        .withDurableUntil(directory.logDurableUntil())
+                        .withSources(
+                                options.sources().nanos(), options.sources().randoms()),
+                log.replayStart(),
+                replayInto(noted, deltas),
+                writeLock.frameLock(),
+                admission.new LogEvents());
+    }
+
+    /**
+     * Changes a value again as it was changed when the log was written. The value of the base version is in a memtable
+     * or a table, or a later one is: then a table has had the change already, and the log begins after the record that
+     * it was made to.
+     */
+    private void replayPatch(Key key, ValuePatch patch) throws IOException {
+        writeLock.lock();
+        try (StoreSession held = new StoreSession(memtables, writes, writeLock)) {
+            if (memtables.view().active.memtable.writer().patch(key, patch)) {
+                return;
+            }
+            Record base = new Record();
+            if (held.getUncleared(key, base, ValuePart.NONE) == Lookup.FOUND
+                    && patch.isOf(base)
+                    && held.getUncleared(key, base, ValuePart.ALL) == Lookup.FOUND) {
+                memtables.putGrowing(null, key, patch.applyTo(base, new Record()));
+            }
+        } finally {
+            writeLock.unlock();
+        }
+    }
+
+    /**
+     * Writes out what was replayed, so that the memtables of a log of whatever size are within bounds. On a full disk
+     * they stay in memory, as they were when the log was written: reading has to go on, and only reading can.
+     */
+    private void flushReplayed() throws IOException {
+        while (memtables.view().full.size() > options.fullMemtablesMax()
+                && memtables.view().full.size() != replayUnflushed) {
+            try {
+                flusher.flushOldest();
+            } catch (DiskFullException e) {
+                replayFlushFailure = e;
+                replayUnflushed = memtables.view().full.size();
+                if (replayUnflushed > options.fullMemtablesMax() + WriteAdmission.REPLAYED_UNFLUSHED_MAX) {
+                    throw new IOException(
+                            options.directory()
+                                    + " has no room to write out what the commit log holds, which is more than "
+                                    + (replayUnflushed - 1) + " memtables of " + memtables.replayedMemtableBytes()
+                                    + " bytes: make room, or start with the memory limit that it was written with",
+                            e);
+                }
+            }
+        }
+    }
+
+    /** Has the flusher go on trying what the full disk kept the start from, and writes refused until then. */
+    void tellFullDisk() {
+        IOException unbegun = directory.beginFailure();
+        IOException problem = unbegun != null ? unbegun : replayFlushFailure;
+        if (problem != null) {
+            admission.flushFailed(problem);
+            flusher.wake();
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package io.ringtail.engine;
+
+import io.ringtail.engine.commitlog.LogPosition;
+import io.ringtail.engine.compaction.CompactionResult;
+import io.ringtail.engine.compaction.Horizon;
+import io.ringtail.engine.compaction.TombstoneRule;
+import io.ringtail.engine.lock.WriteLock;
+import io.ringtail.engine.manifest.ManifestState;
+import io.ringtail.engine.resident.Residents;
+import io.ringtail.engine.sstable.Sstable;
+import io.ringtail.engine.sstable.SstableContext;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the tables of flushes and compactions part of a store: in the manifest first, and then in the view. It also
+ * knows what those tables may leave out. Safe for concurrent use.
+ *
+ * <p>Invariants:
+ *
+ * <ol>
+ *   <li>The manifest changes under the manifest lock only, and before the view that reflects it.
+ *   <li>A flush is installed only after everything that was written by then is in the log and synced. So what was written
+ *       in one holding of the write lock, such as a transaction, survives a power cut whole or not at all, even if it fell
+ *       into two memtables.
+ * </ol>
+ */
+final class TableInstaller {
+    private final StoreOptions options;
+    private final StoreDirectory directory;
+    private final SstableContext tableContext;
+    private final WriteLock writeLock;
+    private final Memtables memtables;
+    private final StoreLog log;
+    private final Residents residents;
+    private final StoreBackups backups;
+    private final Maintainers work;
+    private final StoppedClocks stoppedClocks = new StoppedClocks();
+
+    private volatile TombstoneRule tombstoneRule;
+
+    TableInstaller(
+            StoreOptions options,
+            StoreDirectory directory,
+            SstableContext tableContext,
+            WriteLock writeLock,
+            Memtables memtables,
+            StoreLog log,
+            Residents residents,
+            StoreBackups backups,
+            Maintainers work) {
+        this.options = options;
+        this.directory = directory;
+        this.tableContext = tableContext;
+        this.writeLock = writeLock;
+        this.memtables = memtables;
+        this.log = log;
+        this.residents = residents;
+        this.backups = backups;
+        this.work = work;
+        tombstoneRule = options.tombstoneRule();
+    }
+
+    StoppedClocks stoppedClocks() {
+        return stoppedClocks;
+    }
+
+    TombstoneRule tombstoneRule() {
+        return tombstoneRule;
+    }
+
+    void tombstoneRule(TombstoneRule rule) {
+        tombstoneRule = rule;
+        work.compactionIsDue();
+    }
+
+    /** What may be taken for all there is, now; see {@link View#horizon}. */
+    Horizon horizon(View of, @Nullable MemtableHandle flushed) {
+        // The rule first: whoever makes it stricter does so before there can be anything that the older one overlooks.
+        TombstoneRule rule = tombstoneRule;
+        long nowMillis =
+                stoppedClocks.earliestMillis(options.sources().wallMillis().getAsLong());
+        // A command with an earlier clock has committed by now, but perhaps to a memtable that the memtables.view()
+        // lacks.
+        return of.horizon(flushed, of.active == memtables.view().active ? nowMillis : 0, rule);
+    }
+
+    /** Puts the tables written from the oldest full memtable in its place. */
+    void installFlush(MemtableHandle flushed, List<Sstable> added) throws IOException {
+        if (!log.isReplaying()) {
+            // Waits out whoever is writing, then makes all that was written durable.
+            writeLock.lock();
+            writeLock.unlock();
+            log.commitLog().append();
+            log.commitLog().sync();
+        }
+        View current = memtables.view();
+        int count = current.full.size();
+        LogPosition start = (count > 1 ? current.full.get(count - 2) : current.active).logStart;
+        installLogStart(start, added, flushed);
+    }
+
+    /** Has the next replay begin at a position, and lets the log before it go. */
+    void installLogStart(LogPosition wanted, List<Sstable> added, @Nullable MemtableHandle flushed) throws IOException {
+        LogPosition start = log.isReplaying() ? wanted : startBeforeDeltas(wanted);
+        // No backup may begin in between: it would need segments that were not archived.
+        synchronized (backups) {
+            backups.archiveBefore(start);
+            directory.manifestLock().lock();
+            try {
+                install(state -> state.withLogPosition(start.segmentId(), start.offset()), List.of(), added, flushed);
+            } finally {
+                directory.manifestLock().unlock();
+            }
+        }
+        if (!log.isReplaying()) {
+            log.commitLog().releaseBefore(log.replayStart());
+        }
+        work.compactionIsDue();
+    }
+
+    /** The log keeps the deltas of trees until their write-back is durable. */
+    private LogPosition startBeforeDeltas(LogPosition wanted) throws IOException {
+        long start;
+        writeLock.lock();
+        try {
+            start = residents.logStartBefore(wanted.toLong());
+        } finally {
+            writeLock.unlock();
+        }
+        long ignored = log.commitLog().append();
+        log.commitLog().sync();
+        return LogPosition.of(start);
+    }
+
+    /** Something that makes new tables part of the store. */
+    @FunctionalInterface
+    interface Installation {
+        void install(List<Sstable> tables) throws IOException;
+    }
+
+    /**
+     * Opens the tables that a flush or a compaction has written and installs them. When that fails they are deleted,
+     * unless nobody knows whether a restart would find them named in the manifest: then they stay, and are deleted as
+     * orphans if it does not.
+     */
+    void installOutputs(List<CompactionResult.Output> outputs, Installation installation) throws IOException {
+        List<Sstable> tables = new ArrayList<>();
+        boolean installed = false;
+        try {
+            for (CompactionResult.Output output : outputs) {
+                Sstable table = Sstable.open(tableContext, output.path(), output.fileId());
+                tables.add(table);
+                table.mapWhatIsInMemory();
+                table.summarizeLargeValues();
+            }
+            installation.install(tables);
+            installed = true;
+        } finally {
+            if (!installed && !directory.isUncertain()) {
+                tables.forEach(Sstable::markObsolete);
+                for (CompactionResult.Output output : outputs.subList(tables.size(), outputs.size())) {
+                    options.fileSystem().delete(output.path());
+                }
+            }
+            tables.forEach(Sstable::release);
+        }
+    }
+
+    /** Puts tables in the place of others. */
+    void installCompaction(List<Sstable> removed, List<Sstable> added) throws IOException {
+        directory.manifestLock().lock();
+        try {
+            install(UnaryOperator.identity(), removed, added, null);
+        } finally {
+            directory.manifestLock().unlock();
+        }
+        removed.forEach(Sstable::markObsolete);
+    }
+
+    /** The caller holds the manifest lock, and keeps its own references to the tables. */
+    private void install(
+            UnaryOperator<ManifestState> change,
+            List<Sstable> removed,
+            List<Sstable> added,
+            @Nullable MemtableHandle flushed)
+            throws IOException {
+        View before = memtables.view();
+        directory.install(
+                state -> {
+                    ManifestState next = change.apply(state)
+                            .withTables(
+                                    removed.stream().map(Sstable::fileId).toList(),
+                                    added.stream().map(Sstable::fileId).toList());
+                    for (int database = 0; database < before.floors.size(); database++) {
+                        next = next.withClearFloor(database, before.floors.of(database));
+                    }
+                    return next;
+                },
+                maxHlc(before));
+        writeLock.lock();
+        try {
+            View current = memtables.view();
+            List<Sstable> tables = new ArrayList<>(current.tables);
+            tables.removeAll(removed);
+            tables.addAll(added);
+            List<MemtableHandle> full = new ArrayList<>(current.full);
+            full.remove(flushed);
+            memtables.replaceView(current.active, full, tables, current.floors);
+        } finally {
+            writeLock.unlock();
+        }
+    }
+
+    long maxHlc(View of) {
+        long max = greater(directory.lastHlc(), greater(of.olderMaxHlc, of.active.memtable.maxHlc()));
+        max = greater(max, residents.maxHlc());
+        for (int database = 0; database < of.floors.size(); database++) {
+            max = greater(max, of.floors.of(database));
+        }
+        return max;
+    }
+
+    private static long greater(long a, long b) {
+        return Long.compareUnsigned(a, b) >= 0 ? a : b;
+    }
+}

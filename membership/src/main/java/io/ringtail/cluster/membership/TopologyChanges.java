@@ -1,0 +1,282 @@
+package io.ringtail.cluster.membership;
+
+import io.ringtail.cluster.register.TopologyAcceptor;
+import io.ringtail.cluster.register.TopologyProposer;
+import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.Placement;
+import io.ringtail.cluster.topology.Topology;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * Proposes the next topology, one proposal at a time. First comes what unfreezes this node. Then come all nodes that
+ * wait to be let in, as one change, and then other changes in the order in which they were asked for. Last, a member that
+ * owns nothing may ask for its share ({@link ShareWish}). Confined to the control loop.
+ */
+final class TopologyChanges {
+    /** Joins that come within so long of the first are one change. */
+    private static final long BATCH_MILLIS = 50;
+    /**
+     * The same where there are data: nobody waits for the newcomers then, and while they are let in requests meet
+     * replicas in another epoch. So their start is to be over, which takes processor time that a shared machine may
+     * lack.
+     */
+    private static final long BATCH_WITH_DATA_MILLIS = 1_500;
+
+    private static final int THAW_MILLIS = 1_000;
+    private static final int OWN_UPDATE_MILLIS = 1_000;
+
+    private final MembershipSettings settings;
+    private final Surroundings surroundings;
+    private final MembershipListener listener;
+    private final Epochs epochs;
+    private final BooleanSupplier isJoining;
+    private final long self;
+    private final Proposals proposals;
+    private final PendingJoins joins;
+    private final Seeds seeds;
+    private final Admission admission;
+    private final ShareWish shareWish;
+    private final Deque<AskedChange> changes = new ArrayDeque<>();
+    private boolean isBatchUnderWay;
+    private long thawAtNanos;
+    private boolean wasFrozen;
+    private long ownUpdateAtNanos;
+
+    TopologyChanges(
+            MembershipSettings settings,
+            Surroundings surroundings,
+            MembershipListener listener,
+            Epochs epochs,
+            BooleanSupplier isJoining) {
+        this.settings = settings;
+        this.surroundings = surroundings;
+        this.listener = listener;
+        this.epochs = epochs;
+        this.isJoining = isJoining;
+        self = settings.self().id();
+        this.joins =
+                new PendingJoins(surroundings.isDown(), next -> MarkedChange.canMark(next, surroundings.versions()));
+        this.admission = new Admission(joins, listener, surroundings, this::joinAdded);
+        this.seeds = new Seeds(settings.seeds(), surroundings.links());
+        this.shareWish = new ShareWish(self, surroundings);
+        this.proposals = new Proposals(self, surroundings, settings.flaws(), new Proposals.Listener() {
+            @Override
+            public void proposed(Topology topology) {
+                epochs.proposed(topology);
+            }
+
+            @Override
+            public void decidedHere(Topology topology) {
+                epochs.decidedHere(topology);
+            }
+
+            @Override
+            public void decidedElsewhere(Topology topology) {
+                epochs.learn(topology);
+            }
+
+            @Override
+            public void heardOfEpoch(long memberId, long epoch) {
+                epochs.heardOfEpoch(memberId, epoch);
+            }
+        });
+    }
+
+    void start(long nowNanos) {
+        thawAtNanos = nowNanos;
+        shareWish.asked(nowNanos);
+        ownUpdateAtNanos = nowNanos;
+    }
+
+    void stop() {
+        proposals.stop();
+    }
+
+    Admission admission() {
+        return admission;
+    }
+
+    boolean isLettingIn(long memberId) {
+        return joins.contains(memberId);
+    }
+
+    boolean isBusy() {
+        return proposals.isRunning() || !joins.isEmpty() || !changes.isEmpty();
+    }
+
+    /** For a node that has frozen itself, when nobody else relies on that. */
+    void thawAtOnce() {
+        thawAtNanos = surroundings.loop().nanoTime();
+        wasFrozen = true;
+    }
+
+    void propose(UnaryOperator<Topology> change, boolean forced, Consumer<ChangeOutcome> answer) {
+        AskedChange asked = new AskedChange(change, this::understood, forced, answer);
+        boolean isMember = epochs.acceptor() != null && !epochs.isStopped() && !isJoining.getAsBoolean();
+        if (isMember && changes.size() < Membership.MAX_CHANGES) {
+            changes.add(asked);
+            surroundings.loop().execute(this::proceed);
+        } else {
+            String reason = isMember
+                    ? "as many as " + Membership.MAX_CHANGES + " changes wait already"
+                    : "this node is not a member of a cluster";
+            surroundings.loop().execute(() -> asked.refuse(reason));
+        }
+    }
+
+    ChangeOutcome secede() {
+        TopologyAcceptor current = epochs.acceptor();
+        if (current == null
+                || epochs.isStopped()
+                || isJoining.getAsBoolean()
+                || current.decided().indexOf(self) < 0) {
+            return new ChangeOutcome.Refused("this node is not a member of a cluster");
+        }
+        Topology own = Secession.of(current.decided(), settings.self(), surroundings.random());
+        try {
+            current.secede(own);
+        } catch (IOException e) {
+            listener.topologyFileFailed(e);
+            return new ChangeOutcome.Refused("this node cannot write its topology file: " + e.getMessage());
+        }
+        listener.seceded(own);
+        epochs.publish(own);
+        return new ChangeOutcome.Decided(own);
+    }
+
+    private Topology understood(Topology now, Topology next) {
+        String objection = next == now ? null : surroundings.versions().objection(next);
+        if (objection != null) {
+            throw new IllegalArgumentException(objection);
+        }
+        return next;
+    }
+
+    private void joinAdded() {
+        if (!isBatchUnderWay) {
+            isBatchUnderWay = true;
+            surroundings
+                    .loop()
+                    .schedule(
+                            () -> {
+                                isBatchUnderWay = false;
+                                proceed();
+                            },
+                            surroundings.holdsNoData().getAsBoolean() ? BATCH_MILLIS : BATCH_WITH_DATA_MILLIS);
+        }
+    }
+
+    /** Starts the next proposal, if none is running and there is anything to propose. */
+    void proceed() {
+        TopologyAcceptor current = epochs.acceptor();
+        if (current == null
+                || epochs.isStopped()
+                || isJoining.getAsBoolean()
+                || proposals.isRunning()
+                || current.decided().indexOf(self) < 0) {
+            return;
+        }
+        long now = surroundings.loop().nanoTime();
+        if (epochs.isFrozen() && wasFrozen && now - thawAtNanos >= 0) {
+            thawAtNanos = now + surroundings.nanosAndAsManyAtRandom(THAW_MILLIS);
+            if (isThawedAlone(current)) {
+                surroundings.loop().execute(this::proceed);
+                return;
+            }
+            proposals.run(current, (topology, mayMove) -> null, outcome -> concluded(outcome, current));
+        } else if (!joins.isEmpty() && !isBatchUnderWay) {
+            proposals.run(current, joins, outcome -> joinsConcluded(outcome, current));
+        } else if (!changes.isEmpty()) {
+            AskedChange asked = changes.remove();
+            proposals.run(current, asked, outcome -> {
+                asked.answer(outcome, current.decided());
+                concluded(outcome, current);
+            });
+        } else if (shareWish.isDue(current.decided(), now)) {
+            shareWish.asked(now);
+            proposals.run(current, joins, outcome -> joinsConcluded(outcome, current));
+        }
+    }
+
+    /**
+     * A cluster of one needs no next epoch to take data again, and had better stay in the one it is in: it may join
+     * those that are in no earlier one.
+     */
+    private boolean isThawedAlone(TopologyAcceptor current) {
+        try {
+            return current.thawIfAlone();
+        } catch (IOException e) {
+            listener.topologyFileFailed(e);
+            return false;
+        }
+    }
+
+    private void joinsConcluded(TopologyProposer.Outcome outcome, TopologyAcceptor current) {
+        switch (outcome) {
+            case TopologyProposer.Outcome.Decided decided -> joins.answerProposed(current.decided());
+            case TopologyProposer.Outcome.Unchanged unchanged -> {
+                if (unchanged.dataFound()) {
+                    shareWish.isInVain(current.decided());
+                }
+                joins.answerProposed(current.decided());
+                // Those left found no room.
+                joins.putOff();
+            }
+            case TopologyProposer.Outcome.Overtaken overtaken -> joins.putOff();
+            case TopologyProposer.Outcome.NoMajority noMajority -> joins.putOff();
+            case TopologyProposer.Outcome.DiskFailed failed -> joins.putOff();
+        }
+        concluded(outcome, current);
+    }
+
+    private void concluded(TopologyProposer.Outcome outcome, TopologyAcceptor current) {
+        if (outcome instanceof TopologyProposer.Outcome.DiskFailed failed) {
+            listener.topologyFileFailed(failed.cause());
+        }
+        if (current.decided().indexOf(self) < 0) {
+            joins.putOff();
+        }
+        surroundings.loop().execute(this::proceed);
+    }
+
+    /** Gives the proposer that froze this node time to finish before this node proposes itself. */
+    void noticeFrost(long now) {
+        boolean isFrozen = epochs.isFrozen();
+        if (isFrozen && !wasFrozen) {
+            thawAtNanos = now + surroundings.nanosAndAsManyAtRandom(THAW_MILLIS);
+        }
+        wasFrozen = isFrozen;
+    }
+
+    /** Has the topology say of this node what its configuration says. */
+    void updateOurselves(TopologyAcceptor current, long now) {
+        Topology topology = current.decided();
+        int index = topology.indexOf(self);
+        if (index < 0 || isJoining.getAsBoolean() || now - ownUpdateAtNanos < 0 || joins.contains(self)) {
+            return;
+        }
+        Member known = topology.members().get(index);
+        Member wanted = settings.self();
+        // A rack, or a data center, that cannot change any more, because the data lie by it, is no reason to ask; a
+        // weight is the operator's.
+        boolean isWhereItSays = known.datacenter().equals(wanted.datacenter())
+                || (!topology.datacenterRings().isEmpty() && Placement.ownsAny(topology, self));
+        boolean isUpToDate = isWhereItSays
+                && known.host().equals(wanted.host())
+                && known.nodePort() == wanted.nodePort()
+                && known.clientPort() == wanted.clientPort();
+        if (!isUpToDate) {
+            ownUpdateAtNanos = now + surroundings.nanosAndAsManyAtRandom(OWN_UPDATE_MILLIS);
+            // Others may have moved, too, and be found where the configuration says.
+            seeds.contact();
+            if (joins.add(wanted, decided -> {})) {
+                joinAdded();
+            }
+        }
+    }
+}
