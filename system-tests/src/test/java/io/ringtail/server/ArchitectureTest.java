@@ -62,6 +62,8 @@ class ArchitectureTest {
         "io.ringtail.server.job..", "io.ringtail.server.conversation", "io.ringtail.server.waiting"
     };
 
+    private static final int CYCLE_CLASSES_MAX = 8;
+
     private static final String ROOT = "io.ringtail";
 
     private static final JavaClasses CODE = new ClassFileImporter()
@@ -392,6 +394,32 @@ class ArchitectureTest {
     @Test
     void theClassesOfThePathDependOnEachOtherInOneDirectionOnly() {
         slices().assignedFrom(byFile(resideInAnyPackage(PATH))).should().beFreeOfCycles().check(CODE);
+    }
+
+    @Test
+    void noCycleHasMoreThanEightClasses() {
+        Map<String, Set<String>> uses = new HashMap<>();
+        for (JavaClass type : CODE) {
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                    .filter(used -> used.getPackageName().equals(type.getPackageName()))
+                    .forEach(used -> uses.computeIfAbsent(fileOf(type), _ -> new TreeSet<>()).add(fileOf(used)));
+        }
+        Map<String, Set<String>> reached = new HashMap<>();
+        uses.keySet().forEach(file -> reached.put(file, reach(file, uses, new TreeSet<>())));
+        reached.forEach((file, others) -> assertThat(others.stream()
+                        .filter(other -> reached.getOrDefault(other, Set.of()).contains(file)))
+                .as("the classes in a cycle with %s", file)
+                .hasSizeLessThanOrEqualTo(CYCLE_CLASSES_MAX));
+    }
+
+    private static Set<String> reach(String from, Map<String, Set<String>> uses, Set<String> found) {
+        for (String used : uses.getOrDefault(from, Set.of())) {
+            if (found.add(used)) {
+                reach(used, uses, found);
+            }
+        }
+        return found;
     }
 
     @Test

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,6 +19,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class SourceTreeTest {
     private static final Path ROOT = Path.of("..");
     private static final int MODULE_LINES_MAX = 45_000;
+
+    private static final int FILE_LINES_MAX = 500;
+
+    /** These are newer than the checks, and a few lines too long. They may not grow. */
+    private static final Map<String, Integer> LONGER_FILES =
+            Map.of("Conversation.java", 513, "Overlay.java", 526, "Pipeline.java", 524);
 
     /** Lower this number when a file leaves the list. Never raise it. */
     private static final int OLDER_FILE_COUNT = 1455;
@@ -50,11 +58,16 @@ final class SourceTreeTest {
 
     @ParameterizedTest
     @MethodSource("modules")
-    void modulesStaySmall(String module) throws IOException {
+    void modulesAndTheirNewerFilesStaySmall(String module) throws IOException {
+        Set<String> older = new HashSet<>(olderFiles());
         int total = 0;
         for (Path file : mainFiles(module)) {
             int lines = lineCount(file);
             total += lines;
+            if (!older.contains(file.toString())) {
+                int linesMax = LONGER_FILES.getOrDefault(file.getFileName().toString(), FILE_LINES_MAX);
+                assertThat(lines).as("lines of %s", file).isLessThanOrEqualTo(linesMax);
+            }
         }
         assertThat(total).as("lines of the main code of %s", module).isLessThanOrEqualTo(MODULE_LINES_MAX);
     }

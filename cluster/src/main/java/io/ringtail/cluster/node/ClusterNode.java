@@ -7,7 +7,6 @@ import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.gossip.GossipListener;
 import io.ringtail.cluster.gossip.Gossiper;
 import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.gossip.SelfReport;
@@ -51,7 +50,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +92,7 @@ public final class ClusterNode implements RingView {
     private final NodeVersions versions;
     private final NodeStanding standing;
     private final ReplicaUpkeep upkeep;
+    private final ControlMessages messages;
     private final CatchUp catchUp;
     private final List<DataLoop> dataLoops = new ArrayList<>();
     private final AtomicInteger nextLoop = new AtomicInteger();
@@ -133,23 +132,12 @@ public final class ClusterNode implements RingView {
                 new Gossiper.Self(selfId, place.wallClock().millis(), this::report),
                 new Gossiper.Surroundings(place.loop(), place.transport(), calls, place.wallClock(), place.random()),
                 options.gossip());
-        gossiper.addListener(new GossipListener() {
-            @Override
-            public void memberDown(long memberId) {}
-
-            @Override
-            public void memberUp(long memberId) {
-                place.links().alive(memberId);
-            }
-
-            @Override
-            public void epochHeard(long memberId, long epoch) {
-                ClusterNode.this.heardOfEpoch(memberId, epoch);
-            }
-        });
         versions = new NodeVersions(this, place, gossiper, calls);
         standing = new NodeStanding(this, place.loop(), gossiper, versions);
         upkeep = new ReplicaUpkeep(this, place, gossiper, calls, versions.spoken(), none);
+        messages = new ControlMessages(
+                gossiper, calls, upkeep.transfers, place.links(), versions::followVersions, () -> membership);
+        gossiper.addListener(messages.gossipListener(this));
     }
 
     private SelfReport report() {
@@ -314,7 +302,7 @@ public final class ClusterNode implements RingView {
 
     /** What the control loop's links are to tell. */
     public TransportListener controlListener() {
-        return new ControlMessages(gossiper, calls, upkeep.transfers, versions, () -> membership);
+        return messages;
     }
 
     // ---- what everybody may ask
@@ -400,20 +388,12 @@ public final class ClusterNode implements RingView {
      * have asked it. 0 when none has.
      */
     public long readMicros(long memberId) {
-        return meanOfLoops(loop -> loop.quorums().readMicros(memberId));
+        return DataLoop.mean(dataLoops(), loop -> loop.quorums().readMicros(memberId));
     }
 
     /** The same for writes, a sync under {@code appendfsync always} included. */
     public long writeMicros(long memberId) {
-        return meanOfLoops(loop -> loop.quorums().writeMicros(memberId));
-    }
-
-    private long meanOfLoops(ToLongFunction<DataLoop> micros) {
-        return (long) dataLoops().stream()
-                .mapToLong(micros)
-                .filter(each -> each > 0)
-                .average()
-                .orElse(0);
+        return DataLoop.mean(dataLoops(), loop -> loop.quorums().writeMicros(memberId));
     }
 
     /** Slots locked by commands under way. */
@@ -504,11 +484,6 @@ public final class ClusterNode implements RingView {
     /** Requests of the control loop under way. */
     public int pendingControlCalls() {
         return calls.pendingCount();
-    }
-
-    /** The hints' disk takes nothing. */
-    void hintsFailed(IOException cause) {
-        place.storeListener().backgroundFailure("write of hints", cause);
     }
 
     ReplicaUpkeep upkeep() {

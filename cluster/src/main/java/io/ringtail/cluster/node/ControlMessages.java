@@ -1,12 +1,15 @@
 package io.ringtail.cluster.node;
 
+import io.ringtail.cluster.gossip.GossipListener;
 import io.ringtail.cluster.gossip.Gossiper;
 import io.ringtail.cluster.membership.Membership;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.transfer.Transfers;
 import io.ringtail.cluster.transport.Calls;
+import io.ringtail.cluster.transport.Links;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.TransportListener;
 import java.util.function.Supplier;
@@ -19,7 +22,8 @@ final class ControlMessages implements TransportListener {
     private final Gossiper gossiper;
     private final Calls calls;
     private final Transfers transfers;
-    private final NodeVersions versions;
+    private final Links links;
+    private final Runnable followVersions;
     private final Supplier<@Nullable Membership> membership;
     private final MessageReader reader = new MessageReader();
 
@@ -27,12 +31,14 @@ final class ControlMessages implements TransportListener {
             Gossiper gossiper,
             Calls calls,
             Transfers transfers,
-            NodeVersions versions,
+            Links links,
+            Runnable followVersions,
             Supplier<@Nullable Membership> membership) {
         this.gossiper = gossiper;
         this.calls = calls;
         this.transfers = transfers;
-        this.versions = versions;
+        this.links = links;
+        this.followVersions = followVersions;
         this.membership = membership;
     }
 
@@ -48,7 +54,7 @@ final class ControlMessages implements TransportListener {
             return;
         }
         if (type == MessageType.JOIN) {
-            versions.followVersions();
+            followVersions.run();
         }
         Membership begun = membership.get();
         if (begun != null && !begun.request(from, type, reader)) {
@@ -76,5 +82,22 @@ final class ControlMessages implements TransportListener {
         if (begun != null) {
             begun.linkDown(memberId);
         }
+    }
+
+    GossipListener gossipListener(RingView node) {
+        return new GossipListener() {
+            @Override
+            public void memberDown(long memberId) {}
+
+            @Override
+            public void memberUp(long memberId) {
+                links.alive(memberId);
+            }
+
+            @Override
+            public void epochHeard(long memberId, long epoch) {
+                node.heardOfEpoch(memberId, epoch);
+            }
+        };
     }
 }

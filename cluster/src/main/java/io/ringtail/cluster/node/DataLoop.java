@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -274,7 +275,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
         try {
             position = node.hints().endTurn(quorums.awaitsHints() || replica.replies.awaitsHints());
         } catch (IOException e) {
-            node.hintsFailed(e);
+            node.upkeep().hintsFailed(e);
             failure = "MISCONF the log of hints takes none: " + e.getMessage();
         }
         replica.replies.hintsLogged(position, failure);
@@ -386,5 +387,14 @@ public final class DataLoop implements TransportListener, PeerRequests {
     public void close() {
         execution.close();
         replica.close();
+    }
+
+    /** The mean of a figure, over the loops that have one. */
+    static long mean(List<DataLoop> loops, ToLongFunction<DataLoop> micros) {
+        return (long) loops.stream()
+                .mapToLong(micros)
+                .filter(each -> each > 0)
+                .average()
+                .orElse(0);
     }
 }

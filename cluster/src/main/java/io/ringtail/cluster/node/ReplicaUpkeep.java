@@ -313,4 +313,9 @@ final class ReplicaUpkeep {
             }
         };
     }
+
+    /** The hints' disk takes nothing. */
+    void hintsFailed(IOException cause) {
+        place.storeListener().backgroundFailure("write of hints", cause);
+    }
 }

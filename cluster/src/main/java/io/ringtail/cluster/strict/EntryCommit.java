@@ -10,8 +10,6 @@ import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.quorum.AnswerAhead;
-import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replication.ChunkUpload;
@@ -29,7 +27,6 @@ import io.ringtail.cluster.view.Changes;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.engine.Spill;
-import io.ringtail.engine.StoppedClocks.StoppedClock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -152,7 +149,7 @@ public final class EntryCommit implements ChangeSink {
             // A command of a transaction that runs behind its commit.
             return;
         }
-        Ending ending = new Ending(client);
+        EntryEnding ending = new EntryEnding(leaders, client);
         if (ending.isOver()) {
             if (ending.borrowed != null) {
                 leaders.askForPromisedTerms(ending.borrowed.shardsOfEndedTerms());
@@ -204,7 +201,7 @@ public final class EntryCommit implements ChangeSink {
         }
     }
 
-    private Draft draftBySlot(Ending ending) {
+    private Draft draftBySlot(EntryEnding ending) {
         HeldLocks.Led last = context.client().locks.led();
         laterSlots =
                 Stream.concat(ending.passed.stream(), Stream.of(last)).toList().iterator();
@@ -222,7 +219,7 @@ public final class EntryCommit implements ChangeSink {
         entries.fence(draftedSlot.shard(), draftedSlot.term());
     }
 
-    private void commitInChunks(Overlay overlay, Ending ending, Chunks all) {
+    private void commitInChunks(Overlay overlay, EntryEnding ending, Chunks all) {
         ClientState client = context.client();
         ConsistencyLevel level = client.writeLevel();
         chunks = all;
@@ -263,7 +260,7 @@ public final class EntryCommit implements ChangeSink {
         return open;
     }
 
-    private void writeDirectly(ClientState client, Overlay overlay, Ending ending) {
+    private void writeDirectly(ClientState client, Overlay overlay, EntryEnding ending) {
         WriteGroup writes = ending.group.beginStep();
         writes.began();
         ending.writesDirectly();
@@ -291,7 +288,7 @@ public final class EntryCommit implements ChangeSink {
         if (!client.fetched.expired.isEmpty() && context.clock.refusal() == null) {
             deleteExpired(client);
         } else if (!leadership.has(Flaw.UNCHANGED_UNCONFIRMED)) {
-            Ending ending = new Ending(client);
+            EntryEnding ending = new EntryEnding(leaders, client);
             ending.propose(ending.draft(null));
             ending.takeLocks(client.locks);
         }
@@ -299,7 +296,7 @@ public final class EntryCommit implements ChangeSink {
 
     /** A command that has failed commits nothing, but its error may tell that a key has expired. */
     private void deleteExpired(ClientState client) {
-        Ending ending = new Ending(client);
+        EntryEnding ending = new EntryEnding(leaders, client);
         Draft entry = ending.draft(client.writeLevel());
         entry.kind(WriteKind.REMOVES);
         draft = entry;
@@ -372,150 +369,5 @@ public final class EntryCommit implements ChangeSink {
             chunks.clear(database, hlc);
         }
         context.client().pending.raiseBarrier(context.client().writes());
-    }
-
-    /** Keeps a command's locks, and its reply, until its entry has ended and its messages have arrived. */
-    private final class Ending implements EntryListener {
-        final WriteGroup group;
-
-        @Nullable
-        ChunkUpload upload;
-
-        @Nullable
-        StoppedClock clock;
-
-        private boolean hasWritten;
-        private boolean goesToNextLeader;
-        private final int replyIndex;
-        private final int commandCount;
-        private final List<HeldLocks.Led> passed;
-        private final int slot;
-        private final @Nullable Shard shard;
-        private final long term;
-        private final @Nullable LockGrants borrowed;
-        private final HeldLocks.@Nullable Publisher publication;
-
-        Ending(ClientState client) {
-            group = client.writes();
-            replyIndex = client.reply.index();
-            commandCount = client.intent.groupSize();
-            passed = client.locks.passed();
-            slot = client.locks.slot();
-            shard = client.locks.shard();
-            term = client.locks.term();
-            borrowed = client.locks.borrowed();
-            publication = client.locks.publisher();
-        }
-
-        void writesDirectly() {
-            hasWritten = true;
-        }
-
-        boolean isOver() {
-            for (int i = 0; i < passed.size(); i++) {
-                if (passed.get(i).shard().isOver(passed.get(i).term())) {
-                    return true;
-                }
-            }
-            return (shard != null && shard.isOver(term)) || (borrowed != null && borrowed.isOver());
-        }
-
-        Draft draft(@Nullable ConsistencyLevel level) {
-            return fence(leaders.proposer.draft(leadership.shards(), level));
-        }
-
-        Draft fence(Draft entry) {
-            passed.forEach(lock -> entry.fence(lock.shard(), lock.term()));
-            if (shard != null) {
-                entry.fence(shard, term);
-            }
-            if (borrowed != null) {
-                borrowed.fence(entry);
-            }
-            return entry;
-        }
-
-        void propose(Draft entry) {
-            leaders.proposer.propose(entry, this);
-        }
-
-        void takeLocks(HeldLocks from) {
-            from.handOver();
-            group.began();
-        }
-
-        @Override
-        public WriteGroup group() {
-            return group;
-        }
-
-        @Override
-        public List<AnswerAhead> answersAhead() {
-            return hasWritten || publication != null ? List.of() : group.answersAhead();
-        }
-
-        @Override
-        public int commandCount() {
-            return commandCount;
-        }
-
-        @Override
-        public @Nullable Chunks chunks() {
-            return upload == null ? null : upload.chunks();
-        }
-
-        private void endUpload(boolean isVoid) {
-            if (upload != null) {
-                upload.end(isVoid);
-            }
-            if (clock != null) {
-                clock.close();
-            }
-        }
-
-        @Override
-        public void metFullDisk(FullDisk whose) {
-            // A job that borrows its locks would run on this node again.
-            goesToNextLeader = whose == FullDisk.OTHER || (whose == FullDisk.OWN && borrowed == null);
-        }
-
-        @Override
-        public void ended(Fate fate, @Nullable Failure failure) {
-            endUpload(fate == Fate.VOID);
-            if (publication != null && fate == Fate.VOID && !hasWritten) {
-                publication.voided();
-            }
-            if (publication != null && publication.keepsLocks() && fate.isDone()) {
-                group.whenDone(() -> release(fate));
-            } else {
-                release(fate);
-            }
-            if (failure == null) {
-                group.ended();
-            } else if (hasWritten) {
-                group.failed(replyIndex, Failure.LEADER_LOST);
-            } else {
-                group.failed(replyIndex, goesToNextLeader && fate == Fate.VOID ? Failure.MOVED : failure);
-            }
-        }
-
-        private void release(Fate fate) {
-            Fate ofChanges = hasWritten && fate.isDone() ? Fate.STORED : fate;
-            for (int i = 0; i < passed.size(); i++) {
-                HeldLocks.Led lock = passed.get(i);
-                leadership.release(lock.shard().id, lock.term(), lock.slot(), ofChanges);
-            }
-            if (shard != null) {
-                leadership.release(shard.id, term, slot, ofChanges);
-            }
-            if (borrowed != null) {
-                borrowed.end(
-                        switch (fate) {
-                            case APPLIED -> hasWritten ? LockGrant.Outcome.UNSTAMPED : LockGrant.Outcome.STAMPED;
-                            case STORED -> LockGrant.Outcome.UNSTAMPED;
-                            case VOID, UNKNOWN -> LockGrant.Outcome.IN_DOUBT;
-                        });
-            }
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.ringtail.cluster.view;
 
+import io.ringtail.cluster.view.StagedChange.Kind;
+import io.ringtail.cluster.view.StagedChange.Supersedes;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -43,75 +45,12 @@ public final class Changes {
     private static final int KEPT_PLACES_MAX = 4096;
     private static final byte[] NONE = {};
 
-    private enum Kind {
-        RECORD,
-        WHOLE_RECORD,
-        EXPIRY,
-        PATCH,
-        CLEAR,
-        /** A staged page has been freed. Neither the page nor its tombstone is committed. */
-        UNWRITTEN_PAGE
-    }
-
-    /** Whether a change makes the previous change of its key needless. */
-    private enum Supersedes {
-        NEVER,
-        /**
-         * Unless the previous state is the first of its key, or its command has staged more behind it. Replicas that
-         * take records one by one need such a state in its turn: it comes before elements, or before a move's source.
-         */
-        IN_ORDER,
-        ALWAYS
-    }
-
-    private static final class Change {
-        /** A register; of a patch, the register that it leaves, without its value. Empty for a causal record. */
-        final Record register = new Record();
-
-        KeyIndex.Entry<Change> entry;
-        Kind kind = Kind.RECORD;
-        Supersedes supersedes = Supersedes.NEVER;
-        int index;
-        /** Whether it is the last change of its command. */
-        boolean isLast;
-        /** A copied record. A causal one is kept only so: decoded it takes many objects. */
-        byte[] encoded = NONE;
-        /** Of the encoded record; of a patch, the size of the value that it leaves. */
-        int size;
-
-        long copiedBytes;
-        long borrowedBytes;
-        /** The change of the same key before this one. */
-        @Nullable
-        Change previous;
-        /** What an expiry or a patch is laid over; null for the source. */
-        @Nullable
-        Change beneath;
-
-        @Nullable
-        ValuePatch patch;
-        /** Shared by the patches of a value. */
-        @Nullable
-        PatchedBytes patched;
-        /** Only the first of these pages shows its tombstone: no root refers to them any more. */
-        @Nullable
-        FreedPages freed;
-
-        Change(KeyIndex.Entry<Change> entry) {
-            this.entry = entry;
-        }
-
-        Key key() {
-            return entry.key();
-        }
-    }
-
     /** A dropped change leaves a null. */
-    private final ArrayList<@Nullable Change> changes = new ArrayList<>();
+    private final ArrayList<@Nullable StagedChange> changes = new ArrayList<>();
 
-    private final KeyIndex<Change> latest = new KeyIndex<>();
-    private final Map<Integer, KeyIndex.Entry<Change>> clears = new HashMap<>();
-    private final ArrayList<Change> spares = new ArrayList<>();
+    private final KeyIndex<StagedChange> latest = new KeyIndex<>();
+    private final Map<Integer, KeyIndex.Entry<StagedChange>> clears = new HashMap<>();
+    private final ArrayList<StagedChange> spares = new ArrayList<>();
     private Record decoded = new Record();
     private boolean hasPages;
     private int count;
@@ -152,13 +91,13 @@ public final class Changes {
      * @param isAtomic see {@link Commit#isAtomic}
      */
     void add(Key key, Record given, boolean isWhole, boolean isAtomic) {
-        KeyIndex.Entry<Change> entry = latest.entryOf(key);
-        Change before = visible(key, entry.value());
+        KeyIndex.Entry<StagedChange> entry = latest.entryOf(key);
+        StagedChange before = visible(key, entry.value());
         Record record = given;
         if (isAtomic && isExpiry(given) && before != null && before.kind == Kind.RECORD && before.register.hasValue()) {
             record = decoded.clear().merge(before.register).merge(given);
         }
-        Change change = copy(entry, record, isWhole);
+        StagedChange change = copy(entry, record, isWhole);
         if (change.kind == Kind.EXPIRY) {
             change.beneath = valueOf(before);
         }
@@ -172,8 +111,8 @@ public final class Changes {
         return !record.isCausal() && !record.hasValue();
     }
 
-    private Change copy(KeyIndex.Entry<Change> entry, Record record, boolean isWhole) {
-        Change change = next(entry, isExpiry(record) ? Kind.EXPIRY : isWhole ? Kind.WHOLE_RECORD : Kind.RECORD);
+    private StagedChange copy(KeyIndex.Entry<StagedChange> entry, Record record, boolean isWhole) {
+        StagedChange change = next(entry, isExpiry(record) ? Kind.EXPIRY : isWhole ? Kind.WHOLE_RECORD : Kind.RECORD);
         hasPages |= MemberKeys.isOfTree(entry.key());
         if (!record.isCausal() && record.valueSize() > COPIED_BYTES_MAX) {
             change.register.merge(record);
@@ -192,7 +131,7 @@ public final class Changes {
         return change;
     }
 
-    private Supersedes supersedes(Change change, Record record, Change before, boolean isAtomic) {
+    private Supersedes supersedes(StagedChange change, Record record, StagedChange before, boolean isAtomic) {
         if (before.freed != null || before.kind == Kind.PATCH || before.kind == Kind.CLEAR) {
             return Supersedes.NEVER;
         }
@@ -207,14 +146,14 @@ public final class Changes {
         return areWhole || record.covers(recordOf(before)) ? Supersedes.ALWAYS : Supersedes.NEVER;
     }
 
-    private Record recordOf(Change change) {
+    private Record recordOf(StagedChange change) {
         return change.register.isEmpty() ? decoded.wrapOwn(change.encoded, 0, change.size) : change.register;
     }
 
     void addFreed(FreedPages all, boolean isAtomic) {
         FreedPages pages = isAtomic && hasPages ? withoutStaged(all) : all;
         if (!pages.ids().isEmpty()) {
-            Change change = copy(latest.entryOf(pages.key(0, new Key())), pages.tombstone(), true);
+            StagedChange change = copy(latest.entryOf(pages.key(0, new Key())), pages.tombstone(), true);
             change.freed = pages;
             change.copiedBytes += (long) FreedPages.ID_BYTES * pages.ids().size();
             append(change);
@@ -226,11 +165,11 @@ public final class Changes {
         List<PageId> stored = new ArrayList<>();
         Key key = new Key();
         for (int i = 0; i < pages.ids().size(); i++) {
-            Change page = latest.get(pages.key(i, key));
+            StagedChange page = latest.get(pages.key(i, key));
             if (page == null || page.freed != null) {
                 stored.add(pages.ids().get(i));
             } else {
-                Change change = next(page.entry, Kind.UNWRITTEN_PAGE);
+                StagedChange change = next(page.entry, Kind.UNWRITTEN_PAGE);
                 change.register.setTombstone(pages.hlc(), pages.actor());
                 change.supersedes = Supersedes.ALWAYS;
                 change.copiedBytes = 0;
@@ -249,8 +188,8 @@ public final class Changes {
                         Arrays.copyOfRange(made.array(), made.offset(), made.offset() + made.size()),
                         0,
                         made.size());
-        Change before = valueOf(find(key));
-        Change change = next(latest.entryOf(key), Kind.PATCH);
+        StagedChange before = valueOf(find(key));
+        StagedChange change = next(latest.entryOf(key), Kind.PATCH);
         PatchedBytes patched = before == null || before.patched == null ? new PatchedBytes() : before.patched;
         change.beneath = before != null && before.kind == Kind.PATCH ? before.beneath : before;
         change.patch = patch;
@@ -263,16 +202,16 @@ public final class Changes {
     }
 
     void addClear(int database, long hlc) {
-        KeyIndex.Entry<Change> entry = clears.computeIfAbsent(database, _ -> new KeyIndex.Entry<>());
+        KeyIndex.Entry<StagedChange> entry = clears.computeIfAbsent(database, _ -> new KeyIndex.Entry<>());
         entry.key().set(database, NONE);
-        Change change = next(entry, Kind.CLEAR);
+        StagedChange change = next(entry, Kind.CLEAR);
         change.register.setTombstone(hlc, StoreSession.FLOOR_ACTOR);
         append(change);
     }
 
     /** A change to be filled, which may fail for want of memory. It counts only from {@link #append} on. */
-    private Change next(KeyIndex.Entry<Change> entry, Kind kind) {
-        Change change = spares.isEmpty() ? new Change(entry) : spares.removeLast();
+    private StagedChange next(KeyIndex.Entry<StagedChange> entry, Kind kind) {
+        StagedChange change = spares.isEmpty() ? new StagedChange(entry) : spares.removeLast();
         spareBytes = Math.max(0, spareBytes - CHANGE_BYTES - change.encoded.length);
         change.entry = entry;
         change.kind = kind;
@@ -283,7 +222,7 @@ public final class Changes {
         return change;
     }
 
-    private void append(Change change) {
+    private void append(StagedChange change) {
         change.index = changes.size();
         changes.add(change);
         change.previous = change.entry.value();
@@ -304,7 +243,7 @@ public final class Changes {
         read(find(key), key, into, part, source);
     }
 
-    private void read(@Nullable Change change, Key key, Record into, ValuePart part, Source source) {
+    private void read(@Nullable StagedChange change, Key key, Record into, ValuePart part, Source source) {
         if (change == null) {
             source.read(key, into, part);
         } else if (change.kind == Kind.EXPIRY) {
@@ -324,7 +263,7 @@ public final class Changes {
     public Stream<byte[]> elementsOf(Key key, int type) {
         return changes.reversed().stream()
                 .filter(Objects::nonNull)
-                .map(Change::key)
+                .map(StagedChange::key)
                 .filter(each -> MemberKeys.isMember(each, key, type))
                 .map(each -> Arrays.copyOfRange(each.bytes(), MemberKeys.memberOffset(each), each.size()));
     }
@@ -341,7 +280,7 @@ public final class Changes {
     /** Whether the key of some change is as wanted. A clearing has none. */
     public boolean hasKey(Predicate<Key> wanted) {
         for (int i = 0; i < changes.size(); i++) {
-            Change change = changes.get(i);
+            StagedChange change = changes.get(i);
             if (change != null && change.kind != Kind.CLEAR && wanted.test(change.key())) {
                 return true;
             }
@@ -358,29 +297,29 @@ public final class Changes {
     }
 
     public boolean clears(int database) {
-        KeyIndex.Entry<Change> entry = clears.get(database);
+        KeyIndex.Entry<StagedChange> entry = clears.get(database);
         return entry != null && entry.value() != null;
     }
 
     /** The key of the only change, if that is a value or a tombstone; null otherwise. */
     public @Nullable Key ofSoleRegister() {
-        Change last = count == 1 ? changes.getLast() : null;
+        StagedChange last = count == 1 ? changes.getLast() : null;
         return last != null && last.kind == Kind.RECORD && !last.register.isEmpty() ? last.key() : null;
     }
 
     /** A change, or what it lies over if it is only an expiry. */
-    private static @Nullable Change valueOf(@Nullable Change change) {
+    private static @Nullable StagedChange valueOf(@Nullable StagedChange change) {
         return change != null && change.kind == Kind.EXPIRY ? change.beneath : change;
     }
 
-    private @Nullable Change find(Key key) {
+    private @Nullable StagedChange find(Key key) {
         return visible(key, latest.get(key));
     }
 
     /** The latest change of a key, or a later clearing of its database. */
-    private @Nullable Change visible(Key key, @Nullable Change own) {
-        KeyIndex.Entry<Change> entry = clears.isEmpty() ? null : clears.get(key.database());
-        Change clear = entry == null ? null : entry.value();
+    private @Nullable StagedChange visible(Key key, @Nullable StagedChange own) {
+        KeyIndex.Entry<StagedChange> entry = clears.isEmpty() ? null : clears.get(key.database());
+        StagedChange clear = entry == null ? null : entry.value();
         return clear != null && (own == null || own.index < clear.index) ? clear : own;
     }
 
@@ -394,7 +333,7 @@ public final class Changes {
         }
         boolean endsJob = savepoint != Savepoint.COMMAND;
         for (int i = endsJob ? jobStart : commandStart; i < end; i++) {
-            Change change = changes.get(i);
+            StagedChange change = changes.get(i);
             if (change != null) {
                 dropSuperseded(change, endsJob ? 0 : jobStart);
             }
@@ -404,8 +343,10 @@ public final class Changes {
     }
 
     /** Drops the changes from {@code firstIndex} on that a change makes needless. */
-    private void dropSuperseded(Change change, int firstIndex) {
-        for (Change before = change.previous; before != null && before.index >= firstIndex; before = change.previous) {
+    private void dropSuperseded(StagedChange change, int firstIndex) {
+        for (StagedChange before = change.previous;
+                before != null && before.index >= firstIndex;
+                before = change.previous) {
             boolean isInTurn = before.previous == null || !before.isLast;
             if (change.supersedes == Supersedes.NEVER || (change.supersedes == Supersedes.IN_ORDER && isInTurn)) {
                 return;
@@ -425,7 +366,7 @@ public final class Changes {
         commandStart = savepoint == Savepoint.COMMAND ? commandStart : jobStart;
         boolean hadPatches = false;
         while (changes.size() > commandStart) {
-            Change change = changes.removeLast();
+            StagedChange change = changes.removeLast();
             if (change != null) {
                 hadPatches |= change.patch != null;
                 change.entry.set(change.previous);
@@ -437,7 +378,7 @@ public final class Changes {
             clears.clear();
             hasPages = false;
         } else if (hadPatches) {
-            List<Change> patches = changes.stream()
+            List<StagedChange> patches = changes.stream()
                     .filter(each -> each != null && each.patch != null)
                     .toList();
             patches.forEach(each -> Objects.requireNonNull(each.patched).clear());
@@ -445,7 +386,7 @@ public final class Changes {
         }
     }
 
-    private void release(Change change) {
+    private void release(StagedChange change) {
         count--;
         copiedBytes -= change.copiedBytes;
         borrowedBytes -= change.borrowedBytes;
@@ -466,7 +407,7 @@ public final class Changes {
         try {
             keep(Savepoint.JOB);
             for (int i = 0; i < changes.size(); i++) {
-                Change change = changes.get(i);
+                StagedChange change = changes.get(i);
                 if (change != null && change.kind != Kind.UNWRITTEN_PAGE) {
                     commit(change, to);
                 }
@@ -476,7 +417,7 @@ public final class Changes {
         }
     }
 
-    private void commit(Change change, ChangeSink to) {
+    private void commit(StagedChange change, ChangeSink to) {
         if (change.patch != null) {
             to.patch(change.key(), change.patch);
         } else if (change.freed != null) {

@@ -2,15 +2,12 @@ package io.ringtail.engine.memtable;
 
 import static io.ringtail.engine.memtable.Memtable.CELL_BYTES;
 import static io.ringtail.engine.memtable.Memtable.CELL_SHAPE;
-import static io.ringtail.engine.memtable.Memtable.COPY_BYTES;
 import static io.ringtail.engine.memtable.Memtable.ENTRY_OVERHEAD;
 import static io.ringtail.engine.memtable.Memtable.GENERATION_SHIFT;
 import static io.ringtail.engine.memtable.Memtable.HAS_ALL;
 import static io.ringtail.engine.memtable.Memtable.LARGE_BODY;
 import static io.ringtail.engine.memtable.Memtable.LARGE_CAPACITY;
-import static io.ringtail.engine.memtable.Memtable.LARGE_ROOM;
 import static io.ringtail.engine.memtable.Memtable.LARGE_SIZE;
-import static io.ringtail.engine.memtable.Memtable.LARGE_START;
 import static io.ringtail.engine.memtable.Memtable.SMALL_SIZE_MAX;
 import static io.ringtail.engine.memtable.Memtable.nestNameOffset;
 import static io.ringtail.engine.memtable.Memtable.nestNameSize;
@@ -24,9 +21,6 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * on keys of the stripes that its thread has locked. Confined to one thread at a time.
  */
 public final class MemtableWriter {
-
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     /** A header that outgrows its cell after so many changes is likely to go on growing. */
     private static final int GROWING_CHANGES = 4;
@@ -56,9 +48,9 @@ public final class MemtableWriter {
     private final Region region;
     private final NodeIndex index;
     private final NodeWriter nodes;
+    private final CellWriter cells;
     private final long limitBytes;
     private final Record existing = new Record();
-    private final byte[] scratch = new byte[Record.MAX_HEADER_SIZE];
     private final byte[] base = new byte[LARGE_CAPACITY];
     private int baseSize;
     private long nestFound;
@@ -76,6 +68,7 @@ public final class MemtableWriter {
         region = memtable.region;
         index = memtable.index;
         nodes = new NodeWriter(region, index, isAlone);
+        cells = new CellWriter(memtable, nodes);
         limitBytes = isAlone ? memtable.capacityBytes() : region.size();
     }
 
@@ -194,17 +187,17 @@ public final class MemtableWriter {
         }
         patch.headerInto(existing);
         if (after <= memtable.capacity(cell) - LARGE_BODY) {
-            int sequence = beginChange(cell);
-            writePatch(cell, patch, before, after);
+            int sequence = cells.beginChange(cell);
+            cells.writePatch(cell, existing, patch, before, after);
             region.putIntRelease(cell, sequence + 2);
         } else {
             long body = (long) after + spareFor(after);
             if (after > copiedMax || !hasRoom(0, body)) {
                 return false;
             }
-            long grown = newLargeCell(body);
-            copyValue(cell, grown, before);
-            writePatch(grown, patch, before, after);
+            long grown = cells.newLargeCell(body);
+            cells.copyValue(cell, grown, before);
+            cells.writePatch(grown, existing, patch, before, after);
             region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(grown));
         }
         noteHlc(existing);
@@ -217,7 +210,7 @@ public final class MemtableWriter {
         if (!hasRoom(key.size(), body)) {
             return null;
         }
-        long cell = newLargeCell(body);
+        long cell = cells.newLargeCell(body);
         return new Room(cell, memtable.capacity(cell) - LARGE_BODY);
     }
 
@@ -233,7 +226,7 @@ public final class MemtableWriter {
             return false;
         }
         patch.headerInto(existing);
-        writePatch(room.cell, patch, room.filledSize, after);
+        cells.writePatch(room.cell, existing, patch, room.filledSize, after);
         noteHlc(existing);
         if (node == 0) {
             link(makeNode(key), room.cell);
@@ -253,11 +246,11 @@ public final class MemtableWriter {
         long node = find(key);
         boolean canBe = node == 0
                 ? hasRoom(key.size(), 0)
-                : supersedes(header, NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD)));
+                : cells.supersedes(header, NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD)));
         if (!canBe) {
             return false;
         }
-        int ignored = writeLargeHeader(room.cell, header, room.valueSize);
+        int ignored = cells.writeLargeHeader(room.cell, header, room.valueSize);
         noteHlc(header);
         if (node == 0) {
             link(makeNode(key), room.cell);
@@ -265,22 +258,6 @@ public final class MemtableWriter {
             region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(room.cell));
         }
         return true;
-    }
-
-    /** Writes the header, which {@link #existing} has, and the bytes that change. */
-    private void writePatch(long cell, ValuePatch patch, int before, int after) {
-        int ignored = writeLargeHeader(cell, existing, after);
-        memtable.writeZeros(cell, before, patch.start());
-        region.write(cell + LARGE_BODY + patch.start(), patch.array(), patch.offset(), patch.size());
-    }
-
-    private void copyValue(long from, long to, int size) {
-        byte[] copied = new byte[Math.min(size, COPY_BYTES)];
-        for (int at = 0; at < size; at += copied.length) {
-            int part = Math.min(copied.length, size - at);
-            region.read(from + LARGE_BODY + at, copied, 0, part);
-            region.write(to + LARGE_BODY + at, copied, 0, part);
-        }
     }
 
     /**
@@ -311,7 +288,7 @@ public final class MemtableWriter {
 
     private Outcome acceptAt(long node, Record incoming) {
         long cell = NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
-        if (supersedes(incoming, cell)) {
+        if (cells.supersedes(incoming, cell)) {
             return store(node, cell, incoming) ? Outcome.MERGED : Outcome.NO_ROOM;
         }
         loadToMerge(cell, incoming);
@@ -358,7 +335,7 @@ public final class MemtableWriter {
         long node = makeNode(key);
         baseSize = 0;
         wroteMerged = false;
-        writtenCell = newCell(incoming, incoming.size(), spare, hasAll);
+        writtenCell = cells.newCell(incoming, incoming.size(), spare, hasAll);
         link(node, writtenCell);
     }
 
@@ -392,35 +369,11 @@ public final class MemtableWriter {
 
     private boolean mergeAt(long node, Record incoming) {
         long cell = NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
-        if (supersedes(incoming, cell)) {
+        if (cells.supersedes(incoming, cell)) {
             return store(node, cell, incoming);
         }
         loadToMerge(cell, incoming);
         return store(node, cell, existing.merge(incoming));
-    }
-
-    /**
-     * Whether {@code incoming} takes the place of all that the cell holds, told from the versions alone, which siblings
-     * do not do.
-     */
-    private boolean supersedes(Record incoming, long cell) {
-        long record = memtable.recordAt(cell);
-        if (!incoming.hasValue() || incoming.isCausal() || region.getByte(record) != Record.KIND_REGISTER) {
-            return false;
-        }
-        int flags = region.getByte(record + 1);
-        long at = record + 2;
-        if ((flags & Record.FLAG_VALUE) != 0) {
-            if (Record.compareVersion(incoming.hlc(), incoming.actor(), region.getLong(at), region.getLong(at + 8))
-                    <= 0) {
-                return false;
-            }
-            at += 16;
-        }
-        return (flags & Record.FLAG_EXPIRY) == 0
-                || Record.compareVersion(
-                                incoming.hlc(), incoming.actor(), region.getLong(at + 8), region.getLong(at + 16))
-                        > 0;
     }
 
     /**
@@ -450,7 +403,7 @@ public final class MemtableWriter {
         int size = record.size();
         int capacity = memtable.capacity(cell);
         boolean isLarge = capacity >= LARGE_CAPACITY;
-        boolean inPlace = isLarge ? largeBodySize(record) <= capacity - LARGE_BODY : size <= capacity;
+        boolean inPlace = isLarge ? CellWriter.largeBodySize(record) <= capacity - LARGE_BODY : size <= capacity;
         assert inPlace || !record.isPart();
         // Headers of collections grow again and again, by a little. So do sparse HyperLogLogs.
         int spare = !inPlace && (record.isCausal() || size - capacity <= capacity >>> 5) ? size >>> 2 : 0;
@@ -469,14 +422,14 @@ public final class MemtableWriter {
         countDead(cell, isLarge, record);
         baseSize = !isLarge && record.isCausal() && memtable.isBase(cell) ? memtable.copySmall(cell, base) : 0;
         wroteMerged = record == existing;
-        writtenCell = inPlace ? cell : newCell(record, size, spare, hasAll);
+        writtenCell = inPlace ? cell : cells.newCell(record, size, spare, hasAll);
         if (inPlace) {
-            int sequence = beginChange(cell);
+            int sequence = cells.beginChange(cell);
             if (isLarge) {
-                writeLarge(cell, record);
+                cells.writeLarge(cell, record);
             } else {
                 region.putInt(cell + CELL_SHAPE, Memtable.shape(capacity, size) | hasAll);
-                writeRecord(cell + CELL_BYTES, record);
+                cells.writeRecord(cell + CELL_BYTES, record);
             }
             region.putIntRelease(cell, sequence + 2);
         } else {
@@ -500,88 +453,6 @@ public final class MemtableWriter {
         deadBytes += (isDeleted ? TOMBSTONE_BYTES : 0) - (wasDeleted ? TOMBSTONE_BYTES : 0);
         // A record that outgrows its cell fills no room that was dead before.
         deadBytes += oldSize - Math.min(record.size(), Math.max(oldSize, memtable.capacity(cell)));
-    }
-
-    /**
-     * Has readers see that what they read of the cell is no good; they go on once the sequence is two more than what is
-     * returned.
-     */
-    private int beginChange(long cell) {
-        int sequence = region.getInt(cell);
-        region.putIntRelease(cell, sequence + 1);
-        VarHandle.storeStoreFence();
-        return sequence;
-    }
-
-    /** @param spare bytes that the record may grow by in its place */
-    private long newCell(Record record, int size, int spare, int hasAll) {
-        // What alignment would waste is capacity instead.
-        int capacity = (size + spare + 7) & ~7;
-        if ((long) size + spare > SMALL_SIZE_MAX) {
-            long cell = newLargeCell((long) largeBodySize(record) + spare);
-            writeLarge(cell, record);
-            return cell;
-        }
-        long cell = nodes.allocate(CELL_BYTES + capacity);
-        region.putInt(cell, 0);
-        region.putInt(cell + CELL_SHAPE, Memtable.shape(capacity, size) | hasAll);
-        writeRecord(cell + CELL_BYTES, record);
-        return cell;
-    }
-
-    /** A cell's capacity counts from its start when it is large. */
-    private long newLargeCell(long bodySize) {
-        int capacity = (int) Math.min(Integer.MAX_VALUE & ~7, (LARGE_BODY + bodySize + 7) & ~7L);
-        long cell = nodes.allocate(capacity);
-        region.putInt(cell, 0);
-        region.putInt(cell + CELL_SHAPE, 0);
-        region.putInt(cell + LARGE_ROOM, capacity);
-        return cell;
-    }
-
-    /** Bytes of a record behind its header, which has room of its own in a large cell. */
-    private static int largeBodySize(Record record) {
-        return record.isCausal() ? record.size() : record.valueSize();
-    }
-
-    private void writeLarge(long cell, Record record) {
-        if (record.isCausal()) {
-            region.putInt(cell + LARGE_START, LARGE_BODY);
-            region.putInt(cell + LARGE_SIZE, record.size());
-            region.write(cell + LARGE_BODY, record.encoded(), 0, record.size());
-            return;
-        }
-        int headerSize = writeLargeHeader(cell, record, record.wholeValueSize());
-        assert headerSize <= Record.MAX_HEADER_SIZE;
-        if (!record.isPart()) {
-            region.write(cell + LARGE_BODY, record.valueArray(), record.valueOffset(), record.valueSize());
-        }
-        // Else the value is the cell's own, of which the merge has read no more than it needed.
-    }
-
-    private int writeLargeHeader(long cell, Record record, int valueSize) {
-        int headerSize = record.encodeHeader(scratch, 0);
-        region.putInt(cell + LARGE_START, LARGE_BODY - headerSize);
-        region.putInt(cell + LARGE_SIZE, headerSize + valueSize);
-        region.write(cell + LARGE_BODY - headerSize, scratch, 0, headerSize);
-        return headerSize;
-    }
-
-    private void writeRecord(long offset, Record record) {
-        if (record.isCausal()) {
-            region.write(offset, record.encoded(), 0, record.size());
-            return;
-        }
-        int headerSize = record.encodeHeader(scratch, 0);
-        // Field by field: a wide copy of bytes that were just written would wait until all earlier writes have ended.
-        region.putByte(offset, scratch[0]);
-        region.putByte(offset + 1, scratch[1]);
-        for (int at = 2; at < headerSize; at += Long.BYTES) {
-            region.putLong(offset + at, (long) LONG.get(scratch, at));
-        }
-        if (record.valueSize() > 0) {
-            region.write(offset + headerSize, record.valueArray(), record.valueOffset(), record.valueSize());
-        }
     }
 
     private void noteHlc(Record record) {

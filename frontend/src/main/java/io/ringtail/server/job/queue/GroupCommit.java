@@ -2,7 +2,6 @@ package io.ringtail.server.job.queue;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
-import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.WriteGroup;
@@ -17,10 +16,8 @@ import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.WriteGate;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.dispatch.Followers;
-import io.ringtail.server.job.pipeline.HeldTurn;
 import io.ringtail.server.job.pipeline.JobBatch;
 import io.ringtail.server.job.pipeline.LineWait;
-import io.ringtail.server.job.pipeline.TurnMember;
 import io.ringtail.server.job.pipeline.Turns;
 import io.ringtail.server.waiting.BlockedClients;
 import java.util.ArrayDeque;
@@ -47,7 +44,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Reused for one group after the other. Confined to its event loop.
  */
-final class GroupCommit implements Job.Host, Followers, TurnMember, HeldTurn.Waiter, SlotLine.Holder {
+final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);
 
@@ -103,23 +100,19 @@ final class GroupCommit implements Job.Host, Followers, TurnMember, HeldTurn.Wai
     private final List<SlotLine> lines = new ArrayList<>();
 
     private final Group group = new Group();
+    private final GroupFate fate;
     /** Waiting clients that the group has served. They are in no queue. */
     private final List<JobBatch> guests = new ArrayList<>(0);
 
     private final Runnable run = () -> run(true);
-    private final Runnable settled = this::durable;
 
     private Stage stage = Stage.EMPTY;
     private @Nullable Job first;
     private long startNanos;
-    private @Nullable WriteGroup writes;
-    /** How many of the turn's end, the log and the replicas the group still waits for. */
-    private int awaited;
-
-    private @Nullable String refusal;
 
     GroupCommit(Context context) {
         this.context = context;
+        fate = new GroupFate(context.execution, client, group, this::end);
         client.staysOnLoop(true);
     }
 
@@ -437,58 +430,10 @@ final class GroupCommit implements Job.Host, Followers, TurnMember, HeldTurn.Wai
             group.keepReplies(Job.errorReply(FailureTexts.of(REPLIES_LOST)), true);
         }
         stage = Stage.RAN;
-        awaited = 1;
-        context.turns.atTurnEnd(this);
+        fate.await(job, context.turns);
     }
 
-    @Override
-    public void refuse(String error) {
-        // An entry hears of the log by itself.
-        refusal = Objects.requireNonNull(first).hasWritten() ? error : null;
-    }
-
-    @Override
-    public void endTurn(@Nullable HeldTurn turn) {
-        WriteGroup begun = client.pending.takeGroup();
-        writes = context.execution.has(Flaw.REPLY_BEFORE_ENTRY) ? null : begun;
-        if (writes != null && !writes.isDone()) {
-            awaited++;
-            writes.whenDone(settled);
-            writes.answersAhead(refusal == null ? group.answersAhead() : List.of());
-        }
-        if (turn != null) {
-            awaited++;
-            turn.add(this);
-        }
-        durable();
-    }
-
-    @Override
-    public void refuseHeld(String error) {
-        refusal = error;
-        durable();
-    }
-
-    @Override
-    public void durable() {
-        if (--awaited == 0) {
-            end();
-        }
-    }
-
-    private @Nullable Failure failure() {
-        if (refusal != null) {
-            return new Failure.Other(refusal);
-        }
-        return writes == null || writes.failures().isEmpty()
-                ? null
-                : writes.failures().getFirst().failure();
-    }
-
-    private void end() {
-        Failure failure = failure();
-        writes = null;
-        refusal = null;
+    private void end(@Nullable Failure failure) {
         endFirst();
         switch (failure) {
             case null -> group.answer();
@@ -506,11 +451,6 @@ final class GroupCommit implements Job.Host, Followers, TurnMember, HeldTurn.Wai
         guests.clear();
         group.clear();
         leaveLines();
-    }
-
-    @Override
-    public void failed(Throwable cause) {
-        LOG.error("the commands of a group could not be answered", cause);
     }
 
     // ---- as the host of its jobs

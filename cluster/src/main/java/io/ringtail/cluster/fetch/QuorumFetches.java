@@ -1,0 +1,261 @@
+package io.ringtail.cluster.fetch;
+
+import io.ringtail.cluster.message.Digest;
+import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.quorum.Quorums;
+import io.ringtail.cluster.quorum.ReadGroup;
+import io.ringtail.cluster.quorum.ReadListener;
+import io.ringtail.cluster.quorum.RequestTrace;
+import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.transport.Loop;
+import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ValuePart;
+import java.io.UncheckedIOException;
+import java.util.function.BiPredicate;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the records of a job from the replicas, and keeps them within the memory of clients. A {@link Fetcher} decides
+ * what is to be read. Confined to its event loop.
+ */
+final class QuorumFetches {
+    private static final int MEMORY_LOOK_MILLIS = 20;
+    /** How often a command looks for the memory that its records need, before it is refused: for about two seconds. */
+    private static final int MEMORY_LOOKS = 100;
+    /** Smaller values are fetched even if the command looks at a part of them only. */
+    static final int LEFT_BYTES_MIN = 4096;
+
+    private final RunContext context;
+    private final StoreSession store;
+    private final Peers peers;
+    private final FetchedMemory memory;
+    private final BiPredicate<ClientState, FetchedRecord> readAtLeader;
+    private final long selfId;
+    private final Quorums quorums;
+    private final Loop loop;
+    private final Record probe = new Record();
+    private final SyncedFetches synced;
+    private final Key[] prefetched = new Key[ReplicaData.PREFETCH_MAX];
+
+    QuorumFetches(
+            RunContext context,
+            StoreSession store,
+            Peers peers,
+            FetchedMemory memory,
+            BiPredicate<ClientState, FetchedRecord> readAtLeader) {
+        this.context = context;
+        this.store = store;
+        this.peers = peers;
+        this.memory = memory;
+        this.readAtLeader = readAtLeader;
+        selfId = peers.selfId();
+        quorums = peers.quorums();
+        loop = peers.loop();
+        synced = new SyncedFetches(peers);
+    }
+
+    /** Has all replicas confirm what this node holds of a key; whether there is nothing to wait for. */
+    boolean compare(Fetched of, FetchedRecord entry) {
+        ReadGroup group = new ReadGroup();
+        // In a sloppy keyspace ALL means no more than all that can be reached.
+        LongPredicate isAway = id -> id != selfId && !peers.reachability().isReachable(id);
+        boolean isSame = !peers.anyReplica(context.ring(), entry.key, isAway)
+                && quorums.readHere(entry.key, ConsistencyLevel.ALL, probe, group, 0)
+                && probe.covers(entry.record());
+        entry.compared(isSame);
+        if (!isSame || group.isDone()) {
+            return true;
+        }
+        group.whenDone(unlessGone(of, () -> {
+            entry.compared(!group.isDoubtful());
+            of.resume();
+        }));
+        return false;
+    }
+
+    /** Reads the versions of all entries again; whether nothing is left to wait for. */
+    boolean verify(ClientState client) {
+        Fetched of = client.fetched;
+        int number = of.number();
+        of.verified(true);
+        of.await();
+        for (int i = 0; i < of.count(); i++) {
+            FetchedRecord entry = of.entry(i);
+            if (entry.hasRecord() && !MemberKeys.isOfTree(entry.key)) {
+                of.await();
+                quorums.readVersions(entry.key, client.fetchLevel(), loop.nanoTime(), (record, failure) -> {
+                    if (of.number() == number) {
+                        entry.readAgain(failure != null
+                                || !new Digest().set(record).isSameAs(new Digest().set(entry.record())));
+                        end(of, entry, null);
+                    }
+                });
+            }
+        }
+        return of.answered();
+    }
+
+    /** Asks for the entries that are new; whether nothing is left to wait for. */
+    boolean ask(ClientState client) {
+        Fetched of = client.fetched;
+        int first = of.askAll();
+        // A command that had to start again gets whole values, and so do the keys that follow the first ones.
+        ValuePart wanted = first == 0 && client.findings().retryCount() == 0 ? client.fetched.wanted() : ValuePart.ALL;
+        boolean isOfSeveral = of.count() > 1 || client.locks.shard() == null;
+        boolean versionsOnly = wanted == ValuePart.NONE && (!client.isLocked() || (client.isLed() && isOfSeveral));
+        boolean mayLeave = versionsOnly || (client.isLocked() && wanted != ValuePart.ALL && of.count() == 1);
+        long nowNanos = loop.nanoTime();
+        // One more than there are, so that none of the answers that come at once is taken for the last.
+        of.await();
+        for (int i = first; i < of.count(); i++) {
+            if ((i - first) % prefetched.length == 0 && of.count() - first > 1) {
+                prefetch(of, i);
+            }
+            FetchedRecord entry = of.entry(i);
+            if (entry.isAwaited() && !readAtLeader.test(client, entry)) {
+                of.await();
+                boolean isAskedHere =
+                        mayLeave ? confirmHeld(client, entry, wanted, versionsOnly) : readSynced(client, entry);
+                if (!isAskedHere) {
+                    read(client, entry, versionsOnly, nowNanos);
+                }
+            }
+        }
+        return of.answered();
+    }
+
+    Runnable unlessGone(Fetched of, Runnable step) {
+        int number = of.number();
+        return () -> {
+            if (of.number() == number) {
+                quorums.beginTurn();
+                step.run();
+            }
+        };
+    }
+
+    private void prefetch(Fetched of, int first) {
+        int count = Math.min(prefetched.length, of.count() - first);
+        for (int i = 0; i < count; i++) {
+            prefetched[i] = of.entry(first + i).key;
+        }
+        store.prefetch(prefetched, count, true);
+    }
+
+    private boolean readSynced(ClientState client, FetchedRecord entry) {
+        int number = client.fetched.number();
+        return synced.begin(client, entry.key, record -> {
+            if (client.fetched.number() == number && record == null) {
+                read(client, entry, false, loop.nanoTime());
+            } else if (client.fetched.number() == number && record != null) {
+                answered(client, entry, record, null);
+            }
+        });
+    }
+
+    private void read(ClientState client, FetchedRecord entry, boolean versionsOnly, long nowNanos) {
+        int number = client.fetched.number();
+        ReadListener listener = (record, failure) -> {
+            if (client.fetched.number() == number) {
+                answered(client, entry, record, failure);
+            }
+        };
+        RequestTrace trace = client.trace();
+        ReadListener told = trace == null ? listener : trace.watch(listener);
+        try {
+            if (versionsOnly) {
+                quorums.readVersions(entry.key, client.fetchLevel(), nowNanos, told);
+            } else {
+                quorums.read(entry.key, client.recordLevel(), nowNanos, told);
+            }
+        } catch (QuorumException e) {
+            answered(client, entry, probe, e.getMessage());
+        }
+    }
+
+    /**
+     * Has other replicas confirm the version of a large value that this node holds. The value stays where it is.
+     *
+     * @return false, and nothing done, when the record is to be read as any other
+     */
+    private boolean confirmHeld(ClientState client, FetchedRecord entry, ValuePart wanted, boolean versionsOnly) {
+        Key key = entry.key;
+        if (context.keepsSiblings.test(key) || client.pending.mayLackWrite(key) || !holdsLarge(key, wanted)) {
+            return false;
+        }
+        ReadGroup group = new ReadGroup();
+        if (!quorums.readHere(key, client.fetchLevel(), entry.record(), ValuePart.NONE, group, 0)) {
+            return false;
+        }
+        entry.record().detach();
+        client.note(selfId, "have version confirmed", "the value is large, and stays where it is");
+        Runnable told = unlessGone(client.fetched, () -> {
+            if (group.isDoubtful()) {
+                read(client, entry, versionsOnly, loop.nanoTime());
+            } else {
+                end(client.fetched, entry, null);
+            }
+        });
+        if (group.isDone()) {
+            told.run();
+        } else {
+            group.whenDone(told);
+        }
+        return true;
+    }
+
+    private boolean holdsLarge(Key key, ValuePart wanted) {
+        try {
+            return quorums.readHeld(key, probe, wanted) && probe.isPart() && probe.wholeValueSize() > LEFT_BYTES_MIN;
+        } catch (UncheckedIOException e) {
+            // The quorum read meets the damage too, and asks another replica.
+            return false;
+        }
+    }
+
+    private void answered(ClientState client, FetchedRecord entry, Record record, @Nullable String readFailure) {
+        Fetched of = client.fetched;
+        String failure = readFailure;
+        if (failure != null || record.isEmpty()) {
+            entry.record().clear();
+        } else if (record.size() <= ReadListener.KEPT_BYTES) {
+            entry.keepCopy(record);
+        } else if (entry.isAhead() && !memory.hasRoomAhead(of, record.size())) {
+            failure = memory.skip(entry, record.size());
+        } else if (awaitsMemory(client, entry, record.size())) {
+            return;
+        } else {
+            failure = memory.add(of, record.size());
+            entry.keep(failure == null ? record : new Record());
+        }
+        end(of, entry, failure);
+    }
+
+    private static void end(Fetched of, FetchedRecord entry, @Nullable String failure) {
+        entry.answered(failure);
+        if (of.answered()) {
+            of.resume();
+        }
+    }
+
+    /** Whether a large record has to wait for memory that others hold. It is read again when there is some. */
+    private boolean awaitsMemory(ClientState client, FetchedRecord entry, int size) {
+        Fetched of = client.fetched;
+        if (!memory.isToBeAwaited(of, size) || !of.looksForMemory(MEMORY_LOOKS)) {
+            return false;
+        }
+        loop.schedule(
+                unlessGone(of, () -> {
+                    if (!awaitsMemory(client, entry, size)) {
+                        read(client, entry, false, loop.nanoTime());
+                    }
+                }),
+                MEMORY_LOOK_MILLIS);
+        return true;
+    }
+}

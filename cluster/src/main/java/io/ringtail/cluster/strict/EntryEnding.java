@@ -1,0 +1,170 @@
+package io.ringtail.cluster.strict;
+
+import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.HeldLocks;
+import io.ringtail.cluster.fetch.LockGrant;
+import io.ringtail.cluster.fetch.LockGrants;
+import io.ringtail.cluster.leader.Leaders;
+import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.cluster.quorum.AnswerAhead;
+import io.ringtail.cluster.quorum.Failure;
+import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.replication.ChunkUpload;
+import io.ringtail.cluster.replication.Chunks;
+import io.ringtail.cluster.replication.Draft;
+import io.ringtail.cluster.replication.EntryListener;
+import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.engine.StoppedClocks.StoppedClock;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a command's locks, and its reply, until its entry has ended and its messages have arrived. Confined to its event loop. */
+final class EntryEnding implements EntryListener {
+    final WriteGroup group;
+
+    @Nullable
+    ChunkUpload upload;
+
+    @Nullable
+    StoppedClock clock;
+
+    private final Leaders leaders;
+    private final Leadership leadership;
+
+    private boolean hasWritten;
+    private boolean goesToNextLeader;
+    private final int replyIndex;
+    private final int commandCount;
+    final List<HeldLocks.Led> passed;
+    private final int slot;
+    private final @Nullable Shard shard;
+    private final long term;
+    final @Nullable LockGrants borrowed;
+    private final HeldLocks.@Nullable Publisher publication;
+
+    EntryEnding(Leaders leaders, ClientState client) {
+        this.leaders = leaders;
+        leadership = leaders.node;
+        group = client.writes();
+        replyIndex = client.reply.index();
+        commandCount = client.intent.groupSize();
+        passed = client.locks.passed();
+        slot = client.locks.slot();
+        shard = client.locks.shard();
+        term = client.locks.term();
+        borrowed = client.locks.borrowed();
+        publication = client.locks.publisher();
+    }
+
+    void writesDirectly() {
+        hasWritten = true;
+    }
+
+    boolean isOver() {
+        for (int i = 0; i < passed.size(); i++) {
+            if (passed.get(i).shard().isOver(passed.get(i).term())) {
+                return true;
+            }
+        }
+        return (shard != null && shard.isOver(term)) || (borrowed != null && borrowed.isOver());
+    }
+
+    Draft draft(@Nullable ConsistencyLevel level) {
+        return fence(leaders.proposer.draft(leadership.shards(), level));
+    }
+
+    Draft fence(Draft entry) {
+        passed.forEach(lock -> entry.fence(lock.shard(), lock.term()));
+        if (shard != null) {
+            entry.fence(shard, term);
+        }
+        if (borrowed != null) {
+            borrowed.fence(entry);
+        }
+        return entry;
+    }
+
+    void propose(Draft entry) {
+        leaders.proposer.propose(entry, this);
+    }
+
+    void takeLocks(HeldLocks from) {
+        from.handOver();
+        group.began();
+    }
+
+    @Override
+    public WriteGroup group() {
+        return group;
+    }
+
+    @Override
+    public List<AnswerAhead> answersAhead() {
+        return hasWritten || publication != null ? List.of() : group.answersAhead();
+    }
+
+    @Override
+    public int commandCount() {
+        return commandCount;
+    }
+
+    @Override
+    public @Nullable Chunks chunks() {
+        return upload == null ? null : upload.chunks();
+    }
+
+    private void endUpload(boolean isVoid) {
+        if (upload != null) {
+            upload.end(isVoid);
+        }
+        if (clock != null) {
+            clock.close();
+        }
+    }
+
+    @Override
+    public void metFullDisk(FullDisk whose) {
+        // A job that borrows its locks would run on this node again.
+        goesToNextLeader = whose == FullDisk.OTHER || (whose == FullDisk.OWN && borrowed == null);
+    }
+
+    @Override
+    public void ended(Fate fate, @Nullable Failure failure) {
+        endUpload(fate == Fate.VOID);
+        if (publication != null && fate == Fate.VOID && !hasWritten) {
+            publication.voided();
+        }
+        if (publication != null && publication.keepsLocks() && fate.isDone()) {
+            group.whenDone(() -> release(fate));
+        } else {
+            release(fate);
+        }
+        if (failure == null) {
+            group.ended();
+        } else if (hasWritten) {
+            group.failed(replyIndex, Failure.LEADER_LOST);
+        } else {
+            group.failed(replyIndex, goesToNextLeader && fate == Fate.VOID ? Failure.MOVED : failure);
+        }
+    }
+
+    private void release(Fate fate) {
+        Fate ofChanges = hasWritten && fate.isDone() ? Fate.STORED : fate;
+        for (int i = 0; i < passed.size(); i++) {
+            HeldLocks.Led lock = passed.get(i);
+            leadership.release(lock.shard().id, lock.term(), lock.slot(), ofChanges);
+        }
+        if (shard != null) {
+            leadership.release(shard.id, term, slot, ofChanges);
+        }
+        if (borrowed != null) {
+            borrowed.end(
+                    switch (fate) {
+                        case APPLIED -> hasWritten ? LockGrant.Outcome.UNSTAMPED : LockGrant.Outcome.STAMPED;
+                        case STORED -> LockGrant.Outcome.UNSTAMPED;
+                        case VOID, UNKNOWN -> LockGrant.Outcome.IN_DOUBT;
+                    });
+        }
+    }
+}
