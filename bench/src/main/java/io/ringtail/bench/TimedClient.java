@@ -2,8 +2,11 @@ package io.ringtail.bench;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.ringtail.protocol.ProtocolException;
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.protocol.client.ReplyDecoder;
+import io.ringtail.protocol.client.ReplyLimits;
 import io.ringtail.protocol.client.RequestEncoder;
-import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +23,8 @@ public final class TimedClient implements Closeable {
 
     private final Socket socket = new Socket();
     private final InputStream in;
+    private final byte[] read = new byte[1 << 16];
+    private final ReplyDecoder decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
     private final ByteBuf requests = Unpooled.buffer(1 << 16);
     private int count;
 
@@ -29,7 +34,7 @@ public final class TimedClient implements Closeable {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
-            in = new BufferedInputStream(socket.getInputStream(), 1 << 16);
+            in = socket.getInputStream();
         } catch (IOException e) {
             socket.close();
             throw e;
@@ -64,52 +69,26 @@ public final class TimedClient implements Closeable {
         return send();
     }
 
-    private void readReply() throws IOException {
-        int type = in.read();
-        if (type == ':' || type == '+') {
-            passLine();
-            return;
-        }
-        String line = readLine();
-        if (type == '$') {
-            long size = Long.parseLong(line);
-            if (size >= 0) {
-                in.skipNBytes(size + 2);
-            }
-        } else if (type == '*') {
-            for (int i = Integer.parseInt(line); i > 0; i--) {
-                readReply();
-            }
-        } else {
-            throw new IOException("a command was answered " + (char) type + line);
-        }
-    }
-
-    private void passLine() throws IOException {
-        int b = in.read();
-        while (b != '\n') {
-            checkOpen(b);
-            b = in.read();
-        }
-    }
-
-    private String readLine() throws IOException {
-        StringBuilder line = new StringBuilder();
-        for (int b = in.read(); b != '\n'; b = in.read()) {
-            checkOpen(b);
-            line.append((char) b);
-        }
-        return line.toString().strip();
-    }
-
-    private static void checkOpen(int read) throws IOException {
-        if (read < 0) {
-            throw new IOException("the connection ended in an answer");
-        }
-    }
-
     @Override
     public void close() throws IOException {
         socket.close();
+    }
+
+    private void readReply() throws IOException {
+        try {
+            Reply reply;
+            while ((reply = decoder.next()) == null) {
+                int size = in.read(read);
+                if (size < 0) {
+                    throw new IOException("the connection ended in an answer");
+                }
+                decoder.feed(Unpooled.wrappedBuffer(read, 0, size));
+            }
+            if (reply instanceof Reply.Failure error) {
+                throw new IOException("a command was answered " + error.text());
+            }
+        } catch (ProtocolException e) {
+            throw new IOException("the server answered what is no reply", e);
+        }
     }
 }

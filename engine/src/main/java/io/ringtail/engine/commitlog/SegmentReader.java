@@ -163,10 +163,6 @@ final class SegmentReader implements Closeable {
         return header.storeId();
     }
 
-    long salt() {
-        return salt;
-    }
-
     long fileSize() {
         return fileSize;
     }

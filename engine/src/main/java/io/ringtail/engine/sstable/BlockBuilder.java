@@ -20,10 +20,6 @@ final class BlockBuilder {
         return count;
     }
 
-    long firstToken() {
-        return tokens[0];
-    }
-
     /** Bytes of the block as it stands. */
     int rawSize() {
         return blockSize(count, entriesSize);

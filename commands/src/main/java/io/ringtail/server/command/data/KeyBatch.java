@@ -68,20 +68,6 @@ final class KeyBatch {
         reply.bulk(bytes, from, ends[index] - from);
     }
 
-    /** Is told of each. */
-    @FunctionalInterface
-    interface Visitor {
-        void visit(int index, byte[] array, int offset, int size);
-    }
-
-    void forEach(Visitor visitor) {
-        int from = 0;
-        for (int i = 0; i < count; i++) {
-            visitor.visit(i, bytes, from, ends[i] - from);
-            from = ends[i];
-        }
-    }
-
     /** How many there are. */
     int count() {
         return count;
