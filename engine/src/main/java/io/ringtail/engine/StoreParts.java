@@ -64,9 +64,8 @@ final class StoreParts implements Maintainers {
         writeLock = new WriteLock(options.cores() > 1, this::needsWholeLock);
         log = new StoreLog(directory, writeLock, options.syncPolicy());
         memtables = new Memtables(options, writeLock, log, reclaimer, this);
-        residents = new Residents(
-                this::newResidence, writeLock, residentBytes(asked, options), directory.actor() * GOLDEN_RATIO);
-        writes = new StoreWrites(writeLock, memtables, log, residents);
+        writes = new StoreWrites(writeLock, memtables, log, made -> newResidents(made, asked));
+        residents = writes.residents();
         spills = new Spills(options, listener, writeLock, writes, log, this::throttleNanos);
         backups = new StoreBackups(directory, options, listener, memtables, writes, log, spills);
         DiskPressure pressure = reserve == null
@@ -118,9 +117,18 @@ final class StoreParts implements Maintainers {
         return Math.min(fitted.residentBytes(), isDiskSmall ? fitted.memtableBytes() : Long.MAX_VALUE);
     }
 
-    private StoreResidence newResidence() {
-        return new StoreResidence(
-                writeLock, memtables, writes, log, this, options.sources().nanos());
+    private Residents newResidents(StoreWrites through, StoreOptions asked) {
+        return new Residents(
+                () -> new StoreResidence(
+                        writeLock,
+                        memtables,
+                        through,
+                        log,
+                        this,
+                        options.sources().nanos()),
+                writeLock,
+                residentBytes(asked, options),
+                directory.actor() * GOLDEN_RATIO);
     }
 
     StoreSession session() {

@@ -12,6 +12,7 @@ import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.resident.ResidentHost;
 import io.ringtail.engine.resident.Residents;
 import java.io.IOException;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -46,13 +47,18 @@ final class StoreWrites {
     private volatile MergeListener mergeListener = MergeListener.NONE;
     private volatile KeyListener[] keyListeners = {};
 
-    StoreWrites(WriteLock writeLock, Memtables memtables, StoreLog log, Residents residents) {
+    /** @param residents makes the resident collections, which write through this object */
+    StoreWrites(WriteLock writeLock, Memtables memtables, StoreLog log, Function<StoreWrites, Residents> residents) {
         this.writeLock = writeLock;
         this.memtables = memtables;
         this.log = log;
-        this.residents = residents;
         valueCopies = new ValueCopies(memtables, writeLock);
         changes = new SlotChanges(writeLock);
+        this.residents = residents.apply(this);
+    }
+
+    Residents residents() {
+        return residents;
     }
 
     ValueCopies valueCopies() {
