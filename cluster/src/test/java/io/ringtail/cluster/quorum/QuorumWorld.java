@@ -326,7 +326,7 @@ public final class QuorumWorld implements AutoCloseable {
         /** Tasks that are not run beside the loop until {@link #runOffloaded}; null: they are run at once. */
         public @Nullable List<Runnable> offloaded;
         /** Sets are written as they were before headers held elements, unless a test wants more. */
-        public int spokenByAll = ProtocolVersion.PATCHES;
+        public int spokenByAll = ProtocolVersion.OLDEST;
         /** The newest version of the protocol that it speaks. */
         public int newestVersion = ProtocolVersion.NEWEST;
         /** In place of the next answer's body. */
