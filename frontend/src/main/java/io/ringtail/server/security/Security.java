@@ -198,7 +198,11 @@ public final class Security {
 
     /** The same for a client that has no session. */
     public @Nullable String refusal(Account account, Request request, String client) {
-        Denial denial = account.user().check(table.require(request), request, 0);
+        return refusal(account, 0, request, client);
+    }
+
+    public @Nullable String refusal(Account account, int database, Request request, String client) {
+        Denial denial = account.user().check(table.require(request), request, database);
         if (denial == null) {
             return null;
         }

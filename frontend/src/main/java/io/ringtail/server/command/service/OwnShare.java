@@ -19,7 +19,11 @@ public record OwnShare(Ring ring, Liveness liveness, long selfId) {
     }
 
     public boolean has(Keyspace keyspace, Key key) {
-        return isFirst(ring.replicas(keyspace, key.token()));
+        return has(keyspace, key.token());
+    }
+
+    public boolean has(Keyspace keyspace, long token) {
+        return isFirst(ring.replicas(keyspace, token));
     }
 
     /** Of all partitions, from 0 to 1. */

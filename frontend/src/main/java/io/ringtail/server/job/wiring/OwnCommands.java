@@ -9,14 +9,15 @@ import io.ringtail.protocol.client.ReplyLimits;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.pipeline.Turns;
+import io.ringtail.server.session.Caller;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Runs commands that the server gives itself, on the path of a client's commands. No permission is checked, and no
- * statistic counts them. Safe for concurrent use.
+ * Runs commands that the server gives itself, on the path of a client's commands. No permission is checked. Statistics
+ * count a command only if its {@link Origin} says so. Safe for concurrent use.
  */
 public final class OwnCommands {
     private final Pipelines pipelines;
@@ -48,12 +49,17 @@ public final class OwnCommands {
 
     /** Completes on an event loop, with a reply in RESP2. It may never complete if the server stops. */
     public CompletableFuture<byte[]> run(int database, Request request) {
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
         boolean hasKeys =
                 KeyPositions.hasKeys(pipelines.context().services().table().require(request));
         // CLIENT PAUSE holds up eviction, as in Redis.
         Origin origin = hasKeys ? Origin.SERVER : Origin.WATCHER;
-        pipelines.context().turns().execute(() -> pipelines.runOwn(origin, database, request, result::complete));
+        return run(origin, Caller.elsewhere("this node", null, database, 2), request);
+    }
+
+    /** The same for a user without a connection. The user's permission has to be checked before. */
+    public CompletableFuture<byte[]> run(Origin origin, Caller caller, Request request) {
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        pipelines.context().turns().execute(() -> pipelines.runOwn(origin, caller, request, result::complete));
         return result;
     }
 }

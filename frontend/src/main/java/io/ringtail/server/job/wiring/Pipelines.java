@@ -189,12 +189,9 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
         ErrorReplies.delivered(context.services.metrics().errors, access, reply, offset);
     }
 
-    /** Runs a command that the server gives itself. The reply is in RESP2. */
-    void runOwn(Origin origin, int database, Request request, Consumer<byte[]> replied) {
-        int ignored = run(
-                List.of(job(origin, Caller.elsewhere("this node", null, database, 2), request)),
-                new ClientState(),
-                replied);
+    /** Runs a command that no connection has sent. */
+    void runOwn(Origin origin, Caller caller, Request request, Consumer<byte[]> replied) {
+        int ignored = run(List.of(job(origin, caller, request)), new ClientState(), replied);
     }
 
     Context context() {
