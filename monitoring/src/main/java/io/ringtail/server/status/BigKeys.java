@@ -1,24 +1,29 @@
 package io.ringtail.server.status;
 
 import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.watch.KeySizes;
 import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.HashSlot;
 import io.ringtail.server.command.service.OwnShare;
 import io.ringtail.server.loop.Chore;
 import io.ringtail.server.metrics.HotKeys;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Searches this node's {@link OwnShare} for its largest keys, with a twentieth of one core, and only while somebody
- * asks. A search that is left goes on from where it was. Safe for concurrent use.
+ * asks. A search that is left goes on from where it was. The same search counts the keys by prefix: keys lie in the
+ * order of their hashes, so the stretches that have been searched are a sample of all. Safe for concurrent use.
  */
 final class BigKeys implements AutoCloseable {
     /** A smaller key is not big, even if it is the largest one. */
@@ -47,6 +52,9 @@ final class BigKeys implements AutoCloseable {
     private final Map<Integer, List<Status.BigKey>> found = new ConcurrentHashMap<>();
     private volatile CompletableFuture<Boolean> firstStep = new CompletableFuture<>();
     private volatile long askedNanos;
+    private volatile NodeReport.Sample sample = new PrefixCounts().sample();
+    /** The counts of each stretch that has been searched. Confined to the chore. */
+    private final Map<Integer, NodeReport.Sample> counted = new HashMap<>();
     /** Confined to the chore. */
     private int next;
 
@@ -74,6 +82,11 @@ final class BigKeys implements AutoCloseable {
                 .toList();
     }
 
+    /** What has been counted so far. Only {@link #largest()} keeps the search going. */
+    NodeReport.Sample sample() {
+        return sample;
+    }
+
     int searchedPercent() {
         return 100 * found.size() / KeySizes.STRETCHES;
     }
@@ -88,18 +101,25 @@ final class BigKeys implements AutoCloseable {
         long searchNanos = System.nanoTime();
         for (int i = 0; i < KeySizes.STRETCHES && System.nanoTime() - searchNanos < STEP_NANOS; i++) {
             next = (next + 1) % KeySizes.STRETCHES;
-            found.put(next, search(next));
+            search(next);
         }
+        sample = PrefixCounts.sum(counted.values()).sample();
         firstStep.complete(true);
         return Math.max(REST_MILLIS_MIN, REST * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
     }
 
-    private List<Status.BigKey> search(int stretch) {
+    private void search(int stretch) {
         OwnShare share = OwnShare.of(node);
+        PrefixCounts counts = new PrefixCounts();
+        counts.addSlots(ownSlots(share, stretch));
         PriorityQueue<Status.BigKey> largest = new PriorityQueue<>(Comparator.comparingLong(Status.BigKey::bytes));
         sizes.walk(stretch, node.clock().nowMillis(), chore::isClosed, (key, record, bytes) -> {
+            if (!share.has(share.keyspace(key), key)) {
+                return;
+            }
+            counts.add(key, bytes);
             boolean isFull = largest.size() == Status.LISTED;
-            if ((!isFull || bytes > largest.element().bytes()) && share.has(share.keyspace(key), key)) {
+            if (!isFull || bytes > largest.element().bytes()) {
                 int size = Math.min(key.userKeySize(), HotKeys.NAME_BYTES_MAX);
                 String name = Shown.name(Arrays.copyOf(key.userKey(), size), size < key.userKeySize());
                 CollectionType type = record.collectionType();
@@ -109,7 +129,17 @@ final class BigKeys implements AutoCloseable {
                 }
             }
         });
-        return List.copyOf(largest);
+        found.put(stretch, List.copyOf(largest));
+        counted.put(stretch, counts.sample());
+    }
+
+    /** By the default keyspace. In every keyspace, the shares of all nodes together have each slot once. */
+    private static int ownSlots(OwnShare share, int stretch) {
+        Keyspace keyspace = share.ring().keyspace(new byte[0], 0, 0);
+        int slots = HashSlot.COUNT / KeySizes.STRETCHES;
+        return (int) IntStream.range(stretch * slots, (stretch + 1) * slots)
+                .filter(slot -> share.has(keyspace, HashSlot.firstToken(slot)))
+                .count();
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.ringtail.server.command.service.LastBackup;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.wiring.OwnCommands;
+import io.ringtail.server.session.Topic;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,8 +76,9 @@ public final class ClusterStatus {
                     ClusterNode node = NodeIds.member(services);
                     long askedUnixMillis = System.currentTimeMillis();
                     Map<String, NodeReport> reports = reporter.get().gather();
+                    ReadableKeys readable = new ReadableKeys(table, call.caller());
                     Status status = new ClusterStatus(node, reports)
-                            .of(figures(table, call), lastBackup(services), askedUnixMillis);
+                            .of(figures(table, call), lastBackup(services), askedUnixMillis, readable);
                     call.reply().verbatim("txt", Printable.json(Status.JSON.toJson(status)));
                 })
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, STALE, WORKER, SKIP_SLOWLOG, ALLOW_BUSY)
@@ -112,7 +114,8 @@ public final class ClusterStatus {
         return new Status.Backup(last.millis(), last.ageSeconds(), last.isOverdue(services.configuration()));
     }
 
-    private Status of(List<Map<String, String>> figures, Status.Backup lastBackup, long askedUnixMillis) {
+    private Status of(
+            List<Map<String, String>> figures, Status.Backup lastBackup, long askedUnixMillis, ReadableKeys readable) {
         Movement movement = new Movement(topology);
         AnswerTimes times = new AnswerTimes(
                 topology.members().stream().collect(Collectors.toMap(Member::name, Member::datacenter)), reports);
@@ -144,6 +147,10 @@ public final class ClusterStatus {
                         .sorted(Comparator.comparingLong(Status.SlowCommand::secondsAgo))
                         .limit(Status.LISTED)
                         .toList(),
+                SlowKinds.costliest(byAddress(NodeReport::slowKinds).values().stream().flatMap(List::stream)),
+                PrefixCounts.estimate(
+                        reports.values().stream().flatMap(report -> Stream.ofNullable(report.sample())).toList(),
+                        prefix -> readable.hasAllWith(prefix.database(), Topic.bytes(prefix.name()))),
                 caches);
     }
 

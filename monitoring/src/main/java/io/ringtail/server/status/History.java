@@ -37,7 +37,8 @@ final class History {
                 worst(Status.Second::errors),
                 worst(Status.Second::p50Micros),
                 worst(Status.Second::p99Micros),
-                worst(Status.Second::unservedPercent)));
+                worst(Status.Second::unservedPercent),
+                worst(Status.Second::diskBytes)));
         if (minutes.size() > MINUTES_MAX) {
             minutes.remove();
         }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param waits by the id of the member that is waited for
  * @param sentPart of what the node has to hand over, from 0 to 1, after {@code sendingMillis}
  * @param gaps what its clients cannot use; null from an older node
- * @param run null from an older node
+ * @param run null from an older node, as are {@code slowKinds} and {@code sample}
  */
 record NodeReport(
         long epoch,
@@ -28,9 +28,19 @@ record NodeReport(
         long sendingMillis,
         long sentBytesPerSecond,
         @Nullable List<Availability.Gap> gaps,
-        @Nullable Run run) {
+        @Nullable Run run,
+        @Nullable List<Status.SlowKind> slowKinds,
+        @Nullable Sample sample) {
     /** The program that the node runs, and what the node remembers since its start. Lists are oldest first. */
     record Run(String version, List<Status.Second> minutes, List<Event> events) {}
+
+    /**
+     * The keys that the node has counted in its own share.
+     *
+     * @param slots how many hash slots it has counted
+     * @param prefixes their names are not escaped, and have one character for each byte
+     */
+    record Sample(int slots, List<Status.Prefix> prefixes, long otherKeys, long otherBytes) {}
 
     /** See {@link Status.Event}. */
     record Event(long millisAgo, String kind, String member, String text) {}

@@ -45,10 +45,19 @@ final class Pulse {
                 Math.max(0, errors - lastErrors),
                 Math.ceilDiv(recent.percentileNanos(50), 1000),
                 Math.ceilDiv(recent.percentileNanos(99), 1000),
-                unservedPercent));
+                unservedPercent,
+                diskBytes()));
         lastDurations = durations;
         lastErrors = errors;
         noteWaits();
+    }
+
+    /** The figure that this node gossips, so that the store is not asked on an event loop. */
+    private long diskBytes() {
+        return cluster.node().liveness().states().stream()
+                .filter(state -> state.id() == cluster.node().selfId())
+                .mapToLong(state -> state.report().bytes())
+                .sum();
     }
 
     private void noteWaits() {

@@ -85,7 +85,9 @@ public final class Reporter implements AutoCloseable {
                 headway.millis(),
                 node.transfers().progress().bytesPerSecond(),
                 cluster.availability().gaps(),
-                new NodeReport.Run(Release.VERSION, pulse.minutes(), lookout.events()));
+                new NodeReport.Run(Release.VERSION, pulse.minutes(), lookout.events()),
+                SlowKinds.of(services.slowLog(), services.table()),
+                bigKeys.sample());
     }
 
     /** Where clients find a member; its id if it is none. */

@@ -10,11 +10,11 @@ import java.util.HexFormat;
 import java.util.Locale;
 
 /** Numbers and bytes as people read them. Pure. */
-final class Shown {
+public final class Shown {
     private Shown() {}
 
     /** Text without characters that steer a terminal or hide themselves: those become {@code \xNN}, byte by byte. */
-    static String name(byte[] given, boolean isCut) {
+    public static String name(byte[] given, boolean isCut) {
         byte[] bytes = isCut ? withoutCutCharacter(given) : given;
         String decoded = new String(bytes, StandardCharsets.UTF_8);
         boolean isUtf8 = Arrays.equals(decoded.getBytes(StandardCharsets.UTF_8), bytes);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param service null from an older server, as are {@code lastBackup} and {@code events}
  * @param owners for each partition, an index into {@code nodes}
  * @param change null while nothing is to move
+ * @param slowKinds null from an older server, as is {@code prefixes}
  */
 public record Status(
         String cluster,
@@ -29,6 +30,8 @@ public record Status(
         List<BigKey> bigKeys,
         int searchedPercent,
         List<SlowCommand> slowCommands,
+        @Nullable List<SlowKind> slowKinds,
+        @Nullable Prefixes prefixes,
         List<Cache> caches) {
     /** Entries of each list of keys or commands. */
     static final int LISTED = 10;
@@ -114,8 +117,10 @@ public record Status(
      * What a node has done in one second. The times are those of running a command, without waits for other nodes.
      *
      * @param unservedPercent the share of the worst keyspace that the node's clients could not read, or not write
+     * @param diskBytes of the node's tables and commit log; 0 if unknown, as from an older node
      */
-    public record Second(long commands, long errors, long p50Micros, long p99Micros, long unservedPercent) {}
+    public record Second(
+            long commands, long errors, long p50Micros, long p99Micros, long unservedPercent, long diskBytes) {}
 
     /**
      * Data that move between nodes.
@@ -133,6 +138,26 @@ public record Status(
     public record BigKey(int database, String name, String type, long bytes) {}
 
     public record SlowCommand(String command, long micros, long secondsAgo, String client, String node) {}
+
+    /** The entries of the slow logs that have one command name, such as {@code get} or {@code config|set}. */
+    public record SlowKind(String command, long count, long totalMicros, long longestMicros) {}
+
+    /**
+     * An estimate of the keys of the cluster. A key counts once, however many replicas it has.
+     *
+     * @param sampledPercent the part of the ring that the estimate is made from, rounded up; 0 if there is no estimate
+     * @param listed the largest first; only those of which the caller may read all keys
+     * @param otherKeys the keys that are not in {@code listed}
+     */
+    public record Prefixes(int sampledPercent, List<Prefix> listed, long otherKeys, long otherBytes) {}
+
+    /**
+     * The keys that begin alike.
+     *
+     * @param name up to and including the first colon; empty for the keys that have no prefix
+     * @param bytes before compression
+     */
+    public record Prefix(int database, String name, long keys, long bytes) {}
 
     public record Cache(String prefix, String policy, long bytes, long bytesMax) {}
 
