@@ -3,7 +3,6 @@ package io.ringtail.server.web;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.NetUtil;
-import io.ringtail.protocol.Request;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.loop.Addresses;
@@ -13,11 +12,13 @@ import io.ringtail.server.session.Principal;
 import io.ringtail.server.session.Topic;
 import java.net.SocketAddress;
 import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an HTTP request do what its user could do with a command. Every request brings name and password, so a change
- * of users applies at once. Safe for concurrent use.
+ * Finds the user of an HTTP request. Every request brings name and password, so a change of users applies at once.
+ * Safe for concurrent use.
  */
 final class Access {
     private static final String BASIC = "Basic ";
@@ -28,26 +29,26 @@ final class Access {
         this.services = services;
     }
 
-    /** Null if the request may run the command. */
-    @Nullable Response refusal(SocketAddress peer, HttpRequest http, Request command) {
+    /** Answers with a refusal, or with what {@code served} does for the request's user. */
+    CompletableFuture<Response> asUser(
+            SocketAddress peer, HttpRequest http, Function<Visitor, CompletableFuture<Response>> served) {
         Security security = services.security();
         boolean isOpen = security.accounts().isOpen();
         if (isOpen && services.configuration().isYes(Settings.PROTECTED_MODE)
                 && !(Addresses.isLoopback(peer) && namesNoSite(http.headers().get("Host", "")))) {
-            return Response.error(HttpResponseStatus.FORBIDDEN, "Only localhost is served, because protected-mode is"
+            return Response.refuse(HttpResponseStatus.FORBIDDEN, "Only localhost is served, because protected-mode is"
                     + " on and there is no password. Set requirepass to serve other machines and host names.");
         }
         String client = "addr=" + Addresses.text(peer) + " name=http";
         String header = http.headers().get("Authorization");
         if (header == null && !isOpen) {
-            return Response.error(HttpResponseStatus.UNAUTHORIZED, "Log in with a user of the cluster.");
+            return Response.refuse(HttpResponseStatus.UNAUTHORIZED, "Log in with a user of the cluster.");
         }
         Account account = header == null ? security.accounts().defaultAccount() : logIn(header, client);
         if (account == null) {
-            return Response.error(HttpResponseStatus.UNAUTHORIZED, "Wrong user or password, or the user is off.");
+            return Response.refuse(HttpResponseStatus.UNAUTHORIZED, "Wrong user or password, or the user is off.");
         }
-        String refusal = security.refusal(account, command, client);
-        return refusal == null ? null : Response.error(HttpResponseStatus.FORBIDDEN, refusal);
+        return served.apply(new Visitor(account, Addresses.text(peer), client));
     }
 
     /** A site can point its own name at 127.0.0.1, and a browser then lets that site read the answers. */

@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.ringtail.protocol.Printable;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 
 /** What a request is answered with. Immutable. */
 record Response(HttpResponseStatus status, String type, String body) {
@@ -22,6 +23,10 @@ record Response(HttpResponseStatus status, String type, String body) {
 
     static Response error(HttpResponseStatus status, String reason) {
         return new Response(status, "text/plain", Printable.line(reason) + "\n");
+    }
+
+    static CompletableFuture<Response> refuse(HttpResponseStatus status, String reason) {
+        return CompletableFuture.completedFuture(error(status, reason));
     }
 
     FullHttpResponse encode() {

@@ -1,5 +1,7 @@
 package io.ringtail.server.web;
 
+import static io.ringtail.server.web.Response.refuse;
+
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -8,9 +10,11 @@ import io.ringtail.protocol.Request;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.wiring.OwnCommands;
+import io.ringtail.server.security.Account;
 import io.ringtail.server.tls.OptionalTls;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,22 +36,28 @@ final class Routes {
     private static final Request INFO =
             OwnCommands.request("info", "server", "clients", "memory", "persistence", "stats", "cpu", "cluster");
 
+    /** The status depends on the user, who may not read all keys. */
+    private record Run(Account account, Request command) {}
+
     private final Services services;
     private final OwnCommands commands;
     private final Probes probes;
     private final Access access;
+    private final KeyRoutes keyRoutes;
     private final Map<String, Response> files = Map.of(
             "/", Response.ok("text/html", Resource.text("console.html")),
             "/console.css", Response.ok("text/css", Resource.text("console.css")),
             "/console.js", Response.ok("text/javascript", Resource.text("console.js")),
-            "/drawing.js", Response.ok("text/javascript", Resource.text("drawing.js")));
-    /** Requests that come at the same time share one run, so that they occupy one worker. */
-    private final Map<Request, CompletableFuture<byte[]>> running = new IdentityHashMap<>();
+            "/drawing.js", Response.ok("text/javascript", Resource.text("drawing.js")),
+            "/keys.js", Response.ok("text/javascript", Resource.text("keys.js")));
+    /** Requests of one user that come at the same time share one run, so that they occupy one worker. */
+    private final Map<Run, CompletableFuture<byte[]>> running = new HashMap<>();
     private long keysCountedNanos = System.nanoTime() - KEY_COUNT_NANOS;
     private volatile String keyCounts = "";
     private volatile boolean serves;
 
-    Routes(Services services, OwnCommands commands, Probes probes) {
+    Routes(Services services, OwnCommands commands, Probes probes, KeyRoutes keyRoutes) {
+        this.keyRoutes = keyRoutes;
         this.probes = probes;
         this.services = services;
         this.commands = commands;
@@ -77,6 +87,11 @@ final class Routes {
         if (isConsole && method.equals("GET") && files.containsKey(path)) {
             return CompletableFuture.completedFuture(files.get(path));
         }
+        if (isConsole && method.equals("GET") && KeyRoutes.has(path)) {
+            return http.headers().contains(HEADER)
+                    ? access.asUser(channel.remoteAddress(), http, visitor -> keyRoutes.answer(visitor, http.uri()))
+                    : refuse(HttpResponseStatus.FORBIDDEN, "A look at keys needs the header " + HEADER + ".");
+        }
         Request command = switch (method + " " + path) {
             case "GET /metrics" -> INFO;
             case "GET /api/status" -> STATUS;
@@ -90,12 +105,16 @@ final class Routes {
         if (method.equals("POST") && !http.headers().contains(HEADER)) {
             return refuse(HttpResponseStatus.FORBIDDEN, "A change needs the header " + HEADER + ".");
         }
-        Response refusal = access.refusal(channel.remoteAddress(), http, command);
+        return access.asUser(channel.remoteAddress(), http, visitor -> answer(channel, visitor, command));
+    }
+
+    private CompletableFuture<Response> answer(Channel channel, Visitor visitor, Request command) {
+        String refusal = visitor.refusal(services.security(), 0, command);
         if (refusal != null) {
-            return CompletableFuture.completedFuture(refusal);
+            return refuse(HttpResponseStatus.FORBIDDEN, refusal);
         }
-        CompletableFuture<String> keys = command == INFO ? keyCounts() : CompletableFuture.completedFuture("");
-        return run(command).copy()
+        CompletableFuture<String> keys = command == INFO ? keyCounts(visitor) : CompletableFuture.completedFuture("");
+        return run(visitor, command).copy()
                 .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
                 .thenCombineAsync(keys, (reply, counts) -> response(command, reply, counts), channel.eventLoop());
     }
@@ -110,23 +129,20 @@ final class Routes {
         };
     }
 
-    private CompletableFuture<byte[]> run(Request command) {
+    private CompletableFuture<byte[]> run(Visitor visitor, Request command) {
         running.values().removeIf(CompletableFuture::isDone);
-        return running.computeIfAbsent(command, _ -> commands.run(0, command));
+        return running.computeIfAbsent(
+                new Run(visitor.account(), command), _ -> commands.run(Origin.WATCHER, visitor.caller(0), command));
     }
 
-    private CompletableFuture<String> keyCounts() {
+    private CompletableFuture<String> keyCounts(Visitor visitor) {
         if (System.nanoTime() - keysCountedNanos < KEY_COUNT_NANOS) {
             return CompletableFuture.completedFuture(keyCounts);
         }
         keysCountedNanos = System.nanoTime();
-        return run(KEYS)
+        return run(visitor, KEYS)
                 .thenAccept(reply -> keyCounts = OwnCommands.decode(reply) instanceof Reply.Bulk all ? all.text() : "")
                 .thenApply(_ -> keyCounts)
                 .completeOnTimeout(keyCounts, KEY_COUNT_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private static CompletableFuture<Response> refuse(HttpResponseStatus status, String reason) {
-        return CompletableFuture.completedFuture(Response.error(status, reason));
     }
 }

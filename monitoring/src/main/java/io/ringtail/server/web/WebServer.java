@@ -22,6 +22,7 @@ public final class WebServer implements AutoCloseable {
     private static final int CONNECTION_SECONDS = 20;
 
     private final Services services;
+    private final KeyRoutes keyRoutes;
     private final Routes routes;
     private final SidePorts ports = new SidePorts("web");
 
@@ -30,7 +31,8 @@ public final class WebServer implements AutoCloseable {
 
     public WebServer(Services services, OwnCommands commands, Probes probes) {
         this.services = services;
-        routes = new Routes(services, commands, probes);
+        keyRoutes = new KeyRoutes(services, commands);
+        routes = new Routes(services, commands, probes, keyRoutes);
     }
 
     /** Listens at the addresses of {@code bind}; returns the port. */
@@ -68,5 +70,6 @@ public final class WebServer implements AutoCloseable {
     @Override
     public void close() {
         ports.close();
+        keyRoutes.close();
     }
 }

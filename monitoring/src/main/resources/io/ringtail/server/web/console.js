@@ -1,26 +1,21 @@
 // Asks for the status every two seconds and shows it. The password stays in this page's memory.
 
-import {SPANS, color, html, plot, ring, strip, table} from './drawing.js';
+import {
+  SPANS, ago, bytes, code, color, count, find, html, link, micros, percent, plot, ring, strip, table,
+} from './drawing.js';
+import {keyBrowser} from './keys.js';
 
 const REFRESH_MILLIS = 2000;
 const ANSWER_MILLIS = 10000;
+const SERVED = [
+  {tone: 'available', name: 'all keys served'}, {tone: 'partial', name: 'a keyspace served in part'},
+  {tone: 'down', name: 'a keyspace not served'}, {tone: 'unknown', name: 'not known'},
+];
 const SERVICE = {
   available: 'The service is available', partial: 'The service is down in part', down: 'The service is down',
 };
 
-const find = selector => document.querySelector(selector);
-const count = value => Math.round(value).toLocaleString('en');
-const percent = value => `${count(value)} %`;
-const micros = value => value < 1000 ? `${count(value)} µs` : `${Number((value / 1000).toPrecision(3))} ms`;
-const ago = seconds =>
-  seconds < 90 ? `${seconds} s` : seconds < 5400 ? `${count(seconds / 60)} min` : `${count(seconds / 3600)} h`;
-const code = text => html('code', {}, text);
-
-function bytes(value) {
-  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, value)) / 10));
-  return power === 0 ? `${value} B` : `${(value / 1024 ** power).toFixed(1)} ${' KMGT'[power]}iB`;
-}
-
+const browser = keyBrowser(path => ask('GET', path));
 let authorization = null;
 let timer = 0;
 /** Counts requests for the status, so that a late answer is not shown. */
@@ -41,12 +36,14 @@ async function ask(method, path) {
   return response.json();
 }
 
-/** Leaves a part alone while text in it is selected, so that a name can be copied. */
+/** Leaves a part alone while text in it is selected, so that a name can be copied. Keeps the focus on its button. */
 function put(selector, ...content) {
   const part = find(selector);
   const selection = getSelection();
   if (selection.isCollapsed || !part.contains(selection.anchorNode)) {
+    const focused = [...part.querySelectorAll('button')].indexOf(document.activeElement);
     part.replaceChildren(...content);
+    part.querySelectorAll('button')[focused]?.focus({preventScroll: true});
   }
 }
 
@@ -69,7 +66,8 @@ function showServed({nodes}) {
       : [worst < 100 ? 'partial' : 'down', `${percent(worst)} of a keyspace not served`];
     return {tone, title: `${ago(stepsAgo * span.stepSeconds)} ago: ${text}`};
   };
-  put('#served', ...strip('History of the service', span, [...Array(span.count).keys()].reverse().map(cell)));
+  put('#served',
+    ...strip('History of the service', span, [...Array(span.count).keys()].reverse().map(cell), SERVED));
 }
 
 function showFindings({cluster, nodes, findings, change, lastBackup}) {
@@ -87,7 +85,7 @@ function showFindings({cluster, nodes, findings, change, lastBackup}) {
     put('#change-title', change.title);
     put('#change-progress', change.progress);
     find('#pause').textContent = isPaused ? 'Resume' : 'Pause';
-    find('progress').value = change.percent;
+    find('#change progress').value = change.percent;
   }
 }
 
@@ -111,7 +109,7 @@ function showNodes({nodes, owners, change}) {
     'Disk free': figure('disk-free-bytes', bytes),
     'Version': node => node.version ?? (node.seconds.length ? 'before 0.3.0' : '–'),
   }));
-  put('#ring', ring(owners, nodes, change?.moving ?? []));
+  put('#ring', ...ring(owners, nodes, change?.moving ?? []));
 }
 
 function keepAnswers({nodes}) {
@@ -126,10 +124,13 @@ function showPlots({nodes}) {
   const lines = points => nodes.map(node => ({name: node.figures.address, points: points(node)}));
   const history = name => lines(node => (node[span.name] ?? [])
     .map((each, i, all) => [(all.length - 1 - i) * span.stepSeconds, each[name]]));
-  put('#rates', plot('Commands per second', span, history('commands'), count));
-  put('#durations', plot('Run time', span, history('p99Micros'), micros));
-  put('#errors', plot('Errors per second', span, history('errors'), count));
-  put('#answers', plot('Answer time', span, lines(node =>
+  put('#rates', ...plot('Commands per second', span, history('commands'), count));
+  put('#durations', ...plot('Run time', span, history('p99Micros'), micros));
+  put('#errors', ...plot('Errors per second', span, history('errors'), count));
+  // Older nodes do not tell their disk use, which then is 0.
+  const disks = history('diskBytes').map(line => ({...line, points: line.points.filter(point => point[1])}));
+  put('#disk', ...plot('Disk use', span, disks, value => bytes(value).replace('.0 ', ' '), 1024));
+  put('#answers', ...plot('Answer time', span, lines(node =>
     recent.map(each => [now - each.time, each.micros.get(node.figures.id)]).filter(point => point[1])), micros));
 }
 
@@ -143,6 +144,25 @@ function showEvents({events}) {
   }));
 }
 
+function showPrefixes({prefixes: {sampledPercent, listed, otherKeys, otherBytes}}) {
+  put('#sampled', `an estimate from ${percent(sampledPercent)} of the ring; sizes of one copy, before compression`);
+  const rows = [...listed, ...otherKeys ? [{database: '', keys: otherKeys, bytes: otherBytes}] : []];
+  const total = rows.reduce((sum, row) => sum + row.bytes, 0);
+  const browse = row => () => {
+    showView('keys');
+    browser.search(row.database, `${row.name.replace(/[*?[\]]/g, '\\$&')}*`);
+  };
+  put('#prefixes', table(rows, sampledPercent ? 'No keys found.' : 'No keys have been counted yet.', {
+    'Prefix': row => row.name ? link(row.name, browse(row))
+      : row.name === '' ? 'no prefix' : 'others, and those that this user may not read',
+    'DB': row => row.database,
+    'Keys': row => count(row.keys),
+    'Size': row => bytes(row.bytes),
+    'Share of size': row =>
+      [html('progress', {max: total, value: row.bytes, 'aria-hidden': true}), percent(100 * row.bytes / total)],
+  }));
+}
+
 function showLists(status) {
   const named = {'Key': key => code(key.name), 'DB': key => key.database};
   put('#hot', table(status.hotKeys, 'No key stands out.',
@@ -150,6 +170,12 @@ function showLists(status) {
   put('#searched', status.searchedPercent < 100 ? `${percent(status.searchedPercent)} searched` : '');
   put('#big', table(status.bigKeys, 'No keys found.',
     {...named, 'Type': key => key.type, 'Size': key => bytes(key.bytes)}));
+  put('#kinds', table(status.slowKinds, 'The slow logs are empty.', {
+    'Command': kind => code(kind.command.replace('|', ' ').toUpperCase()),
+    'Count': kind => count(kind.count),
+    'Total': kind => micros(kind.totalMicros),
+    'Longest': kind => micros(kind.longestMicros),
+  }));
   put('#slow', table(status.slowCommands, 'The slow logs are empty.', {
     'Command': slow => code(slow.command),
     'Took': slow => micros(slow.micros),
@@ -166,8 +192,15 @@ function showLists(status) {
   }));
 }
 
+function showView(name) {
+  [...find('nav').children].forEach(button => {
+    button.setAttribute('aria-pressed', button.value === name);
+    find(`#${button.value}`).hidden = button.value !== name;
+  });
+}
+
 function showPage(isLoggedIn) {
-  find('main').hidden = find('#user').hidden = find('#summary').hidden = !isLoggedIn;
+  find('main').hidden = find('nav').hidden = find('#user').hidden = find('#summary').hidden = !isLoggedIn;
   find('#login').hidden = isLoggedIn;
   find('#trouble').hidden = true;
   find('#user').textContent = authorization ? 'Log out' : 'Log in';
@@ -177,6 +210,7 @@ function showLogin(reason) {
   clearTimeout(timer);
   turn++;
   authorization = null;
+  browser.clear();
   showPage(false);
   put('#refusal', reason);
   find('#login input').focus();
@@ -190,8 +224,15 @@ async function refresh() {
     return;
   }
   timer = setTimeout(refreshIfSeen, REFRESH_MILLIS);
-  find('main').classList.toggle('stale', answer instanceof Error);
-  if (answer.status === 401 || answer.status === 403) {
+  find('#overview').classList.toggle('stale', answer instanceof Error);
+  if (authorization && answer.status === 403 && answer.message.startsWith('NOPERM')) {
+    // This user may still read keys. Each further request for the status would be an entry in ACL LOG.
+    clearTimeout(timer);
+    showPage(true);
+    showView('keys');
+    find('nav').hidden = true;
+    put('#summary', 'The overview needs the permission +rt.status');
+  } else if (answer.status === 401 || answer.status === 403) {
     showLogin(authorization || answer.status === 403 ? answer.message : '');
   } else if (answer instanceof Error) {
     find('#trouble').hidden = false;
@@ -200,7 +241,8 @@ async function refresh() {
     showPage(true);
     shown = answer;
     keepAnswers(answer);
-    [showService, showServed, showFindings, showNodes, showPlots, showEvents, showLists].forEach(show => show(answer));
+    [showService, showServed, showFindings, showNodes, showPlots, showPrefixes, showEvents, showLists]
+      .forEach(show => show(answer));
   }
 }
 
@@ -223,6 +265,10 @@ find('#login').addEventListener('submit', event => {
 });
 
 find('#user').addEventListener('click', () => authorization ? location.reload() : showLogin(''));
+
+for (const button of find('nav').children) {
+  button.addEventListener('click', () => showView(button.value));
+}
 
 for (const button of find('#spans').children) {
   button.addEventListener('click', () => {
