@@ -1,5 +1,6 @@
-// The console in Chromium: ./ringtail test console. Starts a cluster with TLS and users, gives it a slow node, a hot key
-// and a new node, and looks whether the page and `ringtail status` tell. Screenshots go to system-tests/target/console.
+// The console in Chromium: ./ringtail test console. Starts a cluster with TLS and users, gives it a slow node,
+// a hot key and a new node, and looks whether the page and `ringtail status` tell. Several users also look at keys.
+// Screenshots go to system-tests/target/console.
 // Environment: CHROMIUM, the browser; PORT, the first of ten free ones; RINGTAIL, the program.
 
 import assert from 'node:assert/strict';
@@ -17,6 +18,7 @@ const port = node => Number(process.env.PORT ?? 7900) + node;
 const directory = mkdtempSync(`${tmpdir()}/ringtail-console-`);
 const [certificate, key] = [`${directory}/node.crt`, `${directory}/node.key`];
 const HOT_KEY = '<img src=x onerror=alert(1)>';
+const MARKUP = '<img src=y onerror=alert(2)>';
 const children = [];
 
 const run = (program, ...words) => execFileSync(program, words.map(String), {encoding: 'utf8', stdio: 'pipe'});
@@ -44,6 +46,19 @@ async function start(node) {
 async function test(page) {
   const sees = (part, text) => page.locator(part).getByText(text).first().waitFor();
   const picture = name => page.screenshot({path: `${home}system-tests/target/console/${name}.png`, fullPage: true});
+  const press = name => page.getByRole('button', {name, exact: true}).click();
+  const turnPagesTo = async name => {
+    await page.locator('#found:not(.stale)').waitFor();
+    while (await page.locator('#found').getByText(name).count() === 0) {
+      await press('Next page');
+      await page.locator('#found:not(.stale)').waitFor();
+    }
+  };
+  const search = async (pattern, name) => {
+    await page.getByLabel('Pattern').fill(pattern);
+    await press('Search');
+    await turnPagesTo(name);
+  };
   const logIn = async (user, password) => {
     await page.getByLabel('User').fill(user);
     await page.getByLabel('Password').fill(password);
@@ -51,9 +66,14 @@ async function test(page) {
   };
   const nodes = [await start(0), await start(1), await start(2)];
   command(0, 'ACL', 'SETUSER', 'viewer', 'on', '>grün', '+rt.status');
+  command(0, 'ACL', 'SETUSER', 'reader', 'on', '>pw', '+@read', '~shop:*');
+  command(0, 'SET', `shop:${MARKUP}`, `${MARKUP}\n`, 'EX', 5000);
+  command(0, 'HSET', 'shop:cart', 'note', MARKUP, 'items', 3);
+  command(0, 'SET', `${MARKUP}[1]:a`, 1);
   command(0, 'RT.KEYSPACE', 'SET', 'key:', 'maxmemory', '1gb', 'maxmemory-policy', 'allkeys-lru');
   command(0, 'SETRANGE', `report:${'long'.repeat(50)}`, 300000, 'x');
   run('redis-benchmark', ...at(0), '-t', 'set', '-n', 15000, '-r', 1e9, '-d', 5000, '-c', 2, '-P', 16, '-q');
+  command(0, 'DEBUG', 'SLEEP', 0.5);
   command(0, 'RT.TRANSFERS', 'PAUSE');
 
   await page.goto(`https://127.0.0.1:${port(9)}/`);
@@ -63,8 +83,51 @@ async function test(page) {
   await logIn('viewer', 'grün');
   await page.getByRole('button', {name: 'Resume'}).click();
   await sees('#change', 'NOPERM');
-  await page.getByRole('button', {name: 'Log out'}).click();
+  await sees('#prefixes', 'those that this user may not read');
+  assert.equal(await page.locator('#prefixes button').count(), 0);
+  await press('Keys');
+  await press('Search');
+  await sees('#found', 'NOPERM');
+  await press('Log out');
+
+  await logIn('reader', 'pw');
+  await sees('#summary', 'The overview needs');
+  await search('*', `shop:${MARKUP}`);
+  assert.equal(await page.locator('#found').getByText(/^key:/).count(), 0);
+  await press(`shop:${MARKUP}`);
+  await sees('#value', `${MARKUP}\\x0a`);
+  await search('shop:cart', 'shop:cart');
+  await press('shop:cart');
+  await sees('#value td', MARKUP);
+  await sees('#value', '2 elements');
+  assert.equal(await page.locator('img').count(), 0);
+  await picture('keys');
+  await press('Log out');
+
   await logIn('', 'secret');
+  await sees('#sampled', 'an estimate from');
+  await sees('#prefixes', `${MARKUP}[1]:`);
+  await sees('#kinds', 'DEBUG');
+  await sees('#disk', /\d MiB/);
+  for (const drawing of ['#ring', '#rates', '#answers', '#durations', '#errors', '#disk']) {
+    await sees(`${drawing} .legend`, `127.0.0.1:${port(2)}`);
+  }
+  await sees('#served .legend', 'all keys served');
+  await press(`${MARKUP}[1]:`);
+  await turnPagesTo(`${MARKUP}[1]:a`);
+  await press('Overview');
+  await press('key:');
+  const firstKey = await page.locator('#found').getByText(/^key:/).first().textContent();
+  await press('Next page');
+  await page.locator('#found').getByText(firstKey).waitFor({state: 'detached'});
+  await page.locator('#found button').first().click();
+  await sees('#value', '5,000 bytes');
+  await picture('pages');
+  await page.setViewportSize({width: 360, height: 740});
+  await picture('keys-narrow');
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
+  await page.setViewportSize({width: 1400, height: 900});
+  await press('Overview');
 
   nodes.push(await start(3));
   await sees('#change', `Filling 127.0.0.1:${port(3)}`);
