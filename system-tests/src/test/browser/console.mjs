@@ -132,8 +132,9 @@ async function test(page) {
   nodes.push(await start(3));
   await sees('#change', `Filling 127.0.0.1:${port(3)}`);
   command(2, 'DEBUG', 'PEER', 'DELAY', 'ALL', 60);
-  for (let i = 0; i < 2; i++) {
-    background('redis-cli', ...at(i), '-r', -1, '-i', 0.002, 'GET', HOT_KEY);
+  // Enough clients for 100 commands a second, even if each read waits for the slow node.
+  for (let i = 0; i < 20; i++) {
+    background('redis-cli', ...at(i % 2), '-r', -1, '-i', 0.05, 'GET', HOT_KEY);
   }
   await page.getByRole('button', {name: 'Resume'}).click();
   await sees('#findings', `Node 127.0.0.1:${port(2)} is slow`);
