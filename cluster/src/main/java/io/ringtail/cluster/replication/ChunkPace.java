@@ -1,6 +1,8 @@
 package io.ringtail.cluster.replication;
 
 import io.ringtail.cluster.shard.ShardLoop;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 
 /**
  * Lets the slowest replica keep up with {@link Chunks}. A chunk is done at a majority. Without a pause, what the other
@@ -14,18 +16,29 @@ final class ChunkPace {
 
     private static final int LOOK_MILLIS = 2;
 
-    private ChunkPace() {}
+    private final LongSupplier pendingBytes;
+    private final Executor nextLook;
 
-    /** Runs a step at once if few writes wait for replicas, and else in a later turn. */
-    static void thenRun(ShardLoop at, Runnable step) {
-        thenRun(at, step, 0);
+    /** {@code nextLook} runs a task after {@link #LOOK_MILLIS}. */
+    ChunkPace(LongSupplier pendingBytes, Executor nextLook) {
+        this.pendingBytes = pendingBytes;
+        this.nextLook = nextLook;
     }
 
-    private static void thenRun(ShardLoop at, Runnable step, int pausedMillis) {
-        if (at.quorums.pendingWriteBytes() <= PENDING_BYTES_MAX || pausedMillis >= PAUSE_MILLIS_MAX) {
+    static ChunkPace of(ShardLoop at) {
+        return new ChunkPace(at.quorums::pendingWriteBytes, look -> at.later(LOOK_MILLIS, look));
+    }
+
+    /** Runs a step at once if few writes wait for replicas, and else in a later turn. */
+    void thenRun(Runnable step) {
+        thenRun(step, 0);
+    }
+
+    private void thenRun(Runnable step, int pausedMillis) {
+        if (pendingBytes.getAsLong() <= PENDING_BYTES_MAX || pausedMillis >= PAUSE_MILLIS_MAX) {
             step.run();
         } else {
-            at.later(LOOK_MILLIS, () -> thenRun(at, step, pausedMillis + LOOK_MILLIS));
+            nextLook.execute(() -> thenRun(step, pausedMillis + LOOK_MILLIS));
         }
     }
 }

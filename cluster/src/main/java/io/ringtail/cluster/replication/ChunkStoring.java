@@ -80,7 +80,7 @@ final class ChunkStoring {
     private void store(int index, byte[] chunk) {
         storing.accept(LogEntry.ofChanges(chunk), failure -> {
             if (failure == null) {
-                ChunkPace.thenRun(at, () -> goOn(index + 1));
+                ChunkPace.of(at).thenRun(() -> goOn(index + 1));
             } else {
                 fail(failure);
             }

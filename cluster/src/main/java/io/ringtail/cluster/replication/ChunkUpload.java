@@ -69,7 +69,7 @@ public final class ChunkUpload {
                 index,
                 chunk -> records.write(at, index, index + 1, kind, hlc -> recordOf(chunk, hlc), failure -> {
                     if (failure == null) {
-                        ChunkPace.thenRun(at, () -> upload(index + 1, stored, failed));
+                        ChunkPace.of(at).thenRun(() -> upload(index + 1, stored, failed));
                     } else {
                         failed.accept(failure);
                     }
