@@ -15,7 +15,7 @@
  * </ul>
  *
  * <p>Uses the engine. Has no sockets and no threads: messages and timers drive it, so a simulation runs many nodes in
- * one thread. Start reading at {@link io.ringtail.cluster.execution.DataView}; {@code docs/architecture.md} has
+ * one thread. Start reading at {@link io.ringtail.cluster.view.DataView}; {@code docs/architecture.md} has
  * the picture.
  */
 @NullMarked

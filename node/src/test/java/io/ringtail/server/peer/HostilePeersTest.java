@@ -134,7 +134,7 @@ class HostilePeersTest {
             try (RawPeer peer = RawPeer.accept(listening)) {
                 peer.receive();
                 peer.send(Handshake.encode(new Handshake.Challenge(
-                        1, true, new Handshake.Identity(0, STRANGER, 1, 0), new Handshake.Nonce(1, 2))));
+                        ProtocolVersion.OLDEST, true, new Handshake.Identity(0, STRANGER, 1, 0), new Handshake.Nonce(1, 2))));
                 byte[] proof = peer.receive();
                 // Its own proof is no proof of ours.
                 peer.send(Handshake.encodeReady(Handshake.decodeProof(proof, 0, proof.length)));
@@ -150,7 +150,7 @@ class HostilePeersTest {
         PeerNode a = pair(PeerNode.options(1, "test", "right"));
         Handshake.Hello hello = RawPeer.hello(STRANGER);
         byte[] greeting = Handshake.encode(new Handshake.Hello(
-                1, 1, hello.purpose(), true, hello.identity(), hello.nonce(), "test"));
+                1, ProtocolVersion.OLDEST, hello.purpose(), true, hello.identity(), hello.nonce(), "test"));
         byte[] proof;
         try (RawPeer peer = RawPeer.connect(a.port)) {
             peer.send(greeting);
@@ -193,7 +193,7 @@ class HostilePeersTest {
     @Test
     void anotherVersionOfTheProtocolIsRefusedWithTheVersionsNamed() throws IOException {
         PeerNode a = pair(PeerNode.options(1));
-        for (int version : new int[] {0, ProtocolVersion.LATEST + 1}) {
+        for (int version : new int[] {0, ProtocolVersion.OLDEST - 1, ProtocolVersion.LATEST + 1}) {
             Handshake.Hello hello = RawPeer.hello(STRANGER);
             try (RawPeer peer = RawPeer.connect(a.port)) {
                 peer.send(Handshake.encode(new Handshake.Hello(
@@ -201,7 +201,7 @@ class HostilePeersTest {
                 assertThat(peer.refusal()).isEqualTo(Refusal.VERSION.code());
                 assertThat(peer.drain()).isZero();
             }
-            assertThat(log.warned(version + " to " + version + ", this node 1 to " + ProtocolVersion.LATEST))
+            assertThat(log.warned(version + " to " + version + ", this node 7 to " + ProtocolVersion.LATEST))
                     .isTrue();
         }
         Handshake.Hello hello = RawPeer.hello(STRANGER);
@@ -213,9 +213,11 @@ class HostilePeersTest {
             assertThat(Handshake.decodeChallenge(challenge, 0, challenge.length).version()).isEqualTo(ProtocolVersion.LATEST);
         }
         try (RawPeer peer = RawPeer.connect(a.port)) {
-            peer.send(Handshake.encode(new Handshake.Hello(0, 1, hello.purpose(), false, hello.identity(), hello.nonce(), "test")));
+            peer.send(Handshake.encode(new Handshake.Hello(
+                    0, ProtocolVersion.OLDEST, hello.purpose(), false, hello.identity(), hello.nonce(), "test")));
             byte[] challenge = peer.receive();
-            assertThat(Handshake.decodeChallenge(challenge, 0, challenge.length).version()).as("the newest of an older node").isEqualTo(1);
+            assertThat(Handshake.decodeChallenge(challenge, 0, challenge.length).version()).as("the newest of an older node")
+                    .isEqualTo(ProtocolVersion.OLDEST);
         }
         assertOthersGoOn();
     }

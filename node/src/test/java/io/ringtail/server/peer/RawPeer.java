@@ -1,5 +1,6 @@
 package io.ringtail.server.peer;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -73,7 +74,7 @@ final class RawPeer implements Closeable {
     static Handshake.Hello hello(long nodeId) {
         return new Handshake.Hello(
                 1,
-                1,
+                ProtocolVersion.OLDEST,
                 Handshake.Purpose.DATA,
                 false,
                 new Handshake.Identity(0, nodeId, 1, System.currentTimeMillis()),
@@ -102,7 +103,10 @@ final class RawPeer implements Closeable {
     /** The rest of it, when the other side's greeting has been read. */
     RawPeer admitGreeted(long nodeId) throws IOException {
         send(Handshake.encode(new Handshake.Challenge(
-                1, false, new Handshake.Identity(0, nodeId, 1, System.currentTimeMillis()), new Handshake.Nonce(3, 4))));
+                ProtocolVersion.OLDEST,
+                false,
+                new Handshake.Identity(0, nodeId, 1, System.currentTimeMillis()),
+                new Handshake.Nonce(3, 4))));
         byte[] proof = receive();
         Handshake.decodeProof(proof, 0, proof.length);
         send(Handshake.encodeReady(new byte[0]));
