@@ -17,7 +17,7 @@ class MixedVersionsTest {
             assertThat(stage.ask(1, "INCR counter")).isEqualTo("1");
             stage.upgrade(0);
             assertThat(stage.ask(2, "INCR counter")).isEqualTo("2");
-            assertThat(stage.ask(1, "RPUSH list a")).contains("needs version 10", "speaks 7");
+            assertThat(stage.ask(1, "RPUSH list a")).contains("needs version 11", "speaks 7");
             assertThat(stage.ask(1, "INFO cluster")).contains("cluster_linearizable:0");
 
             stage.upgrade(2);

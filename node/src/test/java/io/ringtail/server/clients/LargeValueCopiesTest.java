@@ -3,7 +3,6 @@ package io.ringtail.server.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.node.ClusterNode;
-import io.ringtail.engine.Store;
 import io.ringtail.server.process.Patience;
 import io.ringtail.server.process.WireClient;
 import java.io.IOException;
@@ -36,9 +35,12 @@ class LargeValueCopiesTest {
         CountDownLatch letGo = new CountDownLatch(1);
         Method store = ClusterNode.class.getDeclaredMethod("store");
         store.setAccessible(true);
-        Method valueCopies = Store.class.getDeclaredMethod("valueCopies");
-        valueCopies.setAccessible(true);
-        Object copies = valueCopies.invoke(store.invoke(cluster.node(index)));
+        Object copies = store.invoke(cluster.node(index));
+        for (String name : new String[] {"parts", "writes", "valueCopies"}) {
+            Field part = copies.getClass().getDeclaredField(name);
+            part.setAccessible(true);
+            copies = part.get(copies);
+        }
         Field whileCopying = copies.getClass().getDeclaredField("whileCopying");
         whileCopying.setAccessible(true);
         whileCopying.set(copies, (Runnable) () -> {

@@ -29,11 +29,11 @@ class EveryCollectionTypeTest {
 
     private static Sample sampleOf(CollectionType type) {
         return switch (type) {
-            case SET -> new Sample("SADD k 1 2", "intset", 5);
-            case HASH -> new Sample("HSET k a 1 b 2", "listpack", 9);
-            case LIST -> new Sample("RPUSH k a b", "listpack", 10);
-            case SORTED_SET -> new Sample("ZADD k 1 a 2 b", "listpack", 10);
-            case STREAM -> new Sample("XADD k 1-1 a b", "stream", 10);
+            case SET -> new Sample("SADD k 1 2", "intset", 7);
+            case HASH -> new Sample("HSET k a 1 b 2", "listpack", 11);
+            case LIST -> new Sample("RPUSH k a b", "listpack", 11);
+            case SORTED_SET -> new Sample("ZADD k 1 a 2 b", "listpack", 11);
+            case STREAM -> new Sample("XADD k 1-1 a b", "stream", 11);
             default -> new Sample("", "raw", 12);
         };
     }
