@@ -20,6 +20,8 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-server</artifactId></dependency>
+    <!-- Named here, or Maven would take it by way of ringtail-embed, which leaves out Chronicle Bytes. -->
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-node</artifactId></dependency>
     <!-- For the command that runs it. -->
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-simulation</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
