@@ -52,13 +52,11 @@ class ConsoleKeysTest {
                 2,
                 "console-port auto metrics-port auto write-timeout 30000 read-timeout 30000 peer-timeout 30000"
                         .split(" ", -1));
-        RespSocket admin = clients.open(cluster.port(0));
-        String shop = "ACL SETUSER shop on >pw ~shop:* %W~inbox:* ~billing: db=0 +@read +rt.status";
         // Rules about databases are refused until the node has heard the version of the other member.
-        Awaitility.await()
-                .pollInSameThread()
-                .atMost(Patience.LIMIT)
-                .until(() -> admin.ask(shop).startsWith("+OK"));
+        Clients.await(
+                clients.open(cluster.port(0)),
+                "ACL SETUSER shop on >pw ~shop:* %W~inbox:* ~billing: db=0 +@read +rt.status",
+                "OK");
         client = clients.open(
                 cluster.port(0),
                 "SET billing:1 private",
