@@ -93,19 +93,21 @@ suite() {
   return "$status"
 }
 
-# Runs the long tests, and the checks in the time that those spend waiting.
+# Runs the long tests, and the checks in the time that those spend waiting. The example program comes afterwards,
+# because it runs a cluster, which does not answer in time with what the tests leave of the processors.
 long_tests() {
   local status=0 checking
   conda_program RINGTAIL_REDIS_8_8 redis-server 8.8 redis-server
   conda_program RINGTAIL_VALKEY_9_1 valkey-server 9.1 valkey-server
   conda_program RINGTAIL_SEAWEEDFS seaweedfs 4.18 weed
   # Bash has a command in the background ignore Ctrl-C, unless it sets the trap itself.
-  (trap - INT; priority=(nice -n 10); checks > target/checks.txt) &
+  (trap - INT; priority=(nice -n 10); checks -DskipTests > target/checks.txt) &
   checking=$!
   suite long "$@" || status=$?
   wait "$checking" || status=$?
   say "the checks of the source; all that Maven has said of them is in target/checks.log"
   cat target/checks.txt
+  maven target/example.log -P checks -pl junit -am verify -Dmaven.main.skip -Dmaven.javadoc.skip || status=$?
   return "$status"
 }
 

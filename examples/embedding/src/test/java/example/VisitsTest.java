@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.ringtail.embed.Ringtail;
 import io.ringtail.embed.RingtailCluster;
 import io.ringtail.junit.RingtailExtension;
+import java.net.URI;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.RedisClient;
 
 class VisitsTest {
@@ -20,7 +22,7 @@ class VisitsTest {
 
     @BeforeEach
     void connect() {
-        redis = RedisClient.create(ringtail.uri());
+        redis = clientOf(ringtail.uri());
     }
 
     @AfterEach
@@ -46,11 +48,19 @@ class VisitsTest {
     @Test
     void goesOnCountingWhenANodeIsLost() {
         try (RingtailCluster cluster = Ringtail.cluster(3);
-                RedisClient client = RedisClient.create(cluster.node(0).uri())) {
+                RedisClient client = clientOf(cluster.node(0).uri())) {
             Visits visits = new Visits(client);
             assertEquals(1, visits.add("ann"));
             cluster.node(2).close();
             assertEquals(2, visits.add("ann"));
         }
+    }
+
+    /** Jedis gives up after two seconds by default, which a busy build machine can exceed. */
+    private static RedisClient clientOf(URI node) {
+        return RedisClient.builder()
+                .hostAndPort(node.getHost(), node.getPort())
+                .clientConfig(DefaultJedisClientConfig.builder().timeoutMillis(60_000).build())
+                .build();
     }
 }
