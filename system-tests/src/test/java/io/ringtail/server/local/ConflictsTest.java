@@ -3,6 +3,7 @@ package io.ringtail.server.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringtail.server.process.ClusterProcesses;
 import io.ringtail.server.process.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,31 +16,32 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.commands.ProtocolCommand;
+import redis.clients.jedis.util.SafeEncoder;
 
 /**
  * Three real processes, cut into one and two while clients write on both sides: what each side was told is kept is
  * kept.
  */
 final class ConflictsTest {
-    private static final int PORT = FreePorts.inARow(10);
     private static final int NODES = 3;
 
-    private static final ProtocolCommand RT_GET = SteppedCluster.word("RT.GET");
-    private static final ProtocolCommand RT_SET = SteppedCluster.word("RT.SET");
-    private static final ProtocolCommand RT_SIBLINGS = SteppedCluster.word("RT.SIBLINGS");
+    private static final ProtocolCommand RT_GET = () -> SafeEncoder.encode("RT.GET");
+    private static final ProtocolCommand RT_SET = () -> SafeEncoder.encode("RT.SET");
+    private static final ProtocolCommand RT_SIBLINGS = () -> SafeEncoder.encode("RT.SIBLINGS");
 
     @TempDir
     Path directory;
 
-    private SteppedCluster cluster;
+    private ClusterProcesses cluster;
 
     @BeforeEach
-    void prepare() {
-        cluster = new SteppedCluster(directory, PORT);
+    void prepare() throws IOException {
+        cluster = new ClusterProcesses(directory, NODES,
+                "--repair-interval", "5", "--quorum", "sloppy", "--keyspace", "cart: conflict siblings");
     }
 
     @AfterEach
-    void nothingIsLeftRunning() throws IOException {
+    void nothingIsLeftRunning() {
         cluster.close();
     }
 
@@ -65,7 +67,7 @@ final class ConflictsTest {
     }
 
     private void awaitEverywhere(String what, String key, String... values) {
-        SteppedCluster.awaitEverywhere(what, NODES, node -> {
+        cluster.awaitEverywhere(what, node -> {
             List<String> held = values(node, key);
             return held.size() == values.length && held.containsAll(List.of(values));
         });
@@ -73,15 +75,15 @@ final class ConflictsTest {
 
     @Test
     void bothSidesOfACutAreKept() throws IOException {
-        cluster.up(NODES, "--quorum", "sloppy", "--keyspace", "cart: conflict siblings");
-        try (Jedis alone = cluster.client(1); Jedis others = cluster.client(2)) {
+        cluster.start();
+        try (Jedis alone = cluster.client(0); Jedis others = cluster.client(1)) {
             alone.set("cart:1", "bread");
             assertThat(others.incrBy("cart:count", 100)).isEqualTo(100);
             awaitEverywhere("before the cut", "cart:1", "bread");
             awaitEverywhere("before the cut", "cart:count", "100");
-            cluster.cut(List.of(1), List.of(2, 3));
-            String seenAlone = held(1, "cart:1").getFirst();
-            String seenByOthers = held(2, "cart:1").getFirst();
+            cluster.cut(List.of(0), List.of(1, 2));
+            String seenAlone = held(0, "cart:1").getFirst();
+            String seenByOthers = held(1, "cart:1").getFirst();
             await("one writes for itself").atMost(Patience.LIMIT).ignoreExceptions().until(() -> alone.set("cart:other", "x").equals("OK"));
             await("so do two").atMost(Patience.LIMIT).ignoreExceptions().until(() -> others.set("cart:other", "y").equals("OK"));
             alone.sendCommand(RT_SET, "cart:1", "bread,milk", "CONTEXT", seenAlone);
@@ -96,7 +98,7 @@ final class ConflictsTest {
 
             // While replicas still differ a read at a majority has what all of it hold, and brings it to those that
             // lack it.
-            for (int node = 1; node <= NODES; node++) {
+            for (int node = 0; node < NODES; node++) {
                 try (Jedis any = cluster.client(node)) {
                     await("both are read at node " + node).atMost(Patience.LIMIT).until(() -> {
                         List<String> read = strings(any.sendCommand(RT_GET, "cart:1"));
@@ -108,10 +110,9 @@ final class ConflictsTest {
             awaitEverywhere("the sum", "cart:count", "160");
             awaitEverywhere("both of those that saw nothing", "cart:other", "x", "y");
             assertThat((List<?>) alone.sendCommand(RT_SIBLINGS, "cart:1")).hasSize(2);
-            others.sendCommand(RT_SET, "cart:1", "bread,eggs,milk", "CONTEXT", held(3, "cart:1").getFirst());
+            others.sendCommand(RT_SET, "cart:1", "bread,eggs,milk", "CONTEXT", held(2, "cart:1").getFirst());
             awaitEverywhere("the union", "cart:1", "bread,eggs,milk");
             assertThat((List<?>) alone.sendCommand(RT_SIBLINGS, "cart:1")).hasSize(1);
         }
-        cluster.run(running -> running.down(true));
     }
 }

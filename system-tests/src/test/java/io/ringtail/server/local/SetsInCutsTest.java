@@ -3,6 +3,7 @@ package io.ringtail.server.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringtail.server.process.ClusterProcesses;
 import io.ringtail.server.process.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,21 +20,20 @@ import redis.clients.jedis.Jedis;
  * strings the last writer wins.
  */
 final class SetsInCutsTest {
-    private static final int PORT = FreePorts.inARow(10);
     private static final int NODES = 3;
 
     @TempDir
     Path directory;
 
-    private SteppedCluster cluster;
+    private ClusterProcesses cluster;
 
     @BeforeEach
-    void prepare() {
-        cluster = new SteppedCluster(directory, PORT);
+    void prepare() throws IOException {
+        cluster = new ClusterProcesses(directory, NODES, "--repair-interval", "5", "--quorum", "sloppy");
     }
 
     @AfterEach
-    void nothingIsLeftRunning() throws IOException {
+    void nothingIsLeftRunning() {
         cluster.close();
     }
 
@@ -45,13 +45,13 @@ final class SetsInCutsTest {
     }
 
     private void awaitEverywhere(String what, String key, String... members) {
-        SteppedCluster.awaitEverywhere(what, NODES, node -> held(node, key).equals(Set.of(members)));
+        cluster.awaitEverywhere(what, node -> held(node, key).equals(Set.of(members)));
     }
 
     @Test
     void bothSidesOfACutAreMergedMemberByMember() throws IOException {
-        cluster.up(NODES, "--quorum", "sloppy");
-        try (Jedis alone = cluster.client(1); Jedis others = cluster.client(2)) {
+        cluster.start();
+        try (Jedis alone = cluster.client(0); Jedis others = cluster.client(1)) {
             alone.sadd("cart", "bread", "milk", "eggs");
             alone.sadd("deleted", "old", "older");
             alone.sadd("overwritten", "old");
@@ -59,7 +59,7 @@ final class SetsInCutsTest {
             alone.sadd("ends", "old");
             awaitEverywhere("before the cut", "cart", "bread", "milk", "eggs");
             awaitEverywhere("before the cut", "ends", "old");
-            cluster.cut(List.of(1), List.of(2, 3));
+            cluster.cut(List.of(0), List.of(1, 2));
             await("one writes for itself").atMost(Patience.LIMIT).ignoreExceptions().until(() -> alone.sadd("cart", "butter") == 1);
             await("so do two").atMost(Patience.LIMIT).ignoreExceptions().until(() -> others.sadd("cart", "jam") == 1);
             // Taken out on one side; on the other one of the two is put in again.
@@ -80,7 +80,7 @@ final class SetsInCutsTest {
             awaitEverywhere("what was added while others deleted", "deleted", "new");
             awaitEverywhere("both have taken one out", "emptied");
             awaitEverywhere("both", "ends", "old", "new");
-            for (int number = 1; number <= NODES; number++) {
+            for (int number = 0; number < NODES; number++) {
                 try (Jedis any = cluster.client(number)) {
                     await("a later string").atMost(Patience.LIMIT).ignoreExceptions().until(() -> "string".equals(any.get("overwritten")));
                     assertThat(any.type("emptied")).isEqualTo("none");
@@ -92,6 +92,5 @@ final class SetsInCutsTest {
                 }
             }
         }
-        cluster.run(running -> running.down(true));
     }
 }

@@ -1,7 +1,5 @@
 package io.ringtail.server.local;
 
-import static org.awaitility.Awaitility.await;
-
 import io.ringtail.server.process.Patience;
 import io.ringtail.server.process.ServerImage;
 import java.io.ByteArrayOutputStream;
@@ -12,13 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntPredicate;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.commands.ProtocolCommand;
 
 /**
- * A cluster of processes that a test takes step by step: each by an object of its own, as each command line has one, so
- * that only files connect them. Made for a test, and closed by it, which kills what still runs. Confined to its thread.
+ * The steps of {@code ringtail cluster}, for the tests of that command: each is taken by an object of its own, as each
+ * command line has one, so that only files connect them. Made for a test, and closed by it, which kills what still
+ * runs. Confined to its thread.
  */
 final class SteppedCluster implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = Patience.MILLIS;
@@ -95,14 +93,6 @@ final class SteppedCluster implements AutoCloseable {
     /** A command that Jedis has no method for. */
     static ProtocolCommand word(String name) {
         return () -> name.getBytes(StandardCharsets.US_ASCII);
-    }
-
-    /** Waits until it is so at each of the nodes from 1 on. */
-    static void awaitEverywhere(String what, int nodes, IntPredicate isSo) {
-        for (int node = 1; node <= nodes; node++) {
-            int number = node;
-            await(what + " at node " + node).atMost(Patience.LIMIT).until(() -> isSo.test(number));
-        }
     }
 
     @Override

@@ -16,10 +16,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.util.SafeEncoder;
 
 /**
  * A cluster of real servers, each a process of its own, numbered from 0, with what can befall them: killed, stopped,
@@ -202,6 +205,25 @@ public final class ClusterProcesses implements AutoCloseable {
             throw new IllegalStateException("node " + node + " has not been started");
         }
         return server;
+    }
+
+    public Jedis client(int node) {
+        return new Jedis(address(node).getHost(), address(node).getPort(), Patience.MILLIS);
+    }
+
+    /** A client that is answered from what the node itself holds. */
+    public Jedis clientOfItAlone(int node) {
+        Jedis jedis = client(node);
+        jedis.sendCommand(() -> SafeEncoder.encode("RT.CONSISTENCY"), "READ", "LOCAL_ONE");
+        return jedis;
+    }
+
+    /** Waits until it is so at each node. */
+    public void awaitEverywhere(String what, IntPredicate isSo) {
+        for (int node = 0; node < size(); node++) {
+            int number = node;
+            await(what + " at node " + node).atMost(Patience.LIMIT).until(() -> isSo.test(number));
+        }
     }
 
     public WireClient connect(int node) throws IOException {
