@@ -1,5 +1,6 @@
 package io.ringtail.simulation;
 
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.simulation.Result.Status;
 import io.ringtail.simulation.check.Span;
@@ -72,6 +73,15 @@ final class Connections {
 
     boolean areIdle() {
         return underWay.isEmpty();
+    }
+
+    /** Runs {@code then} as soon as no pipeline is under way. */
+    void whenIdle(Runnable then) {
+        if (areIdle()) {
+            then.run();
+        } else {
+            world.afterMillis(100, () -> whenIdle(then));
+        }
     }
 
     int sentCount() {
@@ -179,7 +189,7 @@ final class Connections {
             entrance.loop()
                     .arrive(
                             WAY_NANOS,
-                            () -> entrance.pipeline(requests, reply -> {
+                            () -> entrance.pipeline(ConsistencyLevel.QUORUM, requests, reply -> {
                                 if (counts.remove()) {
                                     world.after(WAY_NANOS, () -> replied(reply));
                                 }

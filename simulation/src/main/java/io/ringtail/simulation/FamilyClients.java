@@ -38,10 +38,6 @@ final class FamilyClients implements StrictWorkload {
     private long flushNanos;
     private int unread;
 
-    FamilyClients(SimulatedWorld world, Pacing pacing, String prefix) {
-        this(world, pacing, prefix, false);
-    }
-
     /** @param hasLongCommands whether most families are collections with {@link LongCommands} */
     FamilyClients(SimulatedWorld world, Pacing pacing, String prefix, boolean hasLongCommands) {
         this.hasLongCommands = hasLongCommands;

@@ -132,15 +132,7 @@ final class HotKeyClients implements StrictWorkload {
     @Override
     public void stop() {
         unread = keys.size();
-        awaitSilence();
-    }
-
-    private void awaitSilence() {
-        if (connections.areIdle()) {
-            keys.forEach(this::useLast);
-        } else {
-            world.afterMillis(100, this::awaitSilence);
-        }
+        connections.whenIdle(() -> keys.forEach(this::useLast));
     }
 
     /** With no rival left, a compare-and-set has to succeed. */

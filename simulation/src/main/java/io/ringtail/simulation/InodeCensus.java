@@ -44,12 +44,9 @@ final class InodeCensus {
     }
 
     private static Map<String, Merged> merge(SimulatedCluster cluster) {
-        List<SimulatedNode> nodes = new ArrayList<>();
-        for (int i = 0; i < cluster.size(); i++) {
-            if (cluster.node(i) instanceof SimulatedNode node && node.isReady() && !cluster.isGone(i)) {
-                nodes.add(node);
-            }
-        }
+        List<SimulatedNode> nodes = cluster.staying().values().stream()
+                .filter(SimulatedNode::isReady)
+                .toList();
         Map<String, Merged> merged = new TreeMap<>();
         for (SimulatedNode node : nodes) {
             node.forEachKey((key, record) -> {

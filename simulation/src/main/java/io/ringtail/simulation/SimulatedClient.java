@@ -1,5 +1,6 @@
 package io.ringtail.simulation;
 
+import io.ringtail.protocol.client.Reply;
 import io.ringtail.simulation.check.History;
 import io.ringtail.simulation.check.Operation;
 import io.ringtail.simulation.check.Operation.Kind;
@@ -8,13 +9,12 @@ import io.ringtail.simulation.check.Version;
 import io.ringtail.simulation.world.SimulatedClock;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedWorld;
-import io.ringtail.cluster.topology.ConsistencyLevel;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +37,7 @@ final class SimulatedClient {
     private static final int WRITES_BLINDLY_ONE_IN = 4;
     private static final int CONTEXTS_FORGOTTEN_ONE_IN = 2;
     private static final int DELETES_SETS_ONE_IN = 8;
+    private static final String NOTHING = "there is nothing to remove";
 
     private final SimulatedWorld world;
     private final SimulatedCluster cluster;
@@ -113,10 +114,14 @@ final class SimulatedClient {
         for (Workload.Wish other : wish.also()) {
             operations.add(invoke(other, coordinator, null));
         }
-        Pending mine = new Pending(operations, node, cluster.machine(coordinator), whenOver);
+        Pending mine = new Pending(wish, operations, node, cluster.machine(coordinator), whenOver);
         pending = mine;
         Entrance entrance = node.entrance(number);
-        entrance.loop().arrive(wayNanos(), () -> hand(entrance, wish, operations.getFirst(), context, mine));
+        List<List<String>> requests = requests(wish, operations.getFirst().request().expireAtMillis(), context);
+        entrance.loop().arrive(wayNanos(), () -> {
+            Supplier<@Nullable Version> written = entrance.versionOfNextWrite();
+            entrance.ask(wish.level(), requests, reply -> mine.replied(reply, written));
+        });
         world.afterMillis(TIMEOUT_MILLIS, () -> mine.end(Outcome.UNKNOWN, null, null, "no answer"));
         return true;
     }
@@ -161,61 +166,53 @@ final class SimulatedClient {
                 : SimulatedClock.WORLD_BEGINS_MILLIS + world.nowNanos() / 1_000_000 + wish.livesMillis();
     }
 
-    private static void hand(Entrance node, Workload.Wish wish, Operation operation, @Nullable Seen context, Answer answer) {
-        byte[] key = bytes(wish.key());
-        ConsistencyLevel level = wish.level();
-        long expireAt = operation.request().expireAtMillis();
-        switch (wish.kind()) {
-            case READ -> node.read(key, level, answer);
-            case WRITE -> {
-                if (wish.also().isEmpty()) {
-                    node.write(key, value(wish), expireAt, level, answer);
-                } else {
-                    List<byte[]> keys = new ArrayList<>(List.of(key));
-                    List<byte[]> values = new ArrayList<>(List.of(value(wish)));
-                    for (Workload.Wish other : wish.also()) {
-                        keys.add(bytes(other.key()));
-                        values.add(value(other));
-                    }
-                    node.writeAll(keys, values, level, answer);
-                }
-            }
-            case DELETE -> node.delete(key, level, answer);
-            case EXPIRE -> node.expire(key, expireAt, level, answer);
-            case INCREMENT, COUNT -> node.increment(key, level, answer);
-            case READ_SIBLINGS -> node.readSiblings(key, level, answer);
-            case READ_SET -> node.readSet(key, level, answer);
-            case WRITE_SIBLING -> writeSibling(node, key, wish, expireAt, context, answer);
-            case EXPIRE_SIBLINGS -> {
-                if (Workload.isSet(wish.key())) {
-                    node.expireSet(key, expireAt, level, answer);
-                } else {
-                    node.expireSiblings(key, expireAt, level, answer);
-                }
-            }
-            case CLEAR -> node.clear(answer);
+    /** The reply to the last of these requests is the answer. */
+    private List<List<String>> requests(Workload.Wish wish, long expireAt, @Nullable Seen context) {
+        String key = wish.key();
+        List<String> expire = List.of("PEXPIREAT", key, Long.toString(expireAt));
+        return switch (wish.kind()) {
+            case READ -> List.of(List.of("GET", key));
+            case WRITE -> List.of(write(wish.also().isEmpty() ? "SET" : "MSET", wish, expireAt, null));
+            case DELETE -> List.of(List.of("DEL", key));
+            case EXPIRE -> List.of(expire);
+            case INCREMENT, COUNT -> List.of(List.of("INCR", key));
+            case READ_SIBLINGS -> List.of(List.of("RT.GET", key));
+            case READ_SET -> List.of(commandsOf(key).read(key));
+            case WRITE_SIBLING -> List.of(Workload.isSet(key)
+                    ? changeSet(key, wish.value(), context)
+                    : write(wish.value() == null ? "RT.DEL" : "RT.SET", wish, expireAt, context));
+            case EXPIRE_SIBLINGS -> Workload.isSet(key)
+                    ? List.of(expire)
+                    : List.of(List.of("MULTI"), List.of("RT.GET", key), expire, List.of("EXEC"));
+            case CLEAR -> List.of(List.of("FLUSHDB"));
+        };
+    }
+
+    private static List<String> write(String command, Workload.Wish wish, long expireAt, @Nullable Seen context) {
+        List<String> words = new ArrayList<>(List.of(command, wish.key()));
+        if (wish.value() != null) {
+            words.add(wish.padded());
         }
-    }
-
-    private static void writeSibling(
-            Entrance node, byte[] key, Workload.Wish wish, long expireAt, @Nullable Seen context, Answer answer) {
-        byte[] value = wish.value() == null ? null : value(wish);
-        if (!Workload.isSet(wish.key())) {
-            node.writeSibling(key, value, expireAt, context == null ? null : context.context, wish.level(), answer);
-        } else if (value != null) {
-            node.addMember(key, value, wish.level(), answer);
-        } else {
-            node.removeMember(key, context == null ? null : bytes(context.values.getFirst()), wish.level(), answer);
+        wish.also().forEach(other -> words.addAll(List.of(other.key(), other.padded())));
+        if (context != null && context.context != null) {
+            words.addAll(List.of("CONTEXT", context.context));
         }
+        if (expireAt != 0) {
+            words.addAll(List.of("PXAT", Long.toString(expireAt)));
+        }
+        return words;
     }
 
-    private static byte[] value(Workload.Wish wish) {
-        String value = wish.value();
-        return Padding.add(bytes(value == null ? "" : value), wish.padding());
+    /** Adds a member, or removes one that was seen, or else the whole set. */
+    private List<String> changeSet(String key, @Nullable String added, @Nullable Seen removed) {
+        if (added != null) {
+            return commandsOf(key).add(key, added);
+        }
+        return removed == null ? List.of("DEL", key) : commandsOf(key).remove(key, removed.values.getFirst());
     }
 
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+    private CollectionCommands commandsOf(String key) {
+        return CollectionCommands.of(world.seed(), key);
     }
 
     private long wayNanos() {
@@ -231,7 +228,8 @@ final class SimulatedClient {
     }
 
     /** A request under way: what the node answers travels back. */
-    private final class Pending implements Answer {
+    private final class Pending {
+        private final Workload.Wish wish;
         private final List<Operation> operations;
         private final SimulatedNode node;
         private final SimulatedMachine machine;
@@ -243,7 +241,10 @@ final class SimulatedClient {
         private boolean answered;
         private boolean over;
 
-        private Pending(List<Operation> operations, SimulatedNode node, SimulatedMachine machine, Consumer<Operation> whenOver) {
+        private Pending(
+                Workload.Wish wish, List<Operation> operations, SimulatedNode node, SimulatedMachine machine,
+                Consumer<Operation> whenOver) {
+            this.wish = wish;
             this.operations = operations;
             this.node = node;
             this.epoch = node.epoch();
@@ -280,73 +281,74 @@ final class SimulatedClient {
             whenOver.accept(operations.getFirst());
         }
 
-        @Override
-        public void read(byte @Nullable [] value, @Nullable Version version) {
-            require(kind() == Kind.READ);
-            answer(Outcome.OK, value == null ? null : Padding.remove(new String(value, StandardCharsets.UTF_8)), version, "");
-        }
-
-        @Override
-        public void siblings(List<byte[]> values, @Nullable String context) {
-            require(kind() == Kind.READ_SIBLINGS);
-            Operation read = operations.getFirst();
-            List<String> found = values.stream().map(value -> Padding.remove(new String(value, StandardCharsets.UTF_8))).toList();
-            read.siblings(found);
-            if (context == null) {
-                seen.remove(read.key());
+        private void replied(Reply reply, Supplier<@Nullable Version> written) {
+            // The expiry of siblings is the last command of a transaction.
+            Reply verdict = wish.kind() == Kind.EXPIRE_SIBLINGS && reply instanceof Reply.Array both
+                    ? both.elements().getLast()
+                    : reply;
+            if (verdict instanceof Reply.Failure failure) {
+                failed(failure);
+            } else if (operations.getFirst().request().removesOrEnds() && ((Reply.Int) verdict).value() == 0) {
+                answer(Outcome.REFUSED, null, null, NOTHING);
             } else {
-                seen.put(read.key(), new Seen(found, context));
-            }
-            answer(Outcome.OK, null, null, "");
-        }
-
-        @Override
-        public void members(List<byte[]> members) {
-            require(kind() == Kind.READ_SET);
-            Operation read = operations.getFirst();
-            List<String> found = members.stream().map(member -> new String(member, StandardCharsets.UTF_8)).toList();
-            read.siblings(found);
-            seen.put(read.key(), new Seen(found, null));
-            answer(Outcome.OK, null, null, "");
-        }
-
-        @Override
-        public void expired(List<byte[]> values) {
-            require(kind() == Kind.EXPIRE_SIBLINGS);
-            operations.getFirst().siblings(values.stream().map(value -> new String(value, StandardCharsets.UTF_8)).toList());
-            answer(Outcome.OK, null, null, "");
-        }
-
-        @Override
-        public void written(@Nullable Version version) {
-            require(kind() != Kind.READ && kind() != Kind.INCREMENT);
-            answer(Outcome.OK, null, version, "");
-        }
-
-        @Override
-        public void counted(long count) {
-            require(kind() == Kind.INCREMENT || kind() == Kind.COUNT);
-            answer(Outcome.OK, Long.toString(count), null, "");
-        }
-
-        private Kind kind() {
-            return operations.getFirst().kind();
-        }
-
-        private void require(boolean fits) {
-            if (!fits) {
-                throw new IllegalStateException("an answer of another kind of request: " + operations);
+                succeeded(reply, written);
             }
         }
 
-        @Override
-        public void unknown(String why) {
-            answer(Outcome.UNKNOWN, null, null, why);
+        private void failed(Reply.Failure failure) {
+            if (failure.text().contains("internal error")) {
+                throw new IllegalStateException("the server has a bug: its log says which");
+            }
+            boolean isUndone = switch (failure.prefix()) {
+                case "NOREPLICAS" -> wish.kind() != Kind.CLEAR && wish.also().isEmpty();
+                case "CLUSTERDOWN" -> true;
+                default -> false;
+            };
+            answer(isUndone ? Outcome.REFUSED : Outcome.UNKNOWN, null, null, failure.text());
         }
 
-        @Override
-        public void refused(String why) {
-            answer(Outcome.REFUSED, null, null, why);
+        private void succeeded(Reply reply, Supplier<@Nullable Version> written) {
+            String result = null;
+            Version version = null;
+            switch (wish.kind()) {
+                case READ -> {
+                    if (reply instanceof Reply.Bulk value) {
+                        result = Workload.unpadded(value.text());
+                        version = history.versions().get(value.text());
+                    }
+                }
+                case WRITE -> {
+                    version = wish.also().isEmpty() ? written.get() : null;
+                    if (version != null) {
+                        history.versions().put(wish.padded(), version);
+                    }
+                }
+                case DELETE -> version = written.get();
+                case INCREMENT, COUNT -> result = Long.toString(((Reply.Int) reply).value());
+                case READ_SIBLINGS -> remember(siblingsOf(reply));
+                case READ_SET -> remember(new Seen(commandsOf(wish.key()).members(reply), null));
+                case EXPIRE_SIBLINGS -> {
+                    if (reply instanceof Reply.Array both) {
+                        operations.getFirst().siblings(siblingsOf(both.elements().getFirst()).values);
+                    }
+                }
+                case EXPIRE, WRITE_SIBLING, CLEAR -> {}
+            }
+            answer(Outcome.OK, result, version, "");
         }
+
+        private void remember(Seen found) {
+            operations.getFirst().siblings(found.values);
+            seen.compute(wish.key(), (_, _) -> found.equals(NOTHING_SEEN) ? null : found);
+        }
+    }
+
+    /** A reply to {@code RT.GET} has the context and then the values. */
+    private static Seen siblingsOf(Reply reply) {
+        if (!(reply instanceof Reply.Array array) || array.elements().isEmpty()) {
+            return NOTHING_SEEN;
+        }
+        List<String> parts = array.elements().stream().map(part -> ((Reply.Bulk) part).text()).toList();
+        return new Seen(parts.subList(1, parts.size()), parts.getFirst());
     }
 }

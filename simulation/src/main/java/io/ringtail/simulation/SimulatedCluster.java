@@ -11,7 +11,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -169,13 +173,9 @@ final class SimulatedCluster {
     }
 
     private boolean isMemberForOthers(int index) {
-        for (int i = 0; i < nodes.size(); i++) {
-            SimulatedNode node = node(i);
-            if (i != index && node != null && node.isReady() && !sentAway.contains(i) && node.knows(nodes.get(index).memberId())) {
-                return true;
-            }
-        }
-        return false;
+        long memberId = nodes.get(index).memberId();
+        return serving().entrySet().stream()
+                .anyMatch(other -> !sentAway.contains(other.getKey()) && other.getValue().knows(memberId));
     }
 
     /** A node that is there for good. */
@@ -222,6 +222,26 @@ final class SimulatedCluster {
         return machine(index).isOn() ? nodes.get(index) : null;
     }
 
+    /** By their indexes, the nodes that are on and have not gone. */
+    Map<Integer, SimulatedNode> staying() {
+        return nodesWhere(index -> !isGone(index));
+    }
+
+    /** By their indexes, the nodes that are on and serve. */
+    Map<Integer, SimulatedNode> serving() {
+        return nodesWhere(index -> nodes.get(index).isReady());
+    }
+
+    private Map<Integer, SimulatedNode> nodesWhere(IntPredicate isWanted) {
+        Map<Integer, SimulatedNode> found = new TreeMap<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            if (machine(i).isOn() && isWanted.test(i)) {
+                found.put(i, nodes.get(i));
+            }
+        }
+        return found;
+    }
+
     /** Whether every node has been started, is on, and serves. */
     boolean isReady() {
         if (!started) {
@@ -239,12 +259,7 @@ final class SimulatedCluster {
     /** Whether all nodes that are on, and have not gone, have the same topology. */
     boolean agrees() {
         Set<String> topologies = new HashSet<>();
-        for (int i = 0; i < nodes.size(); i++) {
-            SimulatedNode node = node(i);
-            if (node != null && !isGone(i)) {
-                topologies.add(node.epoch() + " " + node.topologyFingerprint());
-            }
-        }
+        staying().values().forEach(node -> topologies.add(node.epoch() + " " + node.topologyFingerprint()));
         return topologies.size() == 1;
     }
 
@@ -283,12 +298,7 @@ final class SimulatedCluster {
 
     /** Looks at the topology of every node, now and then: whether it is what the node has said it is. */
     void observeTopologies() {
-        for (int i = 0; i < nodes.size(); i++) {
-            SimulatedNode node = node(i);
-            if (node != null && node.isReady()) {
-                adoptions.add(adoption(i, node));
-            }
-        }
+        serving().forEach((index, node) -> adoptions.add(adoption(index, node)));
     }
 
     /** Every topology that a node has taken, in the order in which they did. */
@@ -317,48 +327,29 @@ final class SimulatedCluster {
                     }
                 }
             }
-            case DATACENTER_CUT -> {
-                long side = datacenterMask(Workload.datacenterOf(fault.node()));
-                partition(side, true);
-                world.after(fault.durationNanos(), () -> partition(side, false));
-            }
+            case DATACENTER_CUT -> during(fault, on -> partition(datacenterMask(fault.node()), on));
             case PAUSE -> machine.pause(fault.durationNanos());
-            case PARTITION -> {
-                partition(fault.amount(), true);
-                world.after(fault.durationNanos(), () -> partition(fault.amount(), false));
-            }
-            case CUT_ONE_WAY -> {
-                network.cut(machine, other, true);
-                world.after(fault.durationNanos(), () -> network.cut(machine, other, false));
-            }
+            case PARTITION -> during(fault, on -> partition(fault.amount(), on));
+            case CUT_ONE_WAY -> during(fault, on -> network.cut(machine, other, on));
             case BREAK_LINKS -> network.breakLinks(machine, other);
-            case SLOW_LINK -> {
-                network.slow(machine, other, fault.amount());
-                world.after(fault.durationNanos(), () -> network.slow(machine, other, 0));
-            }
-            case SLOW_SENDER -> {
-                slowSender(machine, fault.amount());
-                world.after(fault.durationNanos(), () -> slowSender(machine, 0));
-            }
+            case SLOW_LINK -> during(fault, on -> network.slow(machine, other, on ? fault.amount() : 0));
+            case SLOW_SENDER -> during(fault, on -> slowSender(machine, on ? fault.amount() : 0));
             case FLAPPING -> flap(machine, fault.amount(), world.nowNanos() + fault.durationNanos());
-            case SLOW_NODE -> {
-                machine.slowness(fault.amount());
-                world.after(fault.durationNanos(), () -> machine.slowness(0));
-            }
+            case SLOW_NODE -> during(fault, on -> machine.slowness(on ? fault.amount() : 0));
             case CLOCK_JUMP -> machine.clock().jump(fault.amount());
-            case CLOCK_FAR_AHEAD -> {
-                machine.clock().jump(fault.amount());
-                world.after(fault.durationNanos(), () -> machine.clock().jump(-fault.amount()));
-            }
+            case CLOCK_FAR_AHEAD -> during(fault, on -> machine.clock().jump(on ? fault.amount() : -fault.amount()));
             case RESHARE -> reweigh(fault.node(), (int) fault.amount());
             case JOIN -> join();
             case LEAVE -> leave(fault.node());
             case DISK_STALL -> machine.stallDisk(fault.durationNanos());
-            case DISK_FULL -> {
-                machine.diskFull(true);
-                world.after(fault.durationNanos(), () -> machine.diskFull(false));
-            }
+            case DISK_FULL -> during(fault, machine::diskFull);
         }
+    }
+
+    /** Switches something on now, and off when the time of the fault is over. */
+    private void during(Fault fault, Consumer<Boolean> isOn) {
+        isOn.accept(true);
+        world.after(fault.durationNanos(), () -> isOn.accept(false));
     }
 
     private void flap(SimulatedMachine machine, long slowness, long untilNanos) {
@@ -396,11 +387,11 @@ final class SimulatedCluster {
         }
     }
 
-    /** The machines of a data center, those too that may be added, as bits. */
-    private static long datacenterMask(int datacenter) {
+    /** The machines of a node's data center, those too that may be added, as bits. */
+    private static long datacenterMask(int node) {
         long mask = 0;
         for (int i = 0; i < MAX_NODES; i++) {
-            mask |= Workload.datacenterOf(i) == datacenter ? 1L << i : 0;
+            mask |= Workload.datacenterOf(i) == Workload.datacenterOf(node) ? 1L << i : 0;
         }
         return mask;
     }
@@ -470,11 +461,6 @@ final class SimulatedCluster {
     }
 
     void close() {
-        for (int i = 0; i < nodes.size(); i++) {
-            SimulatedNode node = node(i);
-            if (node != null) {
-                node.close();
-            }
-        }
+        nodesWhere(_ -> true).values().forEach(SimulatedNode::close);
     }
 }

@@ -39,9 +39,6 @@ public interface SimulatedNode {
 
     long memberId();
 
-    /** Whether it compares with other replicas what it holds, and mends what differs, without being asked. */
-    boolean repairs();
-
     /** Asks for a member to be given another weight; nothing comes of it where that cannot be. */
     void reweigh(long memberId, int weight);
 

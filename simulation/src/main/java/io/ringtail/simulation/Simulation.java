@@ -43,6 +43,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -177,7 +178,7 @@ public final class Simulation {
         Connections connections = new Connections(world, cluster);
         if (random.nextInt(3) == 0) {
             // Early, for partitions begin to move only when the members have been the same for a while.
-            StrictWorkload early = new FamilyClients(world, new Pacing(world, cluster, connections), "early-");
+            StrictWorkload early = new FamilyClients(world, new Pacing(world, cluster, connections), "early-", false);
             early.stop();
             runUntil(early::isDone);
             EnumSet<Fault.Kind> changes = kinds();
@@ -192,7 +193,7 @@ public final class Simulation {
                 : FaultPlan.draw(random, nodes, from, from + nanos, kinds()));
         Pacing pacing = new Pacing(world, cluster, connections);
         StrictWorkload clients = switch (kind) {
-            case FAMILIES -> new FamilyClients(world, pacing, "");
+            case FAMILIES -> new FamilyClients(world, pacing, "", false);
             case HOT_KEYS -> new HotKeyClients(world, connections, pacing);
             case QUEUES -> new QueueClients(world, connections, pacing);
             case LONG_COMMANDS -> new FamilyClients(world, pacing, "", true);
@@ -230,14 +231,13 @@ public final class Simulation {
     }
 
     private Map<Integer, Map<String, Long>> leftovers() {
-        Map<Integer, Map<String, Long>> leftovers = new TreeMap<>();
-        for (int i = 0; i < cluster.size(); i++) {
-            SimulatedNode node = cluster.node(i);
-            if (node != null && !cluster.isGone(i)) {
-                leftovers.put(i, node.leftovers());
-            }
-        }
-        return leftovers;
+        return ofEachNode(SimulatedNode::leftovers);
+    }
+
+    private <T> Map<Integer, T> ofEachNode(Function<SimulatedNode, T> question) {
+        Map<Integer, T> answers = new TreeMap<>();
+        cluster.staying().forEach((index, node) -> answers.put(index, question.apply(node)));
+        return answers;
     }
 
     private SimulationResult run(Runnable onceFormed) {
@@ -325,9 +325,9 @@ public final class Simulation {
         runUntil(() -> cluster.isReady()
                 && cluster.agrees()
                 && clients.stream().allMatch(SimulatedClient::isIdle)
-                && hints().values().stream().allMatch(count -> count == 0));
+                && hasNoHints());
         runFor(2 * SECOND);
-        if (Objects.requireNonNull(cluster.node(0)).repairs()) {
+        if (mending(world.seed()).repairs()) {
             awaitConvergence();
         }
         if (nobodyForgets()) {
@@ -358,7 +358,7 @@ public final class Simulation {
      */
     private Set<String> keysAndMembers(FinalState state) {
         Set<String> names = new TreeSet<>(workload.keys());
-        if (!Objects.requireNonNull(cluster.node(0)).repairs() && !nobodyForgets()) {
+        if (!mending(world.seed()).repairs() && !nobodyForgets()) {
             return names;
         }
         state.contents().values().forEach(ofNode -> ofNode.keySet().stream().filter(Held::isMember).forEach(names::add));
@@ -401,7 +401,7 @@ public final class Simulation {
 
     private void rest() {
         runFor(2 * SECOND);
-        runUntil(() -> hints().values().stream().allMatch(count -> count == 0));
+        runUntil(this::hasNoHints);
     }
 
     /** Walks all keys once through some node, now that all replicas have all and nothing changes. */
@@ -416,15 +416,8 @@ public final class Simulation {
         }
     }
 
-    private Map<Integer, Long> hints() {
-        Map<Integer, Long> hints = new TreeMap<>();
-        for (int i = 0; i < cluster.size(); i++) {
-            SimulatedNode node = cluster.node(i);
-            if (node != null && !cluster.isGone(i)) {
-                hints.put(i, node.hintCount());
-            }
-        }
-        return hints;
+    private boolean hasNoHints() {
+        return cluster.staying().values().stream().allMatch(node -> node.hintCount() == 0);
     }
 
     // ---- time
@@ -454,25 +447,16 @@ public final class Simulation {
     private void step(long untilNanos) {
         world.runUntil(untilNanos);
         cluster.observeTopologies();
-        for (int i = 0; i < cluster.size(); i++) {
-            SimulatedNode node = cluster.node(i);
-            if (node != null && node.isReady()) {
-                bounds.observe(i, node.gauges());
-            }
-        }
-        if (++steps % STEPS_BETWEEN_STAMP_CHECKS == 0 && !hasUnequalStamps) {
+        cluster.serving().forEach((index, node) -> bounds.observe(index, node.gauges()));
+        if (++steps % STEPS_BETWEEN_STAMP_CHECKS == 0 && !hasUnequalStamps && nodes > 1) {
             hasUnequalStamps = violations.addAll(InSyncMeansEqual.check(stampedReplicas()));
         }
     }
 
     private List<InSyncMeansEqual.Replica> stampedReplicas() {
         List<InSyncMeansEqual.Replica> replicas = new ArrayList<>();
-        for (int i = 0; i < cluster.size(); i++) {
-            SimulatedNode node = cluster.node(i);
-            if (node != null && node.isReady() && nodes > 1) {
-                replicas.add(new InSyncMeansEqual.Replica(i, node.stampPositions(), node::stamp, contents(node)));
-            }
-        }
+        cluster.serving().forEach((index, node) ->
+                replicas.add(new InSyncMeansEqual.Replica(index, node.stampPositions(), node::stamp, contents(node))));
         return replicas;
     }
 
@@ -488,19 +472,13 @@ public final class Simulation {
         violations.addAll(SiblingsAreKept.check(history, state));
         violations.addAll(EveryIncrementCounts.check(history, state));
         violations.addAll(Convergence.check(state, keysAndMembers(state)));
-        violations.addAll(HintsDrained.check(hints()));
-        if (stateBeforeReads != null && !Objects.requireNonNull(cluster.node(0)).repairs()) {
+        violations.addAll(HintsDrained.check(ofEachNode(SimulatedNode::hintCount)));
+        if (stateBeforeReads != null && !mending(world.seed()).repairs()) {
             violations.addAll(HintsReachAllReplicas.check(history, stateBeforeReads));
         }
         violations.addAll(bounds.check());
         List<RingAgreement.Adoption> last = new ArrayList<>();
-        for (int i = 0; i < cluster.size(); i++) {
-            if (cluster.isGone(i)) {
-                continue;
-            }
-            SimulatedNode node = Objects.requireNonNull(cluster.node(i));
-            last.add(cluster.adoption(i, node));
-        }
+        cluster.staying().forEach((index, node) -> last.add(cluster.adoption(index, node)));
         violations.addAll(RingAgreement.check(cluster.adoptions(), last));
         violations.addAll(NothingLeaked.check(leftovers()));
         if (walked != null) {
@@ -546,7 +524,7 @@ public final class Simulation {
             if (!node.forgets(settledHlc, key, ofKey, header)) {
                 String value = ofKey.value();
                 Held left = node.beyond(settledHlc, ofKey, header);
-                contents.put(key, left.withValue(value == null ? null : Padding.remove(value)).above(cleared));
+                contents.put(key, left.withValue(value == null ? null : Workload.unpadded(value)).above(cleared));
             }
         });
         return contents;

@@ -119,7 +119,7 @@ final class StrictCommands implements FamilyCommands {
                     values -> values.putIfAbsent(name, token) == null ? "OK" : NIL);
         }
         if (random.nextInt(4) == 0) {
-            return new Asked("DEL " + name, true, values -> values.remove(name) == null ? "0" : "1");
+            return LargeCollection.delete(name);
         }
         String token = tokens.get(Math.max(0, tokens.size() - 1 - random.nextInt(3)));
         return new Asked("DELIFEQ " + name + " " + token, true, values -> values.remove(name, token) ? "1" : "0");
@@ -183,7 +183,7 @@ final class StrictCommands implements FamilyCommands {
                         : new Asked("SISMEMBER " + from + " " + member, false,
                                 values -> values.getOrDefault(from, "").contains(member + " ") ? "1" : "0");
             }
-            default -> new Asked("DEL " + from, true, values -> values.remove(from) == null ? "0" : "1");
+            default -> LargeCollection.delete(from);
         };
     }
 

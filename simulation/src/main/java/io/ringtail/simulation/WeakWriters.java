@@ -24,8 +24,6 @@ final class WeakWriters implements StrictWorkload {
     private static final long PATIENCE_MILLIS = 400;
     private static final int WEAK_ONE_IN = 3;
     private static final int DEPTH_MAX = 8;
-
-    private final SimulatedWorld world;
     private final Connections connections;
     private final Pacing pacing;
     private final RandomGenerator random;
@@ -40,7 +38,6 @@ final class WeakWriters implements StrictWorkload {
     private @Nullable List<String> last;
 
     WeakWriters(SimulatedWorld world, Connections connections, Pacing pacing) {
-        this.world = world;
         this.connections = connections;
         this.pacing = pacing;
         random = world.newRandom();
@@ -96,12 +93,8 @@ final class WeakWriters implements StrictWorkload {
 
     @Override
     public void stop() {
-        if (connections.areIdle()) {
-            String lines = Requests.transaction("ZCARD " + KEY, "ZRANGE " + KEY + " 0 -1");
-            pacing.insist(() -> new Command(lines, _ -> {}), result -> last = result.words());
-        } else {
-            world.afterMillis(100, this::stop);
-        }
+        String lines = Requests.transaction("ZCARD " + KEY, "ZRANGE " + KEY + " 0 -1");
+        connections.whenIdle(() -> pacing.insist(() -> new Command(lines, _ -> {}), result -> last = result.words()));
     }
 
     @Override

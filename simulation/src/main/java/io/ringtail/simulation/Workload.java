@@ -68,8 +68,12 @@ public final class Workload {
             long livesMillis,
             int padding,
             ConsistencyLevel level,
-            Quorum quorum,
-            List<Wish> also) {}
+            List<Wish> also) {
+        /** Zero bytes make a value large, so that nodes have work for their disks, and leave it easy to read. */
+        String padded() {
+            return value + "\0".repeat(padding);
+        }
+    }
 
     /** Levels that go together: most often such that reads meet writes and writes meet writes. */
     private record Levels(ConsistencyLevel read, ConsistencyLevel write) {}
@@ -227,16 +231,15 @@ public final class Workload {
                 || (kind == Kind.WRITE_SIBLING && key.startsWith(SIBLINGS) && ends(key, random));
         long lives = ends ? lifeMillis(kind, random) : 0;
         if (clears && random.nextInt(CLEARS_ONE_IN) == 0) {
-            return new Wish(
-                    Kind.CLEAR, ALL_KEYS, null, 0, 0, ConsistencyLevel.QUORUM, quorum(ALL_KEYS, ConsistencyLevel.QUORUM), List.of());
+            return new Wish(Kind.CLEAR, ALL_KEYS, null, 0, 0, ConsistencyLevel.QUORUM, List.of());
         }
         if (kind == Kind.WRITE_SIBLING) {
             boolean deletes = key.startsWith(TALLY) || random.nextInt(100) < deletePercent;
             String value = deletes ? null : key + "=" + nextValue++;
-            return new Wish(kind, key, value, deletes ? 0 : lives, 0, level, quorum(key, level), List.of());
+            return new Wish(kind, key, value, deletes ? 0 : lives, 0, level, List.of());
         }
         if (kind != Kind.WRITE) {
-            return new Wish(kind, key, null, lives, 0, level, quorum(key, level), List.of());
+            return new Wish(kind, key, null, lives, 0, level, List.of());
         }
         List<Wish> also = new ArrayList<>();
         if (writesSeveral && lives == 0 && random.nextInt(WRITES_SEVERAL_ONE_IN) == 0) {
@@ -272,7 +275,7 @@ public final class Workload {
     private Wish write(String key, long livesMillis, ConsistencyLevel level, RandomGenerator random, List<Wish> also) {
         String value = key + "=" + nextValue++;
         int padding = paddingMax == 0 ? 0 : random.nextInt(paddingMax);
-        return new Wish(Kind.WRITE, key, value, livesMillis, padding, level, quorum(key, level), also);
+        return new Wish(Kind.WRITE, key, value, livesMillis, padding, level, also);
     }
 
     private Kind kind(String key, RandomGenerator random) {
@@ -308,7 +311,7 @@ public final class Workload {
 
     /** A read of a key at a level. */
     Wish read(String key, ConsistencyLevel level) {
-        return new Wish(readKind(key), key, null, 0, 0, level, quorum(key, level), List.of());
+        return new Wish(readKind(key), key, null, 0, 0, level, List.of());
     }
 
     /** By data center, in the order of {@link #DATACENTERS}, how many members have to stay; empty for any number. */
@@ -320,8 +323,9 @@ public final class Workload {
         return key.startsWith(SLOPPY) || (sloppySiblings && (key.startsWith(SIBLINGS) || key.startsWith(TALLY) || key.startsWith(SET)));
     }
 
-    private Quorum quorum(String key, ConsistencyLevel level) {
-        return new Quorum(replicas, required(level), !isSloppy(key));
+    static String unpadded(String padded) {
+        int end = padded.indexOf(0);
+        return end < 0 ? padded : padded.substring(0, end);
     }
 
     /**
@@ -330,7 +334,7 @@ public final class Workload {
      * @param coordinator the machine of the node that is asked
      */
     Quorum quorum(Wish wish, int coordinator) {
-        Quorum any = wish.quorum;
+        Quorum any = new Quorum(replicas, required(wish.level), !isSloppy(wish.key));
         if (leastMembers.isEmpty() || wish.kind == Kind.CLEAR) {
             return any;
         }

@@ -103,7 +103,7 @@ final class Stage implements AutoCloseable {
         Entrance entrance = node(node).entrance(clients++);
         List<List<String>> requests = Requests.parse(lines);
         entrance.loop().arrive(0, () ->
-                entrance.ask(requests, all -> reply.complete(Result.text(all.getLast()))));
+                entrance.ask(ConsistencyLevel.QUORUM, requests, last -> reply.complete(Result.text(last))));
         return reply;
     }
 

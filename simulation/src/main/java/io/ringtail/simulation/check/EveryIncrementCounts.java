@@ -1,6 +1,5 @@
 package io.ringtail.simulation.check;
 
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,20 +17,9 @@ public final class EveryIncrementCounts {
     /** @param state whose last reads meet what was counted at replicas' stand-ins, too */
     public static List<Violation> check(History history, FinalState state) {
         Set<Operation> last = new HashSet<>(state.lastReads());
-        List<Violation> violations = new ArrayList<>();
-        for (KeyHistory key : history.byKey().values()) {
-            if (key.counts().isEmpty()) {
-                continue;
-            }
-            for (Operation read : key.reads()) {
-                Violation violation = of(key, read, last.contains(read));
-                if (violation != null) {
-                    violations.add(violation);
-                    break;
-                }
-            }
-        }
-        return violations;
+        return history.violations(key -> key.counts().isEmpty()
+                ? null
+                : Violation.first(key.reads(), read -> of(key, read, last.contains(read))));
     }
 
     private static @Nullable Violation of(KeyHistory key, Operation read, boolean isLast) {

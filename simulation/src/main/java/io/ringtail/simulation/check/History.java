@@ -5,9 +5,12 @@ import io.ringtail.simulation.check.Operation.Outcome;
 import io.ringtail.simulation.check.Operation.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class History {
     private final List<Operation> operations = new ArrayList<>();
+    private final Map<String, Version> versions = new HashMap<>();
     private long nextPosition;
 
     /** Begins an operation. */
@@ -41,6 +45,11 @@ public final class History {
             String remark,
             long nowNanos) {
         operation.complete(outcome, result, version, remark, nextPosition++, nowNanos);
+    }
+
+    /** With which version each value was written, which the protocol does not tell. No value is written twice. */
+    public Map<String, Version> versions() {
+        return versions;
     }
 
     /** In the order in which they were invoked. */
@@ -70,9 +79,14 @@ public final class History {
                 clearings.forEach(clearing -> ofKey.add(clearing.asDeleteOf(key, majority)));
                 ofKey.sort(Comparator.comparingInt(Operation::id));
             }
-            byKey.put(key, new KeyHistory(key, ofKey));
+            byKey.put(key, KeyHistory.of(key, ofKey));
         });
         return byKey;
+    }
+
+    /** What a check finds in the history of each key. */
+    List<Violation> violations(Function<KeyHistory, @Nullable Violation> check) {
+        return byKey().values().stream().map(check).filter(Objects::nonNull).toList();
     }
 
     /** Whether everything was ever to be deleted at once. */

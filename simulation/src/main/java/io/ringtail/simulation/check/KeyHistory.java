@@ -14,107 +14,56 @@ import org.jspecify.annotations.Nullable;
  * {@link #writerOf}: they did not happen.
  *
  * <p>Immutable, once its operations are complete.
+ *
+ * @param reads that were answered, in the order of their beginnings
+ * @param changes writes and deletes, acknowledged and of unknown outcome
+ * @param endings whatever sets an end: writes with one, and expiries
+ * @param siblingReads of all siblings, or all members of a set, that were answered, in the order of their beginnings
+ * @param siblingWrites writes and deletes of siblings or members, and deletes of a counter that merges, acknowledged
+ *     and of unknown outcome
+ * @param siblingExpiries whatever sets when siblings end that are there, likewise
+ * @param counts increments of a counter that merges, likewise
  */
-public final class KeyHistory {
-    private final String key;
-    /** Reads that were answered, in the order of their beginnings. */
-    private final List<Operation> reads = new ArrayList<>();
-    /** Writes and deletes, acknowledged and of unknown outcome. */
-    private final List<Operation> changes = new ArrayList<>();
+public record KeyHistory(
+        String key,
+        List<Operation> reads,
+        List<Operation> changes,
+        List<Operation> acknowledged,
+        List<Operation> endings,
+        List<Operation> increments,
+        List<Operation> siblingReads,
+        List<Operation> siblingWrites,
+        List<Operation> siblingExpiries,
+        List<Operation> counts,
+        Map<String, Operation> writers) {
 
-    private final List<Operation> acknowledged = new ArrayList<>();
-    /** Whatever sets an end: writes with one, and expiries. */
-    private final List<Operation> endings = new ArrayList<>();
-
-    private final List<Operation> increments = new ArrayList<>();
-    private final List<Operation> siblingReads = new ArrayList<>();
-    private final List<Operation> siblingWrites = new ArrayList<>();
-    private final List<Operation> siblingExpiries = new ArrayList<>();
-    private final List<Operation> counts = new ArrayList<>();
-    private final Map<String, Operation> writers = new HashMap<>();
-
-    KeyHistory(String key, List<Operation> operations) {
-        this.key = key;
+    static KeyHistory of(String key, List<Operation> operations) {
+        Map<String, Operation> writers = new HashMap<>();
         for (Operation operation : operations) {
             String written = operation.request().value();
             if (written != null && writers.put(written, operation) != null) {
                 throw new IllegalArgumentException("value " + written + " of " + key + " is written twice");
             }
-            if (operation.outcome() != Outcome.REFUSED) {
-                sort(operation);
-            }
         }
+        List<Operation> possible = operations.stream().filter(each -> each.outcome() != Outcome.REFUSED).toList();
+        List<Operation> done = possible.stream().filter(Operation::isOk).toList();
+        List<Operation> ending = possible.stream().filter(each -> each.request().expireAtMillis() != 0).toList();
+        return new KeyHistory(
+                key,
+                ofKinds(done, Kind.READ),
+                ofKinds(possible, Kind.WRITE, Kind.DELETE),
+                ofKinds(done, Kind.WRITE, Kind.DELETE),
+                ofKinds(ending, Kind.WRITE, Kind.DELETE, Kind.EXPIRE, Kind.CLEAR),
+                ofKinds(possible, Kind.INCREMENT),
+                ofKinds(done, Kind.READ_SIBLINGS, Kind.READ_SET),
+                ofKinds(possible, Kind.WRITE_SIBLING),
+                ofKinds(possible, Kind.EXPIRE_SIBLINGS),
+                ofKinds(possible, Kind.COUNT),
+                writers);
     }
 
-    private void sort(Operation operation) {
-        switch (operation.kind()) {
-            case READ -> addIfOk(operation, reads);
-            case READ_SIBLINGS, READ_SET -> addIfOk(operation, siblingReads);
-            case WRITE_SIBLING -> siblingWrites.add(operation);
-            case EXPIRE_SIBLINGS -> siblingExpiries.add(operation);
-            case COUNT -> counts.add(operation);
-            case INCREMENT -> increments.add(operation);
-            case WRITE, DELETE, EXPIRE, CLEAR -> sortChange(operation);
-        }
-    }
-
-    private static void addIfOk(Operation operation, List<Operation> to) {
-        if (operation.isOk()) {
-            to.add(operation);
-        }
-    }
-
-    private void sortChange(Operation operation) {
-        if (operation.request().expireAtMillis() != 0) {
-            endings.add(operation);
-        }
-        if (operation.kind().setsValue()) {
-            changes.add(operation);
-            addIfOk(operation, acknowledged);
-        }
-    }
-
-    public String key() {
-        return key;
-    }
-
-    public List<Operation> reads() {
-        return reads;
-    }
-
-    public List<Operation> changes() {
-        return changes;
-    }
-
-    public List<Operation> acknowledged() {
-        return acknowledged;
-    }
-
-    public List<Operation> increments() {
-        return increments;
-    }
-
-    /** Reads of all siblings, or all members of a set, that were answered, in the order of their beginnings. */
-    public List<Operation> siblingReads() {
-        return siblingReads;
-    }
-
-    /**
-     * Writes and deletes of siblings or members, and deletes of a counter that merges, acknowledged and of unknown
-     * outcome.
-     */
-    public List<Operation> siblingWrites() {
-        return siblingWrites;
-    }
-
-    /** Whatever sets when siblings end that are there, likewise. */
-    public List<Operation> siblingExpiries() {
-        return siblingExpiries;
-    }
-
-    /** Increments of a counter that merges, likewise. */
-    public List<Operation> counts() {
-        return counts;
+    private static List<Operation> ofKinds(List<Operation> operations, Kind... kinds) {
+        return operations.stream().filter(operation -> List.of(kinds).contains(operation.kind())).toList();
     }
 
     /** Who wrote, or wanted to write, a value; null when nobody did. */
@@ -154,6 +103,21 @@ public final class KeyHistory {
             }
         }
         return null;
+    }
+
+    /**
+     * The write that somebody should have found who has found nothing between two positions; null when nothing was
+     * there yet, or a delete may have been the last word.
+     */
+    @Nullable Operation missedWrite(long from, long until, Predicate<Operation> isMet) {
+        Operation missed = laterChange(null, from, isMet);
+        for (Operation delete : deletesBegunBy(until)) {
+            missed = laterChange(delete, from, isMet);
+            if (missed == null) {
+                return null;
+            }
+        }
+        return missed;
     }
 
     boolean hasEndings() {

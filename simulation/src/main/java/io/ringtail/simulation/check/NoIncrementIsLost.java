@@ -1,6 +1,5 @@
 package io.ringtail.simulation.check;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,19 +17,10 @@ public final class NoIncrementIsLost {
     private NoIncrementIsLost() {}
 
     public static List<Violation> check(History history, FinalState state) {
-        List<Violation> violations = new ArrayList<>();
-        for (KeyHistory key : history.byKey().values()) {
-            if (!key.increments().isEmpty()) {
-                Violation violation = ofResults(key);
-                if (violation == null) {
-                    violation = ofWhatIsLeft(key, state);
-                }
-                if (violation != null) {
-                    violations.add(violation);
-                }
-            }
-        }
-        return violations;
+        return history.violations(key -> {
+            Violation violation = ofResults(key);
+            return violation != null || key.increments().isEmpty() ? violation : ofWhatIsLeft(key, state);
+        });
     }
 
     private static @Nullable Violation ofResults(KeyHistory key) {

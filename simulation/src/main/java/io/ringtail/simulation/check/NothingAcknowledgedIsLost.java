@@ -68,7 +68,8 @@ public final class NothingAcknowledgedIsLost {
                 return violation(key, "what is left, version " + version + ", is older than an acknowledged write", change, read);
             }
         }
-        Operation lost = value == null ? lostToNothing(key, isMet) : lostTo(key, value, isMet);
+        Operation lost =
+                value == null ? key.missedWrite(Operation.NEVER, Operation.NEVER, isMet) : lostTo(key, value, isMet);
         return lost == null
                 ? null
                 : violation(key, "what is left, " + (value == null ? "nothing" : value) + ", is no later than it", lost, read);
@@ -77,19 +78,6 @@ public final class NothingAcknowledgedIsLost {
     private static @Nullable Operation lostTo(KeyHistory key, String value, Predicate<Operation> isMet) {
         Operation writer = key.writerOf(value);
         return writer == null ? null : key.laterChange(writer, Operation.NEVER, isMet);
-    }
-
-    /** The write that should be there when nothing is; null when a delete may have been the last word. */
-    private static @Nullable Operation lostToNothing(KeyHistory key, Predicate<Operation> isMet) {
-        Operation lost = key.laterChange(null, Operation.NEVER, isMet);
-        for (Operation delete : key.deletesBegunBy(Operation.NEVER)) {
-            Operation later = key.laterChange(delete, Operation.NEVER, isMet);
-            if (later == null) {
-                return null;
-            }
-            lost = later;
-        }
-        return lost;
     }
 
     private static Violation violation(KeyHistory key, String what, Operation lost, @Nullable Operation read) {

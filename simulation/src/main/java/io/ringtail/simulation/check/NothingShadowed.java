@@ -1,6 +1,5 @@
 package io.ringtail.simulation.check;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,18 +12,11 @@ public final class NothingShadowed {
     private NothingShadowed() {}
 
     public static List<Violation> check(History history, FinalState state) {
-        List<Violation> violations = new ArrayList<>();
-        for (KeyHistory key : history.byKey().values()) {
+        return history.violations(key -> {
             Violation violation = byVersions(key);
             Held left = state.merged(key.key());
-            if (violation == null && left != null) {
-                violation = ofWhatIsLeft(key, left.value());
-            }
-            if (violation != null) {
-                violations.add(violation);
-            }
-        }
-        return violations;
+            return violation != null || left == null ? violation : ofWhatIsLeft(key, left.value());
+        });
     }
 
     private static @Nullable Violation byVersions(KeyHistory key) {

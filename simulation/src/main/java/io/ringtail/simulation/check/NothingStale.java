@@ -75,17 +75,9 @@ public final class NothingStale {
      * can have ended.
      */
     private static @Nullable Violation ofNothing(KeyHistory key, Operation read) {
-        Operation first = key.laterChange(null, read.invokedAt(), read::mustMeet);
-        if (first == null || key.mayHaveEnded(read.returnedAt(), read.wallHighMillis())) {
+        Operation later = key.missedWrite(read.invokedAt(), read.returnedAt(), read::mustMeet);
+        if (later == null || key.mayHaveEnded(read.returnedAt(), read.wallHighMillis())) {
             return null;
-        }
-        Operation later = first;
-        for (Operation delete : key.deletesBegunBy(read.returnedAt())) {
-            Operation afterDelete = key.laterChange(delete, read.invokedAt(), read::mustMeet);
-            if (afterDelete == null) {
-                return null;
-            }
-            later = afterDelete;
         }
         return new Violation(
                 NothingStale.class, key.key(), "a read saw nothing, though a value had been acknowledged before it", later, read);

@@ -33,12 +33,7 @@ public final class Operation {
         /** An increment of a counter that merges. A deletion of one is a {@link #WRITE_SIBLING} without a value. */
         COUNT,
         /** Deletes every key there is: to each key a delete, which is what {@link History#byKey} makes of it. */
-        CLEAR;
-
-        /** Whether it says what the key holds. */
-        public boolean setsValue() {
-            return this == WRITE || this == DELETE;
-        }
+        CLEAR
     }
 
     public enum Outcome {
@@ -67,9 +62,12 @@ public final class Operation {
             int coordinator,
             Quorum quorum,
             @Nullable List<String> seen) {
-        public Request(
-                int client, Kind kind, String key, @Nullable String value, long expireAtMillis, int coordinator, Quorum quorum) {
-            this(client, kind, key, value, expireAtMillis, coordinator, quorum, null);
+        /** Whether it takes away, or ends, what is there. A node refuses that if nothing is there. */
+        public boolean removesOrEnds() {
+            return kind == Kind.EXPIRE_SIBLINGS
+                    || kind == Kind.DELETE
+                    || kind == Kind.EXPIRE
+                    || (kind == Kind.WRITE_SIBLING && value == null);
         }
     }
 
@@ -118,7 +116,7 @@ public final class Operation {
     Operation asDeleteOf(String key, Quorum quorum) {
         Operation delete = new Operation(
                 id,
-                new Request(request.client, Kind.DELETE, key, null, 0, request.coordinator, quorum),
+                new Request(request.client, Kind.DELETE, key, null, 0, request.coordinator, quorum, null),
                 invokedAt,
                 invokedNanos);
         delete.returnedAt = returnedAt;
@@ -199,11 +197,7 @@ public final class Operation {
 
     /** Whether it was to take away, or to end, what was not there: nothing has gone wrong, and nothing has happened. */
     public boolean hadNothingToRemove() {
-        return outcome == Outcome.REFUSED
-                && (request.kind == Kind.EXPIRE_SIBLINGS
-                        || request.kind == Kind.DELETE
-                        || request.kind == Kind.EXPIRE
-                        || (request.kind == Kind.WRITE_SIBLING && request.value == null));
+        return outcome == Outcome.REFUSED && request.removesOrEnds();
     }
 
     public boolean isOk() {

@@ -1,10 +1,10 @@
 package io.ringtail.simulation.check;
 
 import io.ringtail.simulation.check.Operation.Outcome;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,35 +42,14 @@ public final class SiblingsAreKept {
      * to replicas' stand-ins, too
      */
     public static List<Violation> check(History history, FinalState state) {
-        List<Violation> violations = new ArrayList<>();
-        for (KeyHistory key : history.byKey().values()) {
-            SiblingsAreKept of = new SiblingsAreKept(key, new HashSet<>(state.lastReads()));
-            for (Operation read : key.siblingReads()) {
-                Violation violation = of.of(read);
-                if (violation != null) {
-                    violations.add(violation);
-                    break;
-                }
-            }
-        }
-        return violations;
+        Set<Operation> last = new HashSet<>(state.lastReads());
+        return history.violations(key -> Violation.first(key.siblingReads(), new SiblingsAreKept(key, last)::of));
     }
 
     private @Nullable Violation of(Operation read) {
-        Violation violation = invented(read);
-        if (violation == null) {
-            violation = lost(read);
-        }
-        if (violation == null) {
-            violation = goneBack(read);
-        }
-        if (violation == null) {
-            violation = tooMany(read);
-        }
-        if (violation == null) {
-            violation = outlived(read);
-        }
-        return violation == null ? returned(read) : violation;
+        List<Function<Operation, @Nullable Violation>> rules =
+                List.of(this::invented, this::lost, this::goneBack, this::tooMany, this::outlived, this::returned);
+        return Violation.first(rules, rule -> rule.apply(read));
     }
 
     private boolean meets(Operation reader, Operation change) {

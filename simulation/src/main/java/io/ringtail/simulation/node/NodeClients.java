@@ -46,7 +46,6 @@ final class NodeClients {
     private final SimulatedLoop loop;
     private final SimulatedTransport transport;
     private final Runnable syncSoon;
-    private final WrittenVersions versions;
     private final DirectClients clients;
     private final Map<Integer, ClientConnection> connections = new HashMap<>();
     /** Those that wait for replies. A run has many more, and each turn looks at these. */
@@ -56,7 +55,6 @@ final class NodeClients {
     /** @param kind of link to other nodes: each loop has its own */
     NodeClients(
             NodeFactory.Setup setup,
-            WrittenVersions versions,
             ClusterNode node,
             Store store,
             NodeData data,
@@ -65,7 +63,6 @@ final class NodeClients {
             int kind,
             Runnable syncSoon) {
         this.machine = setup.machine();
-        this.versions = versions;
         this.node = node;
         this.store = store;
         this.loop = loop;
@@ -194,10 +191,6 @@ final class NodeClients {
         // A worker would wait for other nodes, and everybody with it.
         session.state().staysOnLoop(true);
         return session;
-    }
-
-    WrittenVersions versions() {
-        return versions;
     }
 
     long actor() {

@@ -132,7 +132,7 @@ final class RunningNode implements SimulatedNode {
     private @Nullable Topology fingerprinted;
     private String fingerprint = "";
 
-    RunningNode(NodeFactory.Setup setup, WrittenVersions versions, Map<Integer, Integer> reachedVersions)
+    RunningNode(NodeFactory.Setup setup, Map<Integer, Integer> reachedVersions)
             throws IOException {
         this.setup = setup;
         this.machine = setup.machine();
@@ -209,7 +209,7 @@ final class RunningNode implements SimulatedNode {
         services = Server.services(configuration, data, RunningNode::register, flush -> {});
         services.scripts().simulate(new SimulatedScheduler(controlLoop, machine.random()));
         for (int i = 0; i < setup.dataLoops(); i++) {
-            loops.add(new NodeClients(setup, versions, node, store, data, services, machine.newLoop("data-" + i), i + 1, this::syncSoon));
+            loops.add(new NodeClients(setup, node, store, data, services, machine.newLoop("data-" + i), i + 1, this::syncSoon));
         }
     }
 
@@ -392,11 +392,6 @@ final class RunningNode implements SimulatedNode {
         } catch (InterruptedException e) {
             throw new AssertionError("simulated threads end without a wait", e);
         }
-    }
-
-    @Override
-    public boolean repairs() {
-        return setup.mending().repairs();
     }
 
     @Override

@@ -9,15 +9,13 @@ import java.util.Map;
 
 /** Makes nodes of the production code. What a node is to find again is on its disk, but for its cluster's version. */
 public final class RunningNodeFactory implements NodeFactory {
-    private final WrittenVersions versions = new WrittenVersions();
-
     /** By the index of the machine. It stands for the file in which a server keeps its cluster's version. */
     private final Map<Integer, Integer> reachedVersions = new HashMap<>();
 
     @Override
     public SimulatedNode create(Setup setup) {
         try {
-            return new RunningNode(setup, versions, reachedVersions);
+            return new RunningNode(setup, reachedVersions);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

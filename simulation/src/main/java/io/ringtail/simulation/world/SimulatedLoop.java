@@ -150,9 +150,4 @@ public final class SimulatedLoop implements Loop {
     public String toString() {
         return machine + "/" + name;
     }
-
-    /** Of the whole run. */
-    public long seed() {
-        return world.seed();
-    }
 }

@@ -2,6 +2,8 @@ package io.ringtail.simulation.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.simulation.CollectionCommands;
 import io.ringtail.simulation.Entrance;
 import io.ringtail.simulation.Mending;
 import io.ringtail.simulation.NodeFactory;
@@ -13,10 +15,11 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.io.SimulatedFileSystem;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Production nodes that have become one cluster in a simulated world, without faults but those that a test makes, and
@@ -81,22 +84,16 @@ final class FormedCluster implements AutoCloseable {
         world.runUntil(world.nowNanos() + seconds * SECOND_NANOS);
     }
 
-    private static byte[] key(int index) {
-        return ("k" + index).getBytes(StandardCharsets.UTF_8);
-    }
-
-    /** What a client asks about one key. */
-    interface Question {
-        void ask(Entrance entrance, byte[] key, Outcome answer);
-    }
-
     /** Asks about every key through one node, all at once; what came of it, within seconds. */
-    List<String> askAll(int through, Question question) {
+    private List<String> askAll(
+            int through, ConsistencyLevel level, Function<String, List<String>> request,
+            BiFunction<String, Reply, String> meaning) {
         List<String> answers = new ArrayList<>();
         Entrance entrance = nodes.get(through).entrance(0);
         for (int i = 0; i < keys; i++) {
-            byte[] key = key(i);
-            entrance.loop().execute(() -> question.ask(entrance, key, new Outcome(answers)));
+            String key = "k" + i;
+            Outcome outcome = new Outcome(answers, reply -> meaning.apply(key, reply));
+            entrance.loop().execute(() -> entrance.ask(level, List.of(request.apply(key)), outcome));
         }
         runFor(3);
         assertThat(answers).hasSize(keys);
@@ -104,29 +101,38 @@ final class FormedCluster implements AutoCloseable {
     }
 
     void writeAll(ConsistencyLevel level) {
-        assertThat(askAll(0, (entrance, key, answer) -> entrance.write(key, key, 0, level, answer))).containsOnly("OK");
+        assertThat(askAll(0, level, key -> List.of("SET", key, key), (_, _) -> "OK")).containsOnly("OK");
     }
 
     void deleteAll(int through, ConsistencyLevel level) {
-        assertThat(askAll(through, (entrance, key, answer) -> entrance.delete(key, level, answer))).containsOnly("OK");
+        assertThat(askAll(through, level, key -> List.of("DEL", key), (_, reply) -> "" + ((Reply.Int) reply).value()))
+                .containsOnly("1");
     }
 
     /** Makes every key a set of a few members. */
     void fillAll(int members, ConsistencyLevel level) {
         for (int i = 0; i < members; i++) {
-            byte[] member = key(i);
-            assertThat(askAll(0, (entrance, key, answer) -> entrance.addMember(key, member, level, answer))).containsOnly("OK");
+            String member = "k" + i;
+            assertThat(askAll(0, level, key -> commandsOf(key).add(key, member), (_, _) -> "OK")).containsOnly("OK");
         }
     }
 
-    /** Deletes every key, which is a set. */
-    void deleteAllSets(int through, ConsistencyLevel level) {
-        assertThat(askAll(through, (entrance, key, answer) -> entrance.removeMember(key, null, level, answer))).containsOnly("OK");
+    /** {@code "3 members"} or the like, or why there is no answer, of every key. */
+    List<String> readAllSets(int through, ConsistencyLevel level) {
+        return askAll(
+                through, level, key -> commandsOf(key).read(key),
+                (key, reply) -> commandsOf(key).members(reply).size() + " members");
+    }
+
+    private CollectionCommands commandsOf(String key) {
+        return CollectionCommands.of(world.seed(), key);
     }
 
     /** {@code "a value"}, {@code "nothing"}, or why there is no answer, of every key. */
     List<String> readAll(int through, ConsistencyLevel level) {
-        return askAll(through, (entrance, key, answer) -> entrance.read(key, level, answer));
+        return askAll(
+                through, level, key -> List.of("GET", key),
+                (_, reply) -> reply instanceof Reply.Bulk ? "a value" : "nothing");
     }
 
     /** Cuts the power of a node. */

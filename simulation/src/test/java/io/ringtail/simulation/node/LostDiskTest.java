@@ -7,6 +7,7 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.simulation.Entrance;
 import io.ringtail.simulation.Mending;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,9 @@ class LostDiskTest {
             cluster.writeAll(ConsistencyLevel.ALL);
             SimulatedFileSystem before = cluster.world.machines().getLast().disk().copy();
             List<String> answers = new ArrayList<>();
-            cluster.nodes.getFirst().entrance(0).loop().execute(() -> cluster.nodes.getFirst().entrance(0).clear(new Outcome(answers)));
+            Entrance entrance = cluster.nodes.getFirst().entrance(0);
+            entrance.loop().execute(() ->
+                    entrance.ask(ConsistencyLevel.QUORUM, List.of(List.of("FLUSHDB")), new Outcome(answers)));
             cluster.runFor(2);
             assertThat(answers).containsExactly("OK");
             cluster.comeBack(2, before);

@@ -10,7 +10,6 @@ import io.ringtail.simulation.world.SimulatedClock;
 import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,8 +31,8 @@ class NewcomersClockTest {
     private final List<String> answers = new ArrayList<>();
 
     private void write(Entrance entrance, int number) {
-        byte[] key = ("written-" + number).getBytes(StandardCharsets.UTF_8);
-        entrance.loop().execute(() -> entrance.write(key, key, 0, ConsistencyLevel.ONE, new Outcome(answers)));
+        List<String> set = List.of("SET", "written-" + number, "written-" + number);
+        entrance.loop().execute(() -> entrance.ask(ConsistencyLevel.ONE, List.of(set), new Outcome(answers)));
     }
 
     @Test

@@ -1,42 +1,28 @@
 package io.ringtail.simulation.node;
 
-import io.ringtail.simulation.Answer;
-import io.ringtail.simulation.check.Version;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.protocol.client.Reply;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * Notes how something that was asked for ended: {@code OK}, {@code nothing} or {@code a value} of a read, or why it did
- * not go well.
+ * Notes how something that was asked for ended: what {@code meaning} makes of the reply, or why it did not go well.
  */
-record Outcome(List<String> answers) implements Answer {
-    @Override
-    public void read(byte @Nullable [] value, @Nullable Version version) {
-        answers.add(value == null ? "nothing" : "a value");
+record Outcome(List<String> answers, Function<Reply, String> meaning) implements Consumer<Reply> {
+    /** Of a write, which is {@code OK} unless it fails. */
+    Outcome(List<String> answers) {
+        this(answers, _ -> "OK");
     }
 
     @Override
-    public void written(@Nullable Version version) {
-        answers.add("OK");
-    }
-
-    @Override
-    public void counted(long count) {
-        answers.add("counted");
-    }
-
-    @Override
-    public void unknown(String why) {
-        answers.add(why);
-    }
-
-    @Override
-    public void refused(String why) {
-        answers.add(why);
-    }
-
-    @Override
-    public void members(List<byte[]> members) {
-        answers.add(members.size() + " members");
+    public void accept(Reply reply) {
+        if (reply instanceof Reply.Failure failure) {
+            assertThat(failure.text()).doesNotContain("internal error");
+            answers.add(failure.text());
+        } else {
+            answers.add(meaning.apply(reply));
+        }
     }
 }

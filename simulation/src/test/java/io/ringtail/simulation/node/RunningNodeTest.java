@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
-import io.ringtail.simulation.Answer;
+import io.ringtail.protocol.client.Reply;
 import io.ringtail.simulation.Entrance;
 import io.ringtail.simulation.Fault.Kind;
 import io.ringtail.simulation.Mending;
@@ -16,7 +16,6 @@ import io.ringtail.simulation.SimulatedNode;
 import io.ringtail.simulation.Simulation;
 import io.ringtail.simulation.SimulationOptions;
 import io.ringtail.simulation.SimulationResult;
-import io.ringtail.simulation.check.Version;
 import io.ringtail.simulation.check.Violation;
 import io.ringtail.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
@@ -26,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The production node in the simulated world. */
@@ -77,13 +75,10 @@ class RunningNodeTest {
             Entrance entrance = first.entrance(0);
             List<String> answers = new ArrayList<>();
             List<Long> epochs = new ArrayList<>();
-            Answer answer = new WriteAnswer(outcome -> {
-                answers.add(outcome);
-                epochs.add(first.epoch());
-            });
+            Consumer<Reply> answer = new Outcome(answers).andThen(_ -> epochs.add(first.epoch()));
             world.after(atMicros * 1_000L, () -> entrance.loop().execute(() -> {
                 epochs.add(first.epoch());
-                entrance.write(new byte[] {'k'}, new byte[] {'v'}, 0, ConsistencyLevel.QUORUM, answer);
+                entrance.ask(ConsistencyLevel.QUORUM, List.of(List.of("SET", "k", "v")), answer);
             }));
             world.runUntil(3_000_000_000L);
             nodes.forEach(SimulatedNode::close);
@@ -92,37 +87,10 @@ class RunningNodeTest {
                     .as("written after %d us", atMicros)
                     .singleElement()
                     .asString()
-                    .matches("OK|REFUSED NOREPLICAS .*");
+                    .matches("OK|NOREPLICAS .*");
             answeredInAnotherEpoch += epochs.getFirst().equals(epochs.getLast()) ? 0 : 1;
         }
         assertThat(answeredInAnotherEpoch).isPositive();
-    }
-
-    private record WriteAnswer(Consumer<String> outcome) implements Answer {
-        @Override
-        public void read(byte @Nullable [] value, @Nullable Version version) {
-            throw new AssertionError("a write was answered as a read");
-        }
-
-        @Override
-        public void written(@Nullable Version version) {
-            outcome.accept("OK");
-        }
-
-        @Override
-        public void counted(long count) {
-            throw new AssertionError("a write was answered as an increment");
-        }
-
-        @Override
-        public void unknown(String why) {
-            outcome.accept("UNKNOWN " + why);
-        }
-
-        @Override
-        public void refused(String why) {
-            outcome.accept("REFUSED " + why);
-        }
     }
 
     @Test

@@ -113,7 +113,7 @@ class SettlementTest {
             cluster.fillAll(LARGE_SET, ConsistencyLevel.QUORUM);
             // Members are in tables when their header comes to void them.
             cluster.runFor(10);
-            cluster.deleteAllSets(0, ConsistencyLevel.QUORUM);
+            cluster.deleteAll(0, ConsistencyLevel.QUORUM);
             cluster.runFor(30);
             for (var node : cluster.nodes) {
                 assertThat(node.contents()).as("seed %d", seed).isEmpty();
@@ -121,7 +121,7 @@ class SettlementTest {
             cluster.fillAll(LARGE_SET, ConsistencyLevel.QUORUM);
             cluster.runFor(30);
             assertThat(
-                    cluster.askAll(1, (entrance, key, answer) -> entrance.readSet(key, ConsistencyLevel.ALL, answer)))
+                    cluster.readAllSets(1, ConsistencyLevel.ALL))
                     .as("sets that have grown, with members older than the books")
                     .containsOnly(LARGE_SET + " members");
         }
@@ -135,7 +135,7 @@ class SettlementTest {
         cluster.crash(2);
         // Until nobody has a node carry commands out that is not there.
         cluster.runFor(5);
-        cluster.deleteAllSets(0, ConsistencyLevel.QUORUM);
+        cluster.deleteAll(0, ConsistencyLevel.QUORUM);
         cluster.runFor(30);
         cluster.restart(2);
         cluster.runFor(30);

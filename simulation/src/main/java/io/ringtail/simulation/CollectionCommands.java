@@ -1,13 +1,12 @@
-package io.ringtail.simulation.node;
+package io.ringtail.simulation;
 
 import io.ringtail.protocol.client.Reply;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 
 /** The commands by which each type of collection plays a set of members that are added once. Pure. */
-enum CollectionCommands {
+public enum CollectionCommands {
     SET,
     /** Each member is a field whose value is its name. */
     HASH,
@@ -16,12 +15,13 @@ enum CollectionCommands {
     /** Single members are not removed: two nodes may give their entries one id, and XDEL would remove both. */
     STREAM;
 
-    static CollectionCommands of(long seed, byte[] key) {
-        return values()[Math.floorMod(
-                Long.hashCode(seed * 0x9E3779B97F4A7C15L) + key[key.length - 1], values().length)];
+    public static CollectionCommands of(long seed, String key) {
+        return values()[
+                Math.floorMod(
+                        Long.hashCode(seed * 0x9E3779B97F4A7C15L) + key.charAt(key.length() - 1), values().length)];
     }
 
-    List<String> add(String key, String member) {
+    public List<String> add(String key, String member) {
         return switch (this) {
             case SET -> List.of("SADD", key, member);
             case HASH -> List.of("HSET", key, member, member);
@@ -32,7 +32,7 @@ enum CollectionCommands {
     }
 
     /** The reply counts what was removed. */
-    List<String> remove(String key, String member) {
+    public List<String> remove(String key, String member) {
         return switch (this) {
             case SET -> List.of("SREM", key, member);
             case HASH -> List.of("HDEL", key, member);
@@ -42,7 +42,7 @@ enum CollectionCommands {
         };
     }
 
-    List<String> read(String key) {
+    public List<String> read(String key) {
         return switch (this) {
             case SET -> List.of("SMEMBERS", key);
             case HASH -> List.of("HGETALL", key);
@@ -53,16 +53,18 @@ enum CollectionCommands {
     }
 
     /** Of the reply to {@link #read}. */
-    List<byte[]> members(Reply reply) {
+    public List<String> members(Reply reply) {
         List<Reply> told = elements(reply);
-        List<byte[]> members = new ArrayList<>();
+        List<String> members = new ArrayList<>();
         for (int i = 0; i < told.size(); i += this == HASH ? 2 : 1) {
-            members.add(bytes(this == STREAM ? elements(elements(told.get(i)).getLast()).getLast() : told.get(i)));
-            if (this == HASH && !Arrays.equals(members.getLast(), bytes(told.get(i + 1)))) {
+            Reply member =
+                    this == STREAM ? elements(elements(told.get(i)).getLast()).getLast() : told.get(i);
+            members.add(((Reply.Bulk) member).text());
+            if (this == HASH && !told.get(i).equals(told.get(i + 1))) {
                 throw new IllegalStateException("a field has another value than its name: " + reply);
             }
         }
-        if (members.stream().map(ByteBuffer::wrap).distinct().count() < members.size()) {
+        if (Set.copyOf(members).size() < members.size()) {
             throw new IllegalStateException("a member is there twice: " + reply);
         }
         return members;
@@ -70,9 +72,5 @@ enum CollectionCommands {
 
     private static List<Reply> elements(Reply reply) {
         return ((Reply.Array) reply).elements();
-    }
-
-    private static byte[] bytes(Reply reply) {
-        return ((Reply.Bulk) reply).bytes();
     }
 }
