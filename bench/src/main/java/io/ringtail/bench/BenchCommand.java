@@ -13,19 +13,15 @@ import io.ringtail.bench.mixes.LoadCommand;
 import io.ringtail.bench.mixes.LoadingCommand;
 import io.ringtail.bench.mixes.MixesCommand;
 import io.ringtail.bench.mixes.PresetMixes;
-import io.ringtail.bench.mixes.RowOptions;
+import io.ringtail.bench.mixes.RowsCommand;
 import io.ringtail.bench.mixes.TrainCommand;
 import io.ringtail.bench.scripts.ScriptsCommand;
 import io.ringtail.bench.types.MigrationBenchCommand;
 import io.ringtail.bench.types.TypeSizesCommand;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench}: plain commands on Ringtail and on Redis. Its subcommands measure everything else. Confined to
@@ -33,8 +29,6 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "bench",
-        mixinStandardHelpOptions = true,
-        showDefaultValues = true,
         subcommands = {
             MixesCommand.class,
             LatencyCommand.class,
@@ -64,14 +58,11 @@ import picocli.CommandLine.Spec;
             "Measures a server under load, beside Redis where a redis-server is installed.",
             "Figures are warm: each measurement follows some seconds of the same load, for the compiler.",
         })
-public final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand extends RowsCommand {
     enum Peer {
         none,
         redis
     }
-
-    @Mixin
-    private RowOptions rows = new RowOptions(1_000_000, null);
 
     @Option(
             names = "--hashes",
@@ -84,15 +75,15 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--driver", paramLabel = "DRIVER", description = "own, or redis-benchmark where that is installed")
     private String driver = "own";
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
+    public BenchCommand() {
+        super(1_000_000, null);
+    }
 
     @Override
-    public Integer call() throws IOException {
+    protected int run() throws IOException {
         List<String> options = List.of(PresetMixes.peers(peer == Peer.redis), "--driver=" + driver);
         return hashes
-                ? rows.measure(spec, List.of("hset", "hget", "hgetall"), List.of(), 1, options)
-                : rows.measure(spec, List.of("set", "get"), List.of("set-always"), 1, options);
+                ? measure(List.of("hset", "hget", "hgetall"), List.of(), 1, options)
+                : measure(List.of("set", "get"), List.of("set-always"), 1, options);
     }
 }

@@ -1,10 +1,7 @@
 package io.ringtail.bench;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Pins processes to cores by {@code taskset}, where there is one: what is compared has to run on the same core, and
@@ -15,7 +12,7 @@ public final class CpuAffinity {
 
     /** Whether {@code taskset} is on the path. */
     public static boolean available() {
-        return onPath("taskset");
+        return Programs.isOnPath("taskset");
     }
 
     /** Why driver and servers cannot be kept apart here; empty when they can. */
@@ -29,20 +26,6 @@ public final class CpuAffinity {
         return core < 0 ? "any core" : "core " + core;
     }
 
-    /** Whether a program is on the path. */
-    public static boolean onPath(String program) {
-        String path = System.getenv("PATH");
-        if (path == null) {
-            return false;
-        }
-        for (String directory : path.split(java.io.File.pathSeparator, -1)) {
-            if (!directory.isEmpty() && Files.isExecutable(Path.of(directory, program))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** What to put before a command so that it runs on {@code core}; nothing when it is negative. */
     public static List<String> prefix(int core) {
         return core < 0 ? List.of() : List.of("taskset", "-c", Integer.toString(core));
@@ -50,26 +33,7 @@ public final class CpuAffinity {
 
     /** Moves all threads of this process to {@code core}; those they start later stay there too. */
     public static void pinThisProcess(int core) throws IOException {
-        run(List.of("taskset", "-a", "-p", "-c", Integer.toString(core), Long.toString(ProcessHandle.current().pid())));
-    }
-
-    private static void run(List<String> command) throws IOException {
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try {
-            if (!process.waitFor(10, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                throw new IOException("no end of " + command);
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while running " + command, e);
-        }
-        if (process.exitValue() != 0) {
-            throw new IOException(command + " failed with exit code " + process.exitValue());
-        }
+        String pid = Long.toString(ProcessHandle.current().pid());
+        Programs.run(List.of("taskset", "-a", "-p", "-c", Integer.toString(core), pid));
     }
 }

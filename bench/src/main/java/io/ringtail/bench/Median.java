@@ -11,7 +11,7 @@ public final class Median {
      * of none.
      */
     public static double of(double... figures) {
-        double[] sorted = sorted(figures);
+        double[] sorted = Arrays.stream(figures).filter(figure -> !Double.isNaN(figure)).sorted().toArray();
         if (sorted.length == 0) {
             return Double.NaN;
         }
@@ -21,18 +21,8 @@ public final class Median {
 
     /** The median of {@code a[i] / b[i]}: each round's ratio is of figures that were taken side by side. */
     public static double ofRatios(double[] a, double[] b) {
-        return of(ratios(a, b));
-    }
-
-    private static double[] sorted(double[] figures) {
-        return Arrays.stream(figures).filter(figure -> !Double.isNaN(figure)).sorted().toArray();
-    }
-
-    private static double[] ratios(double[] a, double[] b) {
         double[] ratios = new double[Math.min(a.length, b.length)];
-        for (int i = 0; i < ratios.length; i++) {
-            ratios[i] = b[i] == 0 ? Double.NaN : a[i] / b[i];
-        }
-        return ratios;
+        Arrays.setAll(ratios, i -> b[i] == 0 ? Double.NaN : a[i] / b[i]);
+        return of(ratios);
     }
 }

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A directory for the time of a benchmark. Made by who needs it, and deleted with all it holds by {@link #close}, or
@@ -32,10 +33,11 @@ public final class TemporaryDirectory implements Closeable {
         return new TemporaryDirectory(Files.createTempDirectory(prefix));
     }
 
-    /** In {@code parent}. */
-    public static TemporaryDirectory create(Path parent, String prefix) throws IOException {
-        Files.createDirectories(parent);
-        return new TemporaryDirectory(Files.createTempDirectory(parent, prefix));
+    /** In {@code parent}, or in the system's place if that is null. */
+    public static TemporaryDirectory create(@Nullable Path parent, String prefix) throws IOException {
+        return parent == null
+                ? create(prefix)
+                : new TemporaryDirectory(Files.createTempDirectory(Files.createDirectories(parent), prefix));
     }
 
     public Path path() {

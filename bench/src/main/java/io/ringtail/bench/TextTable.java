@@ -3,14 +3,20 @@ package io.ringtail.bench;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Rows of text, lined up: the first column to the left, the others to the right. Confined to one thread. */
 public final class TextTable {
     private final List<String[]> rows = new ArrayList<>();
 
-    public TextTable row(String... cells) {
-        rows.add(cells);
+    /** A cell that is a {@code double} is shown as a {@link #number}, and any other as its text. */
+    public TextTable row(Object... cells) {
+        rows.add(Stream.of(cells).map(TextTable::text).toArray(String[]::new));
         return this;
+    }
+
+    public static String text(Object cell) {
+        return cell instanceof Double value ? number(value) : cell.toString();
     }
 
     /** A number fit to be read: three significant digits and more, thousands grouped; a dash when it is none. */

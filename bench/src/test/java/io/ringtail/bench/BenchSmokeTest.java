@@ -117,7 +117,7 @@ class BenchSmokeTest {
                 "scripts", "--unpinned", "--rounds", "1", "--seconds", "0.002", "--warmup-seconds", "0", "--keys",
                         "99");
         assertThat(run.code).as(run.output).isZero();
-        assertThat(run.output).contains("`limiter`", "PUBLISH, 1 client", "Script killed");
+        assertThat(run.output).contains("`limiter`", "`publish` | 16", "; 1 clients", "Script killed");
     }
 
     @Test

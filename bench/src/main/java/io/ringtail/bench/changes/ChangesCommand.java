@@ -1,30 +1,27 @@
 package io.ringtail.bench.changes;
 
-import io.ringtail.bench.TemporaryDirectory;
+import io.ringtail.bench.Subcommand;
+import io.ringtail.bench.TemporaryCluster;
 import io.ringtail.bench.TextTable;
 import io.ringtail.protocol.client.BlockingClient;
 import io.ringtail.server.local.LocalCluster;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench changes}: a cluster of processes that is filled, and then grows, shrinks, has a node replaced
@@ -33,12 +30,11 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "changes",
-        mixinStandardHelpOptions = true,
         description = {
             "Fills a cluster of processes and changes it under load: a node joins, leaves, is replaced, all are restarted.",
             "Shows what clients feel meanwhile, beside a quiet time, and how much is moved how fast.",
         })
-public final class ChangesCommand implements Callable<Integer> {
+public final class ChangesCommand extends Subcommand {
     private static final int REPLICAS = 3;
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final long LOOK_EVERY_NANOS = 200_000_000;
@@ -56,35 +52,23 @@ public final class ChangesCommand implements Callable<Integer> {
         restart
     }
 
-    @Option(names = "--nodes", paramLabel = "COUNT", defaultValue = "5", description = "at first (default: ${DEFAULT-VALUE})")
-    private int nodes;
+    @Option(names = "--nodes", paramLabel = "COUNT", description = "at first")
+    private int nodes = 5;
 
-    @Option(
-            names = "--gigabytes",
-            paramLabel = "GB",
-            defaultValue = "1",
-            description = "of keys and values, each stored three times (default: ${DEFAULT-VALUE})")
-    private double gigabytes;
+    @Option(names = "--gigabytes", paramLabel = "GB", description = "of keys and values, each stored three times")
+    private double gigabytes = 1;
 
-    @Option(names = "--value-size", paramLabel = "BYTES", defaultValue = "1024", description = "default: ${DEFAULT-VALUE}")
-    private int valueBytes;
+    @Option(names = "--value-size", paramLabel = "BYTES", description = "of each value")
+    private int valueBytes = 1024;
 
-    @Option(names = "--clients", paramLabel = "COUNT", defaultValue = "16", description = "default: ${DEFAULT-VALUE}")
-    private int clients;
+    @Option(names = "--clients", paramLabel = "COUNT", description = "connections")
+    private int clients = 16;
 
-    @Option(
-            names = "--rate",
-            paramLabel = "COUNT",
-            defaultValue = "1000",
-            description = "commands a second, of all clients together (default: ${DEFAULT-VALUE})")
-    private int rate;
+    @Option(names = "--rate", paramLabel = "COUNT", description = "commands a second, of all clients together")
+    private int rate = 1000;
 
-    @Option(
-            names = "--quiet-seconds",
-            paramLabel = "SECONDS",
-            defaultValue = "20",
-            description = "of the time to compare with (default: ${DEFAULT-VALUE})")
-    private int quietSeconds;
+    @Option(names = "--quiet-seconds", paramLabel = "SECONDS", description = "of the time to compare with")
+    private int quietSeconds = 20;
 
     @Option(
             names = "--only",
@@ -93,8 +77,8 @@ public final class ChangesCommand implements Callable<Integer> {
             description = "do these only: ${COMPLETION-CANDIDATES}")
     private List<Change> only = new ArrayList<>();
 
-    @Option(names = "--memory-limit", paramLabel = "SIZE", defaultValue = "512mb", description = "of each node (default: ${DEFAULT-VALUE})")
-    private String memoryLimit = "";
+    @Option(names = "--memory-limit", paramLabel = "SIZE", description = "of each node")
+    private String memoryLimit = "512mb";
 
     @Option(
             names = "--ringtail-option",
@@ -102,8 +86,8 @@ public final class ChangesCommand implements Callable<Integer> {
             description = "a further option for 'ringtail server'; may be repeated")
     private List<String> ringtailOptions = new ArrayList<>();
 
-    @Option(names = "--port", paramLabel = "PORT", defaultValue = "7101", description = "of the first node (default: ${DEFAULT-VALUE})")
-    private int port;
+    @Option(names = "--port", paramLabel = "PORT", description = "of the first node")
+    private int port = 7101;
 
     @Option(names = "--dir", paramLabel = "DIRECTORY", description = "for the data, which are deleted afterwards (default: the system's)")
     private @Nullable Path directory;
@@ -114,114 +98,80 @@ public final class ChangesCommand implements Callable<Integer> {
     @Option(names = "--verbose", description = "print what is done to the nodes")
     private boolean verbose;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli's
-    private CommandSpec spec;
-
     private final TextTable table = new TextTable()
             .row("while", "seconds", "answered", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms", "p99 ratio", "undisturbed %", "its p99", "its ratio", "refused", "lost", "wrong", "MB moved", "MB/s", "% of data");
     private double quietP99 = Double.NaN;
     private double quietUndisturbedP99 = Double.NaN;
 
     @Override
-    public Integer call() throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
+    protected int run() throws IOException {
         Dataset dataset = dataset();
         Set<Change> changes = only.isEmpty() ? EnumSet.allOf(Change.class) : EnumSet.copyOf(only);
-        try (TemporaryDirectory data = directory == null
-                        ? TemporaryDirectory.create("ringtail-bench-")
-                        : TemporaryDirectory.create(directory, "ringtail-bench-");
-                LocalCluster cluster = LocalCluster.ofThisProcess(data.path().resolve("cluster"), said(out))) {
-            List<String> options = new ArrayList<>(List.of("--memory-limit", memoryLimit));
-            options.addAll(ringtailOptions);
-            boolean right;
-            try {
-                cluster.up(nodes, port, null, null, null, options);
-                right = run(cluster, dataset, changes, out);
-            } finally {
-                cluster.down(true);
-            }
-            return right ? 0 : 1;
-        } catch (IOException e) {
-            spec.commandLine().getErr().println("ringtail: " + e.getMessage());
-            return 1;
-        }
+        List<String> options = new ArrayList<>(List.of("--memory-limit", memoryLimit));
+        options.addAll(ringtailOptions);
+        return TemporaryCluster.run(directory, verbose, cluster -> {
+            cluster.up(nodes, port, null, null, null, options);
+            return run(cluster, dataset, changes) ? 0 : 1;
+        });
     }
 
     private Dataset dataset() {
         double keys = gigabytes * 1e9 / (valueBytes + Dataset.key(0).length());
         if (nodes < REPLICAS + 1 || nodes > 20 || clients < 1 || rate < 1 || quietSeconds < 1 || !(keys >= 1) || keys > 900e6) {
-            throw new ParameterException(
-                    spec.commandLine(), "--nodes must be 4 to 20, --gigabytes above 0 and no more than 900 million keys, the others positive");
+            throw new IllegalArgumentException(
+                    "--nodes must be 4 to 20, --gigabytes above 0 and no more than 900 million keys, the others positive");
         }
-        try {
-            return new Dataset((int) keys, valueBytes);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-        }
+        return new Dataset((int) keys, valueBytes);
     }
 
-    private PrintStream said(PrintWriter out) {
-        return verbose
-                ? new PrintStream(
-                        new OutputStream() {
-                            @Override
-                            public void write(int c) {
-                                out.write(c);
-                                out.flush();
-                            }
-                        },
-                        true,
-                        StandardCharsets.US_ASCII)
-                : new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.US_ASCII);
-    }
-
-    private boolean run(LocalCluster cluster, Dataset dataset, Set<Change> changes, PrintWriter out) throws IOException {
+    private boolean run(LocalCluster cluster, Dataset dataset, Set<Change> changes) throws IOException {
         List<Integer> all = List.copyOf(cluster.ports().values());
         long beganNanos = System.nanoTime();
-        dataset.write(all);
+        dataset.sendAll(all, true);
         double fillSeconds = (System.nanoTime() - beganNanos) / 1e9;
-        out.printf(
-                Locale.ROOT,
-                "%d nodes; %,d keys, %.2f GB, written in %.0f s (%.0f MB/s, each byte three times); %d clients, %,d commands a second, half of them SET.%n",
+        say(
+                "%d nodes; %,d keys, %.2f GB, written in %.0f s (%.0f MB/s, each byte three times);"
+                        + " %d clients, %,d commands a second, half of them SET.",
                 nodes, dataset.keys(), dataset.bytes() / 1e9, fillSeconds, dataset.bytes() / MEGABYTE / fillSeconds, clients, rate);
-        out.flush();
         // Nobody is connected to the last node, which will be replaced, nor to the one before if the last one leaves:
         // whose node goes has to go elsewhere, and that is not what is measured.
         int going = changes.contains(Change.leave) && !changes.contains(Change.join) ? 2 : 1;
         List<Integer> staying = all.subList(0, nodes - going);
+        Doing quiet = () -> pause(TimeUnit.SECONDS.toNanos(quietSeconds));
         long wrong = 0;
         try (DamonWatch machine = new DamonWatch(Path.of("/proc"));
                 PacedClients load = new PacedClients(dataset, clients, rate, staying, machine)) {
             calm(cluster, load);
-            wrong += measure("nothing", load, dataset, null, () -> pause(TimeUnit.SECONDS.toNanos(quietSeconds)), out);
+            wrong += measure("nothing", load, dataset, null, quiet);
             int joined = nodes + 1;
             for (Change change : changes) {
                 calm(cluster, load);
                 wrong += switch (change) {
-                    case join -> measure("a node joins", load, dataset, staying.getFirst(), () -> joinAndSettle(cluster), out);
+                    case join -> measure("a node joins", load, dataset, staying.getFirst(), () -> {
+                        int ignored = cluster.add();
+                        cluster.settle();
+                    });
                     case leave -> measure("a node leaves", load, dataset, staying.getFirst(), () -> {
                         cluster.remove(changes.contains(Change.join) ? joined : nodes, false, Integer.MAX_VALUE);
                         cluster.settle();
-                    }, out);
+                    });
                     case replace -> {
                         int last = cluster.ports().lastKey();
                         yield measure("a node is replaced", load, dataset, staying.getFirst(), () -> {
                             int ignored = cluster.replace(last, Integer.MAX_VALUE);
                             cluster.settle();
-                        }, out);
+                        });
                     }
-                    case restart -> measure("all are restarted", load, dataset, null, () -> restartAll(cluster), out);
+                    case restart -> measure("all are restarted", load, dataset, null, () -> restartAll(cluster));
                 };
             }
             calm(cluster, load);
-            wrong += measure("nothing, at the end", load, dataset, null, () -> pause(TimeUnit.SECONDS.toNanos(quietSeconds)), out);
+            wrong += measure("nothing, at the end", load, dataset, null, quiet);
         }
-        out.println();
-        out.print(table);
-        long missing = dataset.countWrong(List.copyOf(cluster.ports().values()));
-        out.printf(Locale.ROOT, "Of %,d keys %,d are missing or wrong.%n", dataset.keys(), missing);
-        out.flush();
+        say("");
+        say(table);
+        long missing = dataset.sendAll(List.copyOf(cluster.ports().values()), false);
+        say("Of %,d keys %,d are missing or wrong.", dataset.keys(), missing);
         return missing == 0 && wrong == 0;
     }
 
@@ -231,57 +181,67 @@ public final class ChangesCommand implements Callable<Integer> {
     }
 
     /** Does something, and notes what clients feel meanwhile; how many answers were wrong. */
-    private long measure(String name, PacedClients load, Dataset dataset, @Nullable Integer asked, Doing doing, PrintWriter out)
+    private long measure(String name, PacedClients load, Dataset dataset, @Nullable Integer asked, Doing doing)
             throws IOException {
-        SentBytes sent = new SentBytes();
-        if (asked != null) {
-            int ignored = sent.look(asked);
-        }
+        SentBytes sent = new SentBytes(asked);
+        sent.look();
         PacedClients.Felt ignored = load.take();
+        PacedClients.Felt felt = new PacedClients.Felt();
         long beganNanos = System.nanoTime();
-        Watch watch = new Watch(load, sent, asked, eachSecond ? out : null);
-        try (watch) {
-            watch.start();
+        try (ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor()) {
+            var _ = watch.scheduleWithFixedDelay(sent::tryToLook, 0, LOOK_EVERY_NANOS, TimeUnit.NANOSECONDS);
+            var _ = watch.scheduleAtFixedRate(() -> felt.add(takeSecond(load, beganNanos)), 1, 1, TimeUnit.SECONDS);
             doing.run();
         }
         double seconds = (System.nanoTime() - beganNanos) / 1e9;
-        PacedClients.Felt felt = watch.felt.and(load.take());
-        double p99 = felt.latencies().getValueAtPercentile(99) / 1e6;
-        double undisturbedP99 = felt.undisturbed().getValueAtPercentile(99) / 1e6;
+        felt.add(load.take());
+        sent.tryToLook();
+        double p99 = felt.latencies.getValueAtPercentile(99) / 1e6;
+        double undisturbedP99 = felt.undisturbed.getValueAtPercentile(99) / 1e6;
         if (Double.isNaN(quietP99)) {
             quietP99 = p99;
             quietUndisturbedP99 = undisturbedP99;
         }
         double megabytes = asked == null ? Double.NaN : sent.bytes() / MEGABYTE;
-        String[] row = {
+        Object[] row = {
             name,
-            TextTable.number(seconds),
-            String.format(Locale.ROOT, "%,d", felt.latencies().getTotalCount()),
-            TextTable.number(felt.latencies().getValueAtPercentile(50) / 1e6),
-            TextTable.number(felt.latencies().getValueAtPercentile(90) / 1e6),
-            TextTable.number(p99),
-            TextTable.number(felt.latencies().getValueAtPercentile(99.9) / 1e6),
-            TextTable.number(felt.latencies().getMaxValue() / 1e6),
-            TextTable.number(p99 / quietP99),
-            TextTable.number(100.0 * felt.undisturbed().getTotalCount() / felt.latencies().getTotalCount()),
-            TextTable.number(undisturbedP99),
-            TextTable.number(undisturbedP99 / quietUndisturbedP99),
-            Long.toString(felt.refused()),
-            Long.toString(felt.lost()),
-            Long.toString(felt.wrong()),
-            TextTable.number(megabytes),
-            TextTable.number(megabytes / seconds),
-            TextTable.number(100 * megabytes * MEGABYTE / (REPLICAS * dataset.bytes()))
+            seconds,
+            String.format(Locale.ROOT, "%,d", felt.latencies.getTotalCount()),
+            felt.latencies.getValueAtPercentile(50) / 1e6,
+            felt.latencies.getValueAtPercentile(90) / 1e6,
+            p99,
+            felt.latencies.getValueAtPercentile(99.9) / 1e6,
+            felt.latencies.getMaxValue() / 1e6,
+            p99 / quietP99,
+            100.0 * felt.undisturbed.getTotalCount() / felt.latencies.getTotalCount(),
+            undisturbedP99,
+            undisturbedP99 / quietUndisturbedP99,
+            felt.refused,
+            felt.lost,
+            felt.wrong,
+            megabytes,
+            megabytes / seconds,
+            100 * megabytes * MEGABYTE / (REPLICAS * dataset.bytes())
         };
         table.row(row);
-        out.println(String.join("  ", row) + (felt.lastError().isEmpty() ? "" : "  last error: " + felt.lastError()));
-        out.flush();
-        return felt.wrong();
+        String line = Stream.of(row).map(TextTable::text).collect(Collectors.joining("  "));
+        say(line + (felt.lastError.isEmpty() ? "" : "  last error: " + felt.lastError));
+        return felt.wrong;
     }
 
-    private static void joinAndSettle(LocalCluster cluster) throws IOException {
-        int ignored = cluster.add();
-        cluster.settle();
+    private PacedClients.Felt takeSecond(PacedClients load, long beganNanos) {
+        PacedClients.Felt second = load.take();
+        if (eachSecond) {
+            say(
+                    "  second %d, until %tT.%<tL: %,d answered, p50 %.1f, p99 %.1f, max %.1f ms",
+                    TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos),
+                    System.currentTimeMillis(),
+                    second.latencies.getTotalCount(),
+                    second.latencies.getValueAtPercentile(50) / 1e6,
+                    second.latencies.getValueAtPercentile(99) / 1e6,
+                    second.latencies.getMaxValue() / 1e6);
+        }
+        return second;
     }
 
     /** One after the other, as an upgrade goes: the next when the others have brought the last one what it missed. */
@@ -326,81 +286,6 @@ public final class ChangesCommand implements Callable<Integer> {
         long until = System.nanoTime() + nanos;
         for (long left = nanos; left > 0; left = until - System.nanoTime()) {
             LockSupport.parkNanos(left);
-        }
-    }
-
-    /**
-     * Looks at what clients feel and at what is sent while something else is done: whoever leaves takes its count with
-     * it.
-     */
-    private static final class Watch implements AutoCloseable {
-        private static final int LOOKS_A_SECOND = (int) (TimeUnit.SECONDS.toNanos(1) / LOOK_EVERY_NANOS);
-
-        private final PacedClients load;
-        private final SentBytes sent;
-        private final @Nullable Integer port;
-        private final @Nullable PrintWriter shown;
-        private final Thread thread = Thread.ofPlatform().daemon().name("watch").unstarted(this::run);
-        private volatile boolean stopping;
-        /** So far; read it after {@link #close}. */
-        PacedClients.Felt felt = PacedClients.Felt.NOTHING;
-
-        /**
-         * @param port of the node that is asked what was sent, or null
-         * @param shown where each second is told of, or null
-         */
-        Watch(PacedClients load, SentBytes sent, @Nullable Integer port, @Nullable PrintWriter shown) {
-            this.load = load;
-            this.sent = sent;
-            this.port = port;
-            this.shown = shown;
-        }
-
-        void start() {
-            thread.start();
-        }
-
-        private void run() {
-            for (int look = 1; !stopping; look++) {
-                pause(LOOK_EVERY_NANOS);
-                if (port != null) {
-                    try {
-                        int ignored = sent.look(port);
-                    } catch (IOException e) {
-                        // The node asked is busy; the next look is soon.
-                    }
-                }
-                if (look % LOOKS_A_SECOND == 0) {
-                    second(look / LOOKS_A_SECOND, load.take());
-                }
-            }
-        }
-
-        private void second(int number, PacedClients.Felt second) {
-            felt = felt.and(second);
-            if (shown != null) {
-                shown.printf(
-                        Locale.ROOT,
-                        "  second %d, until %tT.%<tL: %,d answered, p50 %.1f, p99 %.1f, max %.1f ms%n",
-                        number,
-                        System.currentTimeMillis(),
-                        second.latencies().getTotalCount(),
-                        second.latencies().getValueAtPercentile(50) / 1e6,
-                        second.latencies().getValueAtPercentile(99) / 1e6,
-                        second.latencies().getMaxValue() / 1e6);
-                shown.flush();
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            stopping = true;
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted", e);
-            }
         }
     }
 }

@@ -1,12 +1,9 @@
 package io.ringtail.bench.changes;
 
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.remote.Endpoint;
+import io.ringtail.server.remote.RemoteServer;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +28,6 @@ record Dataset(int keys, int valueBytes) {
     private static final int BATCH = 64;
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final int NOISE_BYTES = 1 << 20;
-    private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
 
     Dataset {
         if (valueBytes < 32 || valueBytes > NOISE_BYTES / 2) {
@@ -61,38 +57,29 @@ record Dataset(int keys, int valueBytes) {
         return value;
     }
 
-    /** Whether these bytes may be a value of the key. */
-    boolean isValue(int index, byte[] value) {
-        byte[] key = key(index).getBytes(StandardCharsets.US_ASCII);
-        return value.length == valueBytes && new String(value, 0, key.length, StandardCharsets.US_ASCII).equals(key(index));
-    }
-
     long bytes() {
         return (long) keys * (valueBytes + key(0).length());
     }
 
-    /** Writes all of them through some nodes, a connection to each. */
-    void write(List<Integer> ports) throws IOException {
-        overAll(ports, (port, from, to) -> {
-            writeStretch(port, from, to);
-            return 0L;
-        });
+    List<byte[]> request(int index, boolean writes) {
+        return writes ? RemoteServer.request("SET", key(index), value(index)) : RemoteServer.request("GET", key(index));
     }
 
-    /** Reads all of them through some nodes; how many are missing or wrong. */
-    long countWrong(List<Integer> ports) throws IOException {
-        return overAll(ports, this::countWrongOf);
+    /** Whether the reply to a {@link #request} is what it has to be. */
+    boolean isRight(int index, boolean writes, Reply reply) {
+        return reply.equals(writes ? new Reply.SimpleString("OK") : new Reply.Bulk(value(index)));
     }
 
-    private interface Stretch {
-        long run(int port, int from, int to) throws IOException;
+    static RemoteServer connect(int port, int timeoutMillis) throws IOException {
+        return RemoteServer.connect(new Endpoint("127.0.0.1", port, null, null, null, timeoutMillis));
     }
 
-    private long overAll(List<Integer> ports, Stretch stretch) throws IOException {
+    /** Writes or reads all of them through some nodes, a connection to each; how many are missing or wrong. */
+    long sendAll(List<Integer> ports, boolean writes) throws IOException {
         int count = ports.size();
         List<Callable<Long>> tasks = IntStream.range(0, count)
-                .<Callable<Long>>mapToObj(i -> () -> stretch.run(
-                        ports.get(i), (int) ((long) keys * i / count), (int) ((long) keys * (i + 1) / count)))
+                .<Callable<Long>>mapToObj(i -> () -> sendStretch(
+                        ports.get(i), (int) ((long) keys * i / count), (int) ((long) keys * (i + 1) / count), writes))
                 .toList();
         try (ExecutorService threads = Executors.newFixedThreadPool(count)) {
             long sum = 0;
@@ -108,62 +95,23 @@ record Dataset(int keys, int valueBytes) {
         }
     }
 
-    private static Socket connect(int port) throws IOException {
-        Socket socket = new Socket();
-        try {
-            socket.setTcpNoDelay(true);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
-            return socket;
-        } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
-    }
-
-    private void writeStretch(int port, int from, int to) throws IOException {
-        try (Socket socket = connect(port);
-                DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()))) {
-            byte[] reply = new byte[OK.length];
-            for (int first = from; first < to; first += BATCH) {
-                Commands commands = new Commands();
-                int count = Math.min(BATCH, to - first);
-                for (int i = 0; i < count; i++) {
-                    commands.set(key(first + i), value(first + i));
-                }
-                send(socket, commands);
-                for (int i = 0; i < count; i++) {
-                    in.readFully(reply);
-                    if (reply[0] != '+') {
-                        throw new IOException("a SET was refused: " + new String(reply, StandardCharsets.US_ASCII) + in.readLine());
-                    }
-                }
-            }
-        }
-    }
-
-    private long countWrongOf(int port, int from, int to) throws IOException {
+    private long sendStretch(int port, int from, int to, boolean writes) throws IOException {
         long wrong = 0;
-        try (Socket socket = connect(port);
-                DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()))) {
+        try (RemoteServer server = connect(port, TIMEOUT_MILLIS)) {
             for (int first = from; first < to; first += BATCH) {
-                Commands commands = new Commands();
-                int count = Math.min(BATCH, to - first);
-                for (int i = 0; i < count; i++) {
-                    commands.get(key(first + i));
+                int end = Math.min(to, first + BATCH);
+                for (int index = first; index < end; index++) {
+                    server.send(request(index, writes));
                 }
-                send(socket, commands);
-                for (int i = 0; i < count; i++) {
-                    byte[] value = Commands.readBulk(in);
-                    wrong += value != null && isValue(first + i, value) ? 0 : 1;
+                for (int index = first; index < end; index++) {
+                    Reply reply = server.receive();
+                    if (reply instanceof Reply.Failure error) {
+                        throw new IOException("a command was refused: " + error.text());
+                    }
+                    wrong += isRight(index, writes, reply) ? 0 : 1;
                 }
             }
         }
         return wrong;
-    }
-
-    private static void send(Socket socket, Commands commands) throws IOException {
-        OutputStream out = socket.getOutputStream();
-        commands.writeTo(out);
     }
 }

@@ -1,7 +1,8 @@
 package io.ringtail.bench.changes;
 
 import io.ringtail.bench.Median;
-import io.ringtail.bench.TemporaryDirectory;
+import io.ringtail.bench.Subcommand;
+import io.ringtail.bench.TemporaryCluster;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.LoadResult;
@@ -11,21 +12,13 @@ import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.local.Answer;
 import io.ringtail.server.local.LocalCluster;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench repair}: three nodes that compare what they hold: what that costs clients while all is equal,
@@ -34,12 +27,11 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "repair",
-        mixinStandardHelpOptions = true,
         description = {
             "Measures comparing replicas, on three nodes: what it costs clients, and what it costs to mend what differs;",
             "then deletes everything while a node is away and looks whether anything comes back.",
         })
-public final class RepairBenchCommand implements Callable<Integer> {
+public final class RepairBenchCommand extends Subcommand {
     private static final int NODES = 3;
     /** The node that is away. */
     private static final int AWAY = 3;
@@ -52,59 +44,47 @@ public final class RepairBenchCommand implements Callable<Integer> {
     /** How much sooner than by default all is compared when it runs. */
     private static final String INTERVAL_SECONDS = "5";
 
-    @Option(names = "--keys", paramLabel = "COUNT", defaultValue = "1000000", description = "default: ${DEFAULT-VALUE}")
-    private int keys;
+    @Option(names = "--keys", paramLabel = "COUNT", description = "different keys")
+    private int keys = 1_000_000;
 
-    @Option(names = "--value-size", paramLabel = "BYTES", defaultValue = "100", description = "default: ${DEFAULT-VALUE}")
-    private int valueBytes;
+    @Option(names = "--value-size", paramLabel = "BYTES", description = "of each value")
+    private int valueBytes = 100;
 
-    @Option(names = "--differing", paramLabel = "COUNT", defaultValue = "100", description = "keys that one node has missed (default: ${DEFAULT-VALUE})")
-    private int differing;
+    @Option(names = "--differing", paramLabel = "COUNT", description = "keys that one node has missed")
+    private int differing = 100;
 
-    @Option(names = "--rounds", paramLabel = "COUNT", defaultValue = "5", description = "of measuring without and with comparing (default: ${DEFAULT-VALUE})")
-    private int rounds;
+    @Option(names = "--rounds", paramLabel = "COUNT", description = "of measuring without and with comparing")
+    private int rounds = 5;
 
-    @Option(names = "--seconds", paramLabel = "SECONDS", defaultValue = "6", description = "of each measurement (default: ${DEFAULT-VALUE})")
-    private int seconds;
+    @Option(names = "--seconds", paramLabel = "SECONDS", description = "of each measurement")
+    private int seconds = 6;
 
-    @Option(names = "--port", paramLabel = "PORT", defaultValue = "7201", description = "of the first node (default: ${DEFAULT-VALUE})")
-    private int port;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli's
-    private CommandSpec spec;
+    @Option(names = "--port", paramLabel = "PORT", description = "of the first node")
+    private int port = 7201;
 
     @Override
-    public Integer call() throws IOException {
+    protected int run() throws IOException {
         if (keys < 1 || differing < 1 || differing > keys || rounds < 1 || seconds < 1) {
-            throw new ParameterException(spec.commandLine(), "all numbers must be positive, and --differing at most --keys");
+            throw new IllegalArgumentException("all numbers must be positive, and --differing at most --keys");
         }
-        PrintWriter out = spec.commandLine().getOut();
-        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.US_ASCII);
-        try (TemporaryDirectory data = TemporaryDirectory.create("ringtail-bench-");
-                LocalCluster cluster = LocalCluster.ofThisProcess(data.path().resolve("cluster"), nowhere)) {
-            try {
-                // Hardly any hints: what a node misses is left to comparing.
-                cluster.up(NODES, port, null, null, null, List.of(
-                        "--memory-limit", "512mb", "--repair-interval", "0", "--hint-bytes-max", "0"));
-                new CommandRows(keys, valueBytes).fill("set", new int[] {port}, CLIENTS, PIPELINE);
-                cost(out);
-                boolean right = few(cluster, out);
-                right &= zombies(cluster, out);
-                return right ? 0 : 1;
-            } finally {
-                cluster.down(true);
-            }
-        } catch (IOException e) {
-            spec.commandLine().getErr().println("ringtail: " + e.getMessage());
-            return 1;
-        }
+        return TemporaryCluster.run(null, false, cluster -> {
+            // Hardly any hints: what a node misses is left to comparing.
+            cluster.up(NODES, port, null, null, null, List.of(
+                    "--memory-limit", "512mb", "--repair-interval", "0", "--hint-bytes-max", "0"));
+            new CommandRows(keys, valueBytes).fill("set", new int[] {port}, CLIENTS, PIPELINE);
+            cost();
+            boolean right = few(cluster);
+            right &= zombies(cluster);
+            return right ? 0 : 1;
+        });
     }
 
     // ---- what it costs while all is equal
 
-    private void cost(PrintWriter out) throws IOException {
-        out.printf(Locale.ROOT, "%,d keys, values of %d bytes; %d clients, %d requests at once. Comparing everything every %s s, or not at all.%n",
+    private void cost() throws IOException {
+        say(
+                "%,d keys, values of %d bytes; %d clients, %d requests at once."
+                        + " Comparing everything every %s s, or not at all.",
                 keys, valueBytes, CLIENTS, PIPELINE, INTERVAL_SECONDS);
         TextTable table = new TextTable().row("", "ops/s off", "ops/s on", "on/off", "p99 ms off", "p99 ms on", "on/off");
         for (String command : List.of("SET", "GET")) {
@@ -125,15 +105,14 @@ public final class RepairBenchCommand implements Callable<Integer> {
             }
             table.row(
                     command + " (warm: " + TextTable.number(warm.requestsPerSecond()) + "/s)",
-                    TextTable.number(Median.of(offRate)),
-                    TextTable.number(Median.of(onRate)),
-                    TextTable.number(Median.ofRatios(onRate, offRate)),
-                    TextTable.number(Median.of(offTail)),
-                    TextTable.number(Median.of(onTail)),
-                    TextTable.number(Median.ofRatios(onTail, offTail)));
+                    Median.of(offRate),
+                    Median.of(onRate),
+                    Median.ofRatios(onRate, offRate),
+                    Median.of(offTail),
+                    Median.of(onTail),
+                    Median.ofRatios(onTail, offTail));
         }
-        out.print(table);
-        out.flush();
+        say(table);
         configure("repair-interval", "0");
     }
 
@@ -144,7 +123,7 @@ public final class RepairBenchCommand implements Callable<Integer> {
 
     // ---- a few keys that differ
 
-    private boolean few(LocalCluster cluster, PrintWriter out) throws IOException {
+    private boolean few(LocalCluster cluster) throws IOException {
         Repaired before = repair(port + AWAY - 1);
         cluster.kill(AWAY);
         try (BlockingClient client = new BlockingClient(port, ANSWER_MILLIS)) {
@@ -157,12 +136,11 @@ public final class RepairBenchCommand implements Callable<Integer> {
         Repaired first = repair(port + AWAY - 1);
         Repaired second = repair(port + AWAY - 1);
         double share = 100.0 * first.bytes / ((double) keys * (valueBytes + key(0).length()));
-        out.printf(
-                Locale.ROOT,
+        say(
                 "Of %,d keys %,d differed: %,d bytes exchanged by one round of comparing, %.3f %% of the data, %,d records sent and received, %.1f s; "
-                        + "a round while all was equal had exchanged %,d bytes in %.1f s; the one after it found %,d differences.%n",
+                        + "a round while all was equal had exchanged %,d bytes in %.1f s;"
+                        + " the one after it found %,d differences.",
                 keys, differing, first.bytes, share, first.records, first.seconds, before.bytes, before.seconds, second.leaves);
-        out.flush();
         return second.leaves == 0 && share <= 1;
     }
 
@@ -193,7 +171,7 @@ public final class RepairBenchCommand implements Callable<Integer> {
 
     // ---- everything is deleted while a node is away
 
-    private boolean zombies(LocalCluster cluster, PrintWriter out) throws IOException {
+    private boolean zombies(LocalCluster cluster) throws IOException {
         cluster.kill(AWAY);
         long beganNanos = System.nanoTime();
         try (BlockingClient client = new BlockingClient(port, ANSWER_MILLIS)) {
@@ -221,11 +199,10 @@ public final class RepairBenchCommand implements Callable<Integer> {
         for (int node = 0; node < NODES; node++) {
             back += left(port + node);
         }
-        out.printf(
-                Locale.ROOT,
-                "%,d keys deleted in %.1f s while a node was away, without hints; back, it held %,d of them, and none %.1f s later; after another round the nodes hold %,d together.%n",
+        say(
+                "%,d keys deleted in %.1f s while a node was away, without hints; back, it held %,d of them,"
+                        + " and none %.1f s later; after another round the nodes hold %,d together.",
                 keys, deleteSeconds, seenFirst, seconds, back);
-        out.flush();
         return back == 0;
     }
 

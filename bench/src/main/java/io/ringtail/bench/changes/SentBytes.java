@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What nodes have sent each other to hand partitions over, as {@code RT.TRANSFERS} counts it. Looked at again and
@@ -17,9 +18,26 @@ final class SentBytes {
 
     private final Map<String, Long> first = new HashMap<>();
     private final Map<String, Long> last = new HashMap<>();
+    private final @Nullable Integer port;
 
-    /** Asks a node how much each has sent; how many partitions have yet to move. */
-    int look(int port) throws IOException {
+    /** @param port of the node that is asked; null if nothing is to be counted */
+    SentBytes(@Nullable Integer port) {
+        this.port = port;
+    }
+
+    void tryToLook() {
+        try {
+            look();
+        } catch (IOException e) {
+            // The node asked is busy; the next look is soon.
+        }
+    }
+
+    /** Asks the node how much each has sent. */
+    void look() throws IOException {
+        if (port == null) {
+            return;
+        }
         try (BlockingClient client = new BlockingClient(port, TIMEOUT_MILLIS)) {
             Reply answer = client.call("RT.TRANSFERS");
             List<String> ids = Answer.all(answer, "id");
@@ -32,7 +50,6 @@ final class SentBytes {
                 }
                 Long ignored = first.putIfAbsent(ids.get(i), bytes);
             }
-            return Integer.parseInt(Answer.all(answer, "partitions-to-move").getFirst());
         }
     }
 

@@ -29,11 +29,8 @@ interface Engine extends Closeable {
         void pair(byte[] key, int keyOffset, byte[] value, int valueOffset, int valueSize) throws IOException;
     }
 
-    /** One contender. */
+    /** Opens one contender in a directory, which is created when missing. */
     interface Opener {
-        String name();
-
-        /** Opens the engine in a directory, which is created when missing. */
         Engine open(Path directory, Memory memory) throws IOException;
     }
 

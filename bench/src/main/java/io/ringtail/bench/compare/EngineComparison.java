@@ -2,24 +2,20 @@ package io.ringtail.bench.compare;
 
 import io.ringtail.bench.CpuAffinity;
 import io.ringtail.bench.Median;
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TemporaryDirectory;
 import io.ringtail.bench.TextTable;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench engine}: the storage engine beside RocksDB, each given the same work in turns, one thread on
@@ -36,62 +32,41 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "engine",
-        mixinStandardHelpOptions = true,
         description = "Measures the storage engine beside RocksDB: the same work in turns, one thread on one core.")
-public final class EngineComparison implements Callable<Integer> {
+public final class EngineComparison extends Subcommand {
     private static final int BATCH = 64;
+    private static final List<Contender> CONTENDERS =
+            List.of(new Contender("Ringtail", RingtailEngine::new), new Contender("RocksDB", RocksEngine::new));
 
-    @Option(
-            names = "--keys",
-            paramLabel = "COUNT",
-            defaultValue = "5000000",
-            description = "keys of a round (default: ${DEFAULT-VALUE})")
-    private long keys;
+    /** An engine by the name that the table gives it. */
+    private record Contender(String name, Engine.Opener opener) {}
 
-    @Option(
-            names = "--reads",
-            paramLabel = "COUNT",
-            defaultValue = "1000000",
-            description = "random reads, and as many of missing keys (default: ${DEFAULT-VALUE})")
-    private long reads;
+    @Option(names = "--keys", paramLabel = "COUNT", description = "keys of a round")
+    private long keys = 5_000_000;
 
-    @Option(
-            names = "--value-size",
-            paramLabel = "BYTES",
-            defaultValue = "100",
-            description = "default: ${DEFAULT-VALUE}")
-    private int valueBytes;
+    @Option(names = "--reads", paramLabel = "COUNT", description = "random reads, and as many of missing keys")
+    private long reads = 1_000_000;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "COUNT",
-            defaultValue = "3",
-            description = "rounds that count (default: ${DEFAULT-VALUE})")
-    private int rounds;
+    @Option(names = "--value-size", paramLabel = "BYTES", description = "of each value")
+    private int valueBytes = 100;
+
+    @Option(names = "--rounds", paramLabel = "COUNT", description = "rounds that count")
+    private int rounds = 3;
 
     @Option(
             names = "--warmup-keys",
             paramLabel = "COUNT",
-            defaultValue = "500000",
-            description = "keys of the round that does not count, 0 for none (default: ${DEFAULT-VALUE})")
-    private long warmupKeys;
+            description = "keys of the round that does not count, 0 for none")
+    private long warmupKeys = 500_000;
 
-    @Option(
-            names = "--write-buffer",
-            paramLabel = "MB",
-            defaultValue = "64",
-            description = "of one memtable; there may be three (default: ${DEFAULT-VALUE})")
-    private long writeBufferMegabytes;
+    @Option(names = "--write-buffer", paramLabel = "MB", description = "of one memtable; there may be three")
+    private long writeBufferMegabytes = 64;
 
-    @Option(names = "--block-cache", paramLabel = "MB", defaultValue = "64", description = "default: ${DEFAULT-VALUE}")
-    private long blockCacheMegabytes;
+    @Option(names = "--block-cache", paramLabel = "MB", description = "of each engine")
+    private long blockCacheMegabytes = 64;
 
-    @Option(
-            names = "--core",
-            paramLabel = "CORE",
-            defaultValue = "0",
-            description = "to run on; -1 for any (default: ${DEFAULT-VALUE})")
-    private int core;
+    @Option(names = "--core", paramLabel = "CORE", description = "to run on; -1 for any")
+    private int core = 0;
 
     @Option(names = "--only", paramLabel = "ENGINE", description = "ringtail or rocksdb, for profiles; default both")
     private @Nullable String only;
@@ -102,104 +77,80 @@ public final class EngineComparison implements Callable<Integer> {
             description = "where to keep files meanwhile; default the system's temporary one")
     private @Nullable Path directory;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
-    public Integer call() {
+    protected int run() throws IOException {
         if (keys < 1 || reads < 1 || rounds < 1 || valueBytes < 1 || valueBytes > 1 << 20 || blockCacheMegabytes < 0) {
-            throw new ParameterException(
-                    spec.commandLine(), "keys, reads and rounds must be at least 1, values of 1 byte to 1 MiB");
+            throw new IllegalArgumentException("keys, reads and rounds must be at least 1, values of 1 byte to 1 MiB");
         }
-        List<Engine.Opener> contenders = contenders();
-        try {
-            compare(contenders, spec.commandLine().getOut());
-            return 0;
-        } catch (IOException e) {
-            spec.commandLine().getErr().println("ringtail: " + e.getMessage());
-            return 1;
+        List<Contender> contenders =
+                CONTENDERS.stream().filter(one -> only == null || one.name.equalsIgnoreCase(only)).toList();
+        if (contenders.isEmpty()) {
+            throw new IllegalArgumentException("--only " + only + ": there are ringtail and rocksdb");
         }
-    }
-
-    private void compare(List<Engine.Opener> contenders, PrintWriter out) throws IOException {
         if (core >= 0 && CpuAffinity.available()) {
             CpuAffinity.pinThisProcess(core);
-            out.println("One thread, everything on core " + core + ".");
+            say("One thread, everything on core " + core + ".");
         } else {
-            out.println("Not pinned to a core" + (core >= 0 ? ", as there is no taskset." : "."));
+            say("Not pinned to a core" + (core >= 0 ? ", as there is no taskset." : "."));
         }
-        out.printf(
-                Locale.ROOT,
-                "%,d keys of %d bytes, values of %d; write buffer %d MB, block cache %d MB; LZ4, log on, no fsync.%n",
+        say(
+                "%,d keys of %d bytes, values of %d; write buffer %d MB, block cache %d MB; LZ4, log on, no fsync.",
                 keys, Dataset.KEY_BYTES, valueBytes, writeBufferMegabytes, blockCacheMegabytes);
         if (warmupKeys > 0) {
-            for (Engine.Opener contender : contenders) {
+            for (Contender contender : contenders) {
                 round(contender, warmupKeys, Math.min(reads, warmupKeys));
             }
-            out.println("Warm.");
+            say("Warm.");
         }
-        Map<String, List<EngineFigures>> figures = new LinkedHashMap<>();
-        contenders.forEach(contender -> figures.put(contender.name(), new ArrayList<>()));
-        for (int round = 1; round <= rounds; round++) {
-            List<Engine.Opener> order = round % 2 == 1 ? contenders : contenders.reversed();
-            for (Engine.Opener contender : order) {
-                EngineFigures measured = round(contender, keys, reads);
-                figures.getOrDefault(contender.name(), new ArrayList<>()).add(measured);
-                out.printf(Locale.ROOT, "round %d, %s: %s%n", round, contender.name(), oneLine(measured));
-                out.flush();
+        say("%n%s", table(contenders, measure(contenders)));
+        return 0;
+    }
+
+    /** Each figure by its title, then by contender and round. */
+    private Map<String, double[][]> measure(List<Contender> contenders) throws IOException {
+        Map<String, double[][]> figures = new LinkedHashMap<>();
+        for (int round = 0; round < rounds; round++) {
+            for (Contender contender : round % 2 == 0 ? contenders : contenders.reversed()) {
+                StringJoiner line = new StringJoiner("; ");
+                for (Map.Entry<String, Double> figure : round(contender, keys, reads).entrySet()) {
+                    double[][] all =
+                            figures.computeIfAbsent(figure.getKey(), _ -> new double[CONTENDERS.size()][rounds]);
+                    all[contenders.indexOf(contender)][round] = figure.getValue();
+                    line.add(figure.getKey() + " " + TextTable.number(figure.getValue()));
+                }
+                say("round %d, %s: %s", round + 1, contender.name, line);
             }
         }
-        out.println();
-        out.print(table(figures));
-        out.flush();
+        return figures;
     }
 
-    private List<Engine.Opener> contenders() {
-        List<Engine.Opener> all = List.of(RingtailEngine.OPENER, RocksEngine.OPENER);
-        String chosen = only;
-        if (chosen == null) {
-            return all;
-        }
-        List<Engine.Opener> found =
-                all.stream().filter(one -> one.name().equalsIgnoreCase(chosen)).toList();
-        if (found.isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(), "--only " + chosen + ": there are ringtail and rocksdb");
-        }
-        return found;
-    }
-
-    private EngineFigures round(Engine.Opener contender, long count, long readCount) throws IOException {
+    /** What one engine does in one round, by the titles of the table. */
+    private Map<String, Double> round(Contender contender, long count, long readCount) throws IOException {
         Dataset dataset = new Dataset(valueBytes);
         Engine.Memory memory = new Engine.Memory(writeBufferMegabytes << 20, blockCacheMegabytes << 20);
-        try (TemporaryDirectory files = directory == null
-                ? TemporaryDirectory.create("ringtail-bench-")
-                : TemporaryDirectory.create(directory, "ringtail-bench-")) {
-            long writtenBefore = bytesWritten();
+        Map<String, Double> figures = new LinkedHashMap<>();
+        try (TemporaryDirectory files = TemporaryDirectory.create(directory, "ringtail-bench-")) {
+            double writtenBefore = bytesWritten();
             long startNanos = System.nanoTime();
-            double fillSeconds;
-            double settleSeconds;
-            try (Engine engine = contender.open(files.path(), memory)) {
+            try (Engine engine = contender.opener.open(files.path(), memory)) {
                 fill(engine, dataset, count);
-                fillSeconds = secondsSince(startNanos);
+                figures.put("fill, keys/s", count / secondsSince(startNanos));
                 engine.settle();
-                settleSeconds = secondsSince(startNanos);
+                figures.put("fill and settle, keys/s", count / secondsSince(startNanos));
             }
-            long written = writtenBefore < 0 ? -1 : bytesWritten() - writtenBefore;
-            try (Engine engine = contender.open(files.path(), memory)) {
+            double written = bytesWritten() - writtenBefore;
+            try (Engine engine = contender.opener.open(files.path(), memory)) {
                 readFiles(files.path());
-                return new EngineFigures(
-                        count / fillSeconds,
-                        count / settleSeconds,
-                        readCount / read(engine, dataset, count, readCount),
-                        readCount / miss(engine, dataset, count, readCount),
-                        count / scan(engine, dataset, count),
-                        written < 0 ? Double.NaN : (double) written / (count * (Dataset.KEY_BYTES + valueBytes)),
-                        files.bytes(".sst"), // both call them so
-                        files.bytes(""));
+                figures.put("random reads/s", readCount / read(engine, dataset, count, readCount, true));
+                figures.put("missing keys/s", readCount / read(engine, dataset, count, readCount, false));
+                figures.put("scan, pairs/s", count / scan(engine, dataset, count));
+                figures.put("bytes written per byte", written / (count * (Dataset.KEY_BYTES + valueBytes)));
+                figures.put("MB of tables", files.bytes(".sst") / 1e6); // both call them so
+                // This includes the space that is reserved for the log.
+                figures.put("MB on disk", files.bytes("") / 1e6);
             }
         }
+        return figures;
     }
 
     private static void fill(Engine engine, Dataset dataset, long count) throws IOException {
@@ -216,30 +167,18 @@ public final class EngineComparison implements Callable<Integer> {
         engine.commit();
     }
 
-    private static double read(Engine engine, Dataset dataset, long count, long readCount) throws IOException {
+    /** Returns the seconds of random reads, of keys that were written or else of others. */
+    private static double read(Engine engine, Dataset dataset, long count, long readCount, boolean areWritten)
+            throws IOException {
         byte[] key = new byte[Dataset.KEY_BYTES];
         byte[] value = new byte[dataset.valueBytes()];
         long startNanos = System.nanoTime();
         for (long draw = 0; draw < readCount; draw++) {
-            long number = Dataset.below(draw, count);
+            long number = (areWritten ? 0 : count) + Dataset.below(draw, count);
             Dataset.key(number, key);
             int size = engine.get(key, value);
-            if (!dataset.isValue(number, value, 0, size)) {
-                throw new IllegalStateException("key " + number + " was answered with " + size + " other bytes");
-            }
-        }
-        return secondsSince(startNanos);
-    }
-
-    private static double miss(Engine engine, Dataset dataset, long count, long readCount) throws IOException {
-        byte[] key = new byte[Dataset.KEY_BYTES];
-        byte[] value = new byte[dataset.valueBytes()];
-        long startNanos = System.nanoTime();
-        for (long draw = 0; draw < readCount; draw++) {
-            long number = count + Dataset.below(draw, count);
-            Dataset.key(number, key);
-            if (engine.get(key, value) >= 0) {
-                throw new IllegalStateException("key " + number + " was never written and yet is there");
+            if (areWritten ? !dataset.isValue(number, value, 0, size) : size >= 0) {
+                throw new IllegalStateException("key " + number + " was answered with " + size + " wrong bytes");
             }
         }
         return secondsSince(startNanos);
@@ -269,67 +208,39 @@ public final class EngineComparison implements Callable<Integer> {
 
     /** Reads every file once, so that reads that follow find them in the page cache. */
     private static void readFiles(Path of) throws IOException {
-        byte[] buffer = new byte[1 << 16];
         try (var found = Files.walk(of)) {
             for (Path file : found.filter(Files::isRegularFile).toList()) {
                 try (var in = Files.newInputStream(file)) {
-                    int read;
-                    do {
-                        read = in.read(buffer);
-                    } while (read >= 0);
+                    in.transferTo(OutputStream.nullOutputStream());
                 }
             }
         }
     }
 
-    /** What this process has given to write calls so far; -1 where nobody counts. */
-    private static long bytesWritten() throws IOException {
+    /** What this process has given to write calls so far; not a number where nobody counts. */
+    private static double bytesWritten() throws IOException {
         Path counters = Path.of("/proc/self/io");
         if (!Files.isReadable(counters)) {
-            return -1;
+            return Double.NaN;
         }
         for (String line : Files.readAllLines(counters)) {
             if (line.startsWith("wchar: ")) {
                 return Long.parseLong(line.substring("wchar: ".length()).strip());
             }
         }
-        return -1;
+        return Double.NaN;
     }
 
-    private static String oneLine(EngineFigures figures) {
-        StringBuilder line = new StringBuilder();
-        for (EngineFigures.Row row : EngineFigures.ROWS) {
-            line.append(line.isEmpty() ? "" : "; ")
-                    .append(row.name())
-                    .append(' ')
-                    .append(TextTable.number(row.figure().applyAsDouble(figures)));
-        }
-        return line.toString();
-    }
-
-    private static String table(Map<String, List<EngineFigures>> figures) {
-        List<String> names = List.copyOf(figures.keySet());
+    private static TextTable table(List<Contender> contenders, Map<String, double[][]> figures) {
         TextTable table = new TextTable();
-        if (names.size() == 2) {
-            table.row("median of the rounds", names.get(0), names.get(1), "ratio");
+        if (contenders.size() == 1) {
+            table.row("median of the rounds", contenders.getFirst().name);
+            figures.forEach((title, all) -> table.row(title, Median.of(all[0])));
         } else {
-            table.row("median of the rounds", names.get(0));
+            table.row("median of the rounds", contenders.getFirst().name, contenders.getLast().name, "ratio");
+            figures.forEach((title, all) ->
+                    table.row(title, Median.of(all[0]), Median.of(all[1]), Median.ofRatios(all[0], all[1])));
         }
-        for (EngineFigures.Row row : EngineFigures.ROWS) {
-            List<double[]> columns = figures.values().stream()
-                    .map(rounds -> EngineFigures.column(rounds, row))
-                    .toList();
-            String first = TextTable.number(Median.of(columns.getFirst()));
-            if (columns.size() == 2) {
-                table.row(
-                        row.name(),
-                        first,
-                        TextTable.number(Median.of(columns.get(1))),
-                        TextTable.number(Median.ofRatios(columns.get(0), columns.get(1))));
-            } else {
-                table.row(row.name(), first);
-            }
-        }
-        return table.toString();
+        return table;
     }
 }

@@ -19,34 +19,17 @@ import java.util.concurrent.locks.LockSupport;
  * to its thread.
  */
 final class RingtailEngine implements Engine {
-    static final Opener OPENER = new Opener() {
-        @Override
-        public String name() {
-            return "Ringtail";
-        }
-
-        @Override
-        public Engine open(Path directory, Memory memory) throws IOException {
-            StoreOptions defaults = StoreOptions.of(directory);
-            return new RingtailEngine(Store.open(
-                    defaults.withSyncPolicy(SyncPolicy.NO)
-                            .withSizes(
-                                    memory.writeBufferBytes(),
-                                    memory.blockCacheBytes(),
-                                    defaults.tableBytes(),
-                                    defaults.logSegmentBytes()),
-                    StoreListener.NONE));
-        }
-    };
-
     private final Store store;
     private final StoreSession session;
     private final Key key = new Key();
     private final Record record = new Record();
     private long hlc;
 
-    private RingtailEngine(Store store) {
-        this.store = store;
+    RingtailEngine(Path directory, Memory memory) throws IOException {
+        StoreOptions usual = StoreOptions.of(directory).withSyncPolicy(SyncPolicy.NO);
+        StoreOptions options = usual.withSizes(
+                memory.writeBufferBytes(), memory.blockCacheBytes(), usual.tableBytes(), usual.logSegmentBytes());
+        this.store = Store.open(options, StoreListener.NONE);
         this.session = store.session();
         this.hlc = store.maxHlc();
     }

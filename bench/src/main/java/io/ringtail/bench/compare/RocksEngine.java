@@ -24,18 +24,9 @@ import org.rocksdb.WriteOptions;
  * #close}.
  */
 final class RocksEngine implements Engine {
-    static final Opener OPENER = new Opener() {
-        @Override
-        public String name() {
-            return "RocksDB";
-        }
-
-        @Override
-        public Engine open(Path directory, Memory memory) throws IOException {
-            RocksDB.loadLibrary();
-            return new RocksEngine(directory, memory);
-        }
-    };
+    static {
+        RocksDB.loadLibrary();
+    }
 
     private static final long SETTLE_LIMIT_NANOS = TimeUnit.MINUTES.toNanos(30);
 
@@ -49,7 +40,7 @@ final class RocksEngine implements Engine {
     private byte[] keyOut = new byte[64];
     private byte[] valueOut = new byte[1024];
 
-    private RocksEngine(Path directory, Memory memory) throws IOException {
+    RocksEngine(Path directory, Memory memory) throws IOException {
         cache = new LRUCache(memory.blockCacheBytes());
         options = new Options()
                 .setCreateIfMissing(true)

@@ -2,12 +2,12 @@ package io.ringtail.bench.example;
 
 import io.ringtail.server.local.LocalCluster;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
@@ -32,13 +32,13 @@ final class CartStory {
 
     private final LocalCluster cluster;
     private final int port;
-    private final PrintWriter out;
+    private final Consumer<String> out;
 
     /**
      * @param cluster that is not there yet; it is left running
      * @param port of its first node
      */
-    CartStory(LocalCluster cluster, int port, PrintWriter out) {
+    CartStory(LocalCluster cluster, int port, Consumer<String> out) {
         this.cluster = cluster;
         this.port = port;
         this.out = out;
@@ -127,12 +127,7 @@ final class CartStory {
             if (System.nanoTime() - began > PATIENCE_NANOS) {
                 throw new IOException("has not come about in a minute: " + what + last);
             }
-            try {
-                TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted");
-            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_EVERY_MILLIS));
         }
     }
 
@@ -141,9 +136,6 @@ final class CartStory {
     }
 
     private void say(String... lines) {
-        for (String line : lines) {
-            out.println(line);
-        }
-        out.flush();
+        List.of(lines).forEach(out);
     }
 }

@@ -43,7 +43,7 @@ public record GossipFigures(
         int allKnown = quiet.runRounds(LIMIT_ROUNDS, quiet::allKnowAll);
         quiet.runRounds(SETTLING_ROUNDS);
 
-        long messagesBefore = quiet.messagesSent();
+        long messagesBefore = quiet.messagesSent;
         long totalBytes = 0;
         long maxBytes = 0;
         for (int round = 0; round < COST_ROUNDS; round++) {
@@ -56,7 +56,7 @@ public record GossipFigures(
             }
         }
         double nodeRounds = (double) nodes * COST_ROUNDS;
-        double messages = (quiet.messagesSent() - messagesBefore) / nodeRounds;
+        double messages = (quiet.messagesSent - messagesBefore) / nodeRounds;
 
         int death = death(quiet);
         quiet.restart(nodes / 2);
@@ -66,8 +66,8 @@ public record GossipFigures(
 
         GossipSimulation lossy = new GossipSimulation(nodes, options, loss, seed + 1);
         lossy.runRounds(lossRounds);
-        long suspicions = lossy.falseSuspicions();
-        long downs = lossy.falseDowns();
+        long suspicions = lossy.falseSuspicions;
+        long downs = lossy.falseDowns;
         int deathLoss = death(lossy);
         int halfDeath = halfDeath(lossy);
         return new GossipFigures(

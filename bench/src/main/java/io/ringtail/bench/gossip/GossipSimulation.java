@@ -13,15 +13,12 @@ import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.Transport;
+import io.ringtail.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of gossiping nodes in simulated time, on a network that delays each message by 0.2 to 5 ms and loses
@@ -36,28 +33,31 @@ public final class GossipSimulation {
     private static final long MAX_DELAY_NANOS = 5_000_000;
     private static final long EPOCH_START_MILLIS = 1_800_000_000_000L;
 
-    private record Event(long atNanos, long sequence, Runnable task) {}
-
+    /** Only its queue of events and its time are used: its network has links, and would need a million of them. */
+    private final SimulatedWorld world;
     private final GossipOptions options;
     private final double loss;
     private final SplittableRandom random;
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::sequence));
     private final List<Node> nodes = new ArrayList<>();
     private List<Member> members = new ArrayList<>();
-    private long nowNanos;
-    private long sequence;
+
+    long messagesSent;
+    /** How often a live node began to suspect a live one. */
+    long falseSuspicions;
+    /** How often a live node took a live one for down. */
+    long falseDowns;
 
     /** @param loss the part of all messages that is lost, 0 to 1 */
     public GossipSimulation(int nodes, GossipOptions options, double loss, long seed) {
         this.options = options;
         this.loss = loss;
+        world = new SimulatedWorld(seed);
         random = new SplittableRandom(seed);
         for (int i = 0; i < nodes; i++) {
             this.nodes.add(new Node(i));
         }
         tellMembers();
-        this.nodes.forEach(Node::start);
+        this.nodes.forEach(node -> node.gossiper.start());
     }
 
     /** One node: its loop, its wires and its gossip. */
@@ -69,9 +69,6 @@ public final class GossipSimulation {
         Gossiper gossiper;
         boolean dead;
         long bytesSent;
-        long messagesSent;
-        long suspicions;
-        long downs;
         Liveness seen = Liveness.NOTHING_HEARD;
 
         Node(int index) {
@@ -82,7 +79,7 @@ public final class GossipSimulation {
         }
 
         private Gossiper gossiper(long incarnation) {
-            WallClock wallClock = () -> EPOCH_START_MILLIS + nowNanos / NANOS_PER_MILLI;
+            WallClock wallClock = () -> EPOCH_START_MILLIS + world.nowNanos() / NANOS_PER_MILLI;
             SelfReport report = new SelfReport(1, 1_000_000 + index, 1L << 30, 0, 10_000, false);
             Gossiper made = new Gossiper(
                     new Gossiper.Self(member.id(), incarnation, () -> report),
@@ -90,22 +87,6 @@ public final class GossipSimulation {
                     options);
             made.addListener(this);
             return made;
-        }
-
-        void start() {
-            gossiper.start();
-        }
-
-        void die() {
-            dead = true;
-            gossiper.stop();
-        }
-
-        void restart() {
-            dead = false;
-            gossiper = gossiper(EPOCH_START_MILLIS + nowNanos / NANOS_PER_MILLI);
-            gossiper.members(members);
-            gossiper.start();
         }
 
         void receive(long senderId, byte[] message) {
@@ -141,7 +122,7 @@ public final class GossipSimulation {
                 for (Node other : nodes) {
                     long id = other.member.id();
                     if (!other.dead && now.isSuspected(id) && !seen.isSuspected(id)) {
-                        suspicions++;
+                        falseSuspicions++;
                     }
                 }
             }
@@ -151,7 +132,7 @@ public final class GossipSimulation {
         @Override
         public void memberDown(long memberId) {
             if (!nodes.get((int) memberId - 1).dead) {
-                downs++;
+                falseDowns++;
             }
         }
 
@@ -168,7 +149,7 @@ public final class GossipSimulation {
             if (random.nextDouble() >= loss) {
                 byte[] copy = Arrays.copyOfRange(message, offset, offset + size);
                 Node to = nodes.get((int) memberId - 1);
-                at(nowNanos + random.nextLong(MIN_DELAY_NANOS, MAX_DELAY_NANOS), () -> to.receive(member.id(), copy));
+                world.after(random.nextLong(MIN_DELAY_NANOS, MAX_DELAY_NANOS), () -> to.receive(member.id(), copy));
             }
             return true;
         }
@@ -180,12 +161,12 @@ public final class GossipSimulation {
 
         @Override
         public void execute(Runnable task) {
-            at(nowNanos, task);
+            world.after(0, task);
         }
 
         @Override
         public void schedule(Runnable task, long delayMillis) {
-            at(nowNanos + TimeUnit.MILLISECONDS.toNanos(delayMillis), () -> {
+            world.afterMillis(delayMillis, () -> {
                 task.run();
                 look();
             });
@@ -193,7 +174,7 @@ public final class GossipSimulation {
 
         @Override
         public long nanoTime() {
-            return nowNanos;
+            return world.nowNanos();
         }
 
         @Override
@@ -201,10 +182,6 @@ public final class GossipSimulation {
             blocking.run();
             return true;
         }
-    }
-
-    private void at(long nanos, Runnable task) {
-        events.add(new Event(nanos, sequence++, task));
     }
 
     private void tellMembers() {
@@ -226,17 +203,7 @@ public final class GossipSimulation {
      */
     public int runRounds(int limit, BooleanSupplier until) {
         for (int round = 1; round <= limit; round++) {
-            long end = nowNanos + options.periodMillis() * NANOS_PER_MILLI;
-            while (true) {
-                @Nullable Event next = events.peek();
-                if (next == null || next.atNanos > end) {
-                    break;
-                }
-                events.remove();
-                nowNanos = next.atNanos;
-                next.task.run();
-            }
-            nowNanos = end;
+            world.runUntil(world.nowNanos() + options.periodMillis() * NANOS_PER_MILLI);
             if (until.getAsBoolean()) {
                 return round;
             }
@@ -249,12 +216,17 @@ public final class GossipSimulation {
     }
 
     public void kill(int node) {
-        nodes.get(node).die();
+        nodes.get(node).dead = true;
+        nodes.get(node).gossiper.stop();
     }
 
     /** Starts a dead node again, which remembers nothing. */
-    public void restart(int node) {
-        nodes.get(node).restart();
+    public void restart(int index) {
+        Node node = nodes.get(index);
+        node.dead = false;
+        node.gossiper = node.gossiper(EPOCH_START_MILLIS + world.nowNanos() / NANOS_PER_MILLI);
+        node.gossiper.members(members);
+        node.gossiper.start();
     }
 
     /** A new node, of which all are told; returns its index. */
@@ -262,7 +234,7 @@ public final class GossipSimulation {
         Node node = new Node(nodes.size());
         nodes.add(node);
         tellMembers();
-        node.start();
+        node.gossiper.start();
         return node.index;
     }
 
@@ -301,19 +273,5 @@ public final class GossipSimulation {
     /** What each node has sent so far. */
     public long[] bytesSent() {
         return nodes.stream().mapToLong(node -> node.bytesSent).toArray();
-    }
-
-    public long messagesSent() {
-        return nodes.stream().mapToLong(node -> node.messagesSent).sum();
-    }
-
-    /** How often a live node began to suspect a live one. */
-    public long falseSuspicions() {
-        return nodes.stream().mapToLong(node -> node.suspicions).sum();
-    }
-
-    /** How often a live node took a live one for down. */
-    public long falseDowns() {
-        return nodes.stream().mapToLong(node -> node.downs).sum();
     }
 }

@@ -1,12 +1,11 @@
 package io.ringtail.bench.load;
 
 import io.ringtail.bench.CpuAffinity;
+import io.ringtail.bench.Programs;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The program {@code redis-benchmark} as a driver: it is not ours, which is its worth. It counts requests, not
@@ -15,7 +14,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class RedisBenchmark {
     private static final long PROBE_REQUESTS = 20_000;
-    private static final long LIMIT_SECONDS = 300;
 
     private final int core;
 
@@ -27,7 +25,7 @@ public final class RedisBenchmark {
     /** @param test the options that choose one of its tests */
     public LoadResult run(int port, Extent extent, List<String> test) throws IOException {
         long requests = extent.requestsMax();
-        if (extent.secondsMax() < LIMIT_SECONDS) {
+        if (extent.secondsMax() < Programs.LIMIT_SECONDS) {
             double rate = once(port, extent, test, Math.min(PROBE_REQUESTS, requests)).requestsPerSecond();
             requests = Math.clamp((long) (rate * extent.secondsMax()), 1, requests);
         }
@@ -45,28 +43,7 @@ public final class RedisBenchmark {
         List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
         command.addAll(List.of("redis-benchmark", "--csv", "-h", "127.0.0.1", "-p", Integer.toString(port)));
         command.addAll(options);
-        long startNanos = System.nanoTime();
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output;
-        try {
-            process.onExit().orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).whenComplete((ended, late) -> {
-                if (late != null) {
-                    process.destroyForcibly();
-                }
-            });
-            output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            process.waitFor();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while redis-benchmark ran", e);
-        } finally {
-            process.destroyForcibly();
-        }
-        if (process.exitValue() != 0) {
-            throw new IOException("redis-benchmark ended with " + process.exitValue() + " after "
-                    + (System.nanoTime() - startNanos) / 1_000_000_000 + " s: " + output.strip());
-        }
-        return output;
+        return Programs.run(command);
     }
 
     /** Reads its {@code --csv} output: a line of names, then one of figures, all in quotes. */

@@ -1,29 +1,21 @@
 package io.ringtail.bench.load;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.ringtail.bench.CpuAffinity;
+import io.ringtail.bench.Programs;
 import io.ringtail.bench.TemporaryDirectory;
-import io.ringtail.protocol.ProtocolException;
+import io.ringtail.protocol.client.BlockingClient;
 import io.ringtail.protocol.client.Reply;
-import io.ringtail.protocol.client.ReplyDecoder;
-import io.ringtail.protocol.client.ReplyLimits;
-import io.ringtail.protocol.client.RequestEncoder;
 import io.ringtail.server.local.CollectorOptions;
 import io.ringtail.server.local.FreePorts;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -68,44 +60,44 @@ public final class ServerUnderTest implements Closeable {
     private final int port;
     private final TemporaryDirectory directory;
     private final Path output;
-    private final Thread atExit;
 
-    private ServerUnderTest(String name, List<String> command, int port, TemporaryDirectory directory)
+    /**
+     * @param program the words that start it
+     * @param directoryOption by which it is told where to keep its data
+     */
+    private ServerUnderTest(String name, List<String> program, String directoryOption, List<String> options)
             throws IOException {
         this.name = name;
-        this.port = port;
-        this.directory = directory;
+        this.port = FreePorts.one();
+        this.directory = TemporaryDirectory.create("ringtail-bench-");
         this.output = directory.path().resolve("output.txt");
-        this.process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        this.atExit = new Thread(process::destroyForcibly, "kill " + name);
-        Runtime.getRuntime().addShutdownHook(atExit);
+        List<String> command = new ArrayList<>(program);
+        command.addAll(List.of("--port", Integer.toString(port)));
+        command.addAll(List.of(directoryOption, Files.createDirectory(directory()).toString()));
+        command.addAll(options);
+        this.process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        try {
+            awaitReady();
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
     }
 
     /**
      * Starts Ringtail from the JDK and class path of this process, with the JVM options of {@code ./ringtail server}
      * and those in {@code RINGTAIL_JAVA_OPTS}.
      *
-     * @param mainClass of the server's command line
      * @param core to run on; negative for any
      */
-    public static ServerUnderTest ringtail(String mainClass, int core, int memoryLimitMegabytes, List<String> options)
+    public static ServerUnderTest ringtail(int core, int memoryLimitMegabytes, List<String> options)
             throws IOException {
-        return ringtail(mainClass, "", core, memoryLimitMegabytes, options);
+        return ringtail("", CpuAffinity.prefix(core), memoryLimitMegabytes, options);
     }
 
-    /** The same with further {@code javaOptions}, which are separated by spaces. */
+    /** The same with further {@code javaOptions}, which have spaces between them, and after a {@code prefix}. */
     public static ServerUnderTest ringtail(
-            String mainClass, String javaOptions, int core, int memoryLimitMegabytes, List<String> options)
-            throws IOException {
-        return ringtail(mainClass, javaOptions, CpuAffinity.prefix(core), memoryLimitMegabytes, options);
-    }
-
-    /** The same, started by the words of a {@code prefix}. */
-    public static ServerUnderTest ringtail(
-            String mainClass, String javaOptions, List<String> prefix, int memoryLimitMegabytes, List<String> options)
+            String javaOptions, List<String> prefix, int memoryLimitMegabytes, List<String> options)
             throws IOException {
         List<String> command = new ArrayList<>(prefix);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -130,7 +122,9 @@ public final class ServerUnderTest implements Closeable {
         String ofEnvironment = System.getenv().getOrDefault("RINGTAIL_JAVA_OPTS", "");
         List<String> ofAll = CollectorOptions.combine(usual, words(ofEnvironment));
         command.addAll(CollectorOptions.combine(ofAll, words(javaOptions)));
-        command.addAll(List.of("-cp", classPath(), mainClass));
+        // Surefire keeps the class path of a test elsewhere.
+        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+        command.addAll(List.of("-cp", classPath, "io.ringtail.server.cli.Main"));
         return ringtail(command, memoryLimitMegabytes, options);
     }
 
@@ -148,82 +142,24 @@ public final class ServerUnderTest implements Closeable {
 
     private static ServerUnderTest ringtail(List<String> command, int memoryLimitMegabytes, List<String> options)
             throws IOException {
-        TemporaryDirectory directory = TemporaryDirectory.create("ringtail-bench-");
-        int port = FreePorts.one();
-        command.addAll(List.of(
-                "server",
-                "--port", Integer.toString(port),
-                "--data-dir", directory.path().resolve("data").toString(),
-                "--memory-limit", memoryLimitMegabytes + "mb",
-                "--appendfsync", "everysec"));
-        command.addAll(options);
-        return start("Ringtail", command, port, directory);
+        command.addAll(List.of("server", "--memory-limit", memoryLimitMegabytes + "mb", "--appendfsync", "everysec"));
+        return new ServerUnderTest("Ringtail", command, "--data-dir", options);
     }
 
-    /** This process's own; surefire keeps a test's elsewhere. */
-    private static String classPath() {
-        return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-    }
-
-    /** Starts the {@code redis-server} of the path, with its log on and never rewritten. */
-    public static ServerUnderTest redis(int core, List<String> options) throws IOException {
-        return redis("redis-server", core, options);
-    }
-
-    /** The same with another {@code program} that takes the options of Redis. */
+    /** Starts a {@code program} that takes the options of Redis, with its log on and never rewritten. */
     public static ServerUnderTest redis(String program, int core, List<String> options) throws IOException {
-        TemporaryDirectory directory = TemporaryDirectory.create("ringtail-bench-redis-");
-        int port = FreePorts.one();
         List<String> command = new ArrayList<>(CpuAffinity.prefix(core));
-        command.addAll(List.of(
-                program,
-                "--port", Integer.toString(port),
-                "--bind", "127.0.0.1",
-                "--dir", directory.path().toString(),
-                "--save", "",
-                "--appendonly", "yes",
-                "--appendfsync", "everysec",
-                "--auto-aof-rewrite-percentage", "0"));
-        command.addAll(options);
-        return start("Redis", command, port, directory);
+        command.addAll(List.of(program, "--save", "", "--appendonly", "yes", "--appendfsync", "everysec"));
+        command.addAll(List.of("--auto-aof-rewrite-percentage", "0", "--bind", "127.0.0.1"));
+        return new ServerUnderTest("Redis", command, "--dir", options);
     }
 
-    /** Starts Kvrocks with one worker thread. It logs every write and never syncs. */
-    public static ServerUnderTest kvrocks(String program, int core) throws IOException {
-        return kvrocks(program, CpuAffinity.prefix(core), List.of("--workers", "1"));
-    }
-
-    /** The same with any options, started by the words of a {@code prefix}. */
+    /** Starts Kvrocks by the words of a {@code prefix}. It logs every write and never syncs. */
     public static ServerUnderTest kvrocks(String program, List<String> prefix, List<String> options)
             throws IOException {
-        TemporaryDirectory directory = TemporaryDirectory.create("ringtail-bench-kvrocks-");
-        int port = FreePorts.one();
         List<String> command = new ArrayList<>(prefix);
-        command.addAll(List.of(
-                program,
-                "--port", Integer.toString(port),
-                "--bind", "127.0.0.1",
-                "--dir", directory.path().toString()));
-        command.addAll(options);
-        return start("Kvrocks", command, port, directory);
-    }
-
-    private static ServerUnderTest start(String name, List<String> command, int port, TemporaryDirectory directory)
-            throws IOException {
-        ServerUnderTest server;
-        try {
-            server = new ServerUnderTest(name, command, port, directory);
-        } catch (IOException e) {
-            directory.close();
-            throw e;
-        }
-        try {
-            server.awaitReady();
-            return server;
-        } catch (IOException e) {
-            server.close();
-            throw e;
-        }
+        command.addAll(List.of(program, "--bind", "127.0.0.1"));
+        return new ServerUnderTest("Kvrocks", command, "--dir", options);
     }
 
     private void awaitReady() throws IOException {
@@ -261,7 +197,7 @@ public final class ServerUnderTest implements Closeable {
 
     /** Where its files are. */
     public Path directory() {
-        return directory.path();
+        return directory.path().resolve("data");
     }
 
     public long pid() {
@@ -270,42 +206,13 @@ public final class ServerUnderTest implements Closeable {
 
     /** Sends one command on a connection of its own and returns the reply, which may be an error. */
     public Reply request(String... arguments) throws IOException {
-        return requests(List.<String[]>of(arguments)).getFirst();
+        try (BlockingClient client = connect()) {
+            return client.call(arguments);
+        }
     }
 
-    /** Sends commands on a connection of their own and returns the replies, which may be errors. */
-    List<Reply> requests(List<String[]> commands) throws IOException {
-        ByteBuf encoded = Unpooled.buffer();
-        for (String[] command : commands) {
-            RequestEncoder.encode(encoded, command);
-        }
-        List<Reply> replies = new ArrayList<>();
-        try (Socket socket = new Socket()) {
-            socket.setSoTimeout(ANSWER_LIMIT_MILLIS);
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), ANSWER_LIMIT_MILLIS);
-            encoded.readBytes(socket.getOutputStream(), encoded.readableBytes());
-            ReplyDecoder decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
-            byte[] chunk = new byte[4096];
-            while (true) {
-                Reply reply = decoder.next();
-                if (reply != null) {
-                    replies.add(reply);
-                    if (replies.size() == commands.size()) {
-                        return replies;
-                    }
-                    continue;
-                }
-                int read = socket.getInputStream().read(chunk);
-                if (read < 0) {
-                    throw new IOException(name + " closed the connection instead of answering " + commands.getFirst()[0]);
-                }
-                decoder.feed(Unpooled.wrappedBuffer(chunk, 0, read));
-            }
-        } catch (ProtocolException e) {
-            throw new IOException(name + " answered " + commands.getFirst()[0] + " with garbage", e);
-        } finally {
-            encoded.release();
-        }
+    BlockingClient connect() throws IOException {
+        return new BlockingClient(port, ANSWER_LIMIT_MILLIS);
     }
 
     /** {@code CONFIG SET}. */
@@ -365,39 +272,17 @@ public final class ServerUnderTest implements Closeable {
 
     /** Stops it where it is, so that it does not disturb another's turn, until {@link #resume}. */
     public void pause() throws IOException {
-        signal("-STOP");
+        Programs.run(List.of("kill", "-STOP", Long.toString(pid())));
     }
 
     public void resume() throws IOException {
-        signal("-CONT");
-    }
-
-    private void signal(String signal) throws IOException {
-        Process kill = new ProcessBuilder("kill", signal, Long.toString(pid())).start();
-        try {
-            if (!kill.waitFor(10, TimeUnit.SECONDS) || kill.exitValue() != 0) {
-                throw new IOException("kill " + signal + " " + pid() + " failed");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
+        Programs.run(List.of("kill", "-CONT", Long.toString(pid())));
     }
 
     /** Kills it, waits for its end, deletes its data. */
     @Override
     public void close() throws IOException {
-        process.destroyForcibly();
-        try {
-            process.waitFor();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        try {
-            Runtime.getRuntime().removeShutdownHook(atExit);
-        } catch (IllegalStateException e) {
-            return; // this process ends: the directory has a hook of its own
-        }
+        process.destroyForcibly().onExit().join();
         directory.close();
     }
 }

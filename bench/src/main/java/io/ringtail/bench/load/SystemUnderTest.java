@@ -1,10 +1,10 @@
 package io.ringtail.bench.load;
 
+import io.ringtail.protocol.client.BlockingClient;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.local.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -18,7 +18,6 @@ import java.util.concurrent.locks.LockSupport;
 public final class SystemUnderTest implements Closeable {
     private static final long READY_LIMIT_NANOS = 30_000_000_000L;
     private static final long READY_CHECK_NANOS = 20_000_000;
-    private static final String REDIS = "Redis";
 
     /** Whether a server sees all the others that it needs. */
     private interface Readiness {
@@ -94,7 +93,7 @@ public final class SystemUnderTest implements Closeable {
                 servers.add(ServerUnderTest.redis(program, core, all));
             }
             SystemUnderTest system = new SystemUnderTest(
-                    REDIS + " x" + (replicas + 1) + " WAIT 1", servers, false, 1, server -> hasReplicas(server, replicas));
+                    "Redis x" + (replicas + 1) + " WAIT 1", servers, false, 1, server -> hasReplicas(server, replicas));
             system.awaitReady();
             return system;
         } catch (IOException e) {
@@ -115,24 +114,20 @@ public final class SystemUnderTest implements Closeable {
 
     /** Every member owns a share, and this one can write to all of them now. */
     private static boolean seesCluster(ServerUnderTest server, int nodes) throws IOException {
-        String info = text(server.request("CLUSTER", "INFO"));
-        if (!info.contains("cluster_known_nodes:" + nodes + "\r") || !info.contains("cluster_size:" + nodes + "\r")) {
-            return false;
+        try (BlockingClient client = server.connect()) {
+            return client.call("CLUSTER", "INFO") instanceof Reply.Bulk info
+                    && info.text().contains("cluster_known_nodes:" + nodes + "\r")
+                    && info.text().contains("cluster_size:" + nodes + "\r")
+                    && !(client.call("RT.CONSISTENCY", "WRITE", "ALL") instanceof Reply.Failure)
+                    && !(client.call("SET", "bench:ready", "1") instanceof Reply.Failure);
         }
-        List<Reply> replies = server.requests(List.of(
-                new String[] {"RT.CONSISTENCY", "WRITE", "ALL"}, new String[] {"SET", "bench:ready", "1"}));
-        return replies.stream().noneMatch(reply -> reply instanceof Reply.Failure);
     }
 
     private static boolean hasReplicas(ServerUnderTest server, int replicas) throws IOException {
-        String info = text(server.request("INFO", "replication"));
+        String info = server.request("INFO", "replication") instanceof Reply.Bulk bulk ? bulk.text() : "";
         return info.contains("role:slave")
                 ? info.contains("master_link_status:up")
                 : info.split("state=online", -1).length - 1 == replicas;
-    }
-
-    private static String text(Reply reply) {
-        return reply instanceof Reply.Bulk bulk ? new String(bulk.bytes(), StandardCharsets.UTF_8) : "";
     }
 
     /** Waits until each of its servers sees the others, as after a start and a pause. */
@@ -166,28 +161,27 @@ public final class SystemUnderTest implements Closeable {
         return replicasAwaited;
     }
 
-    /** {@code CONFIG SET} on each of its servers. */
-    public void configure(String setting, String value) throws IOException {
+    /** Asks one server something. */
+    public interface Question<T> {
+        T ask(ServerUnderTest server) throws IOException;
+    }
+
+    /** The answers of all its servers, in their order. */
+    public <T> List<T> ofEach(Question<T> question) throws IOException {
+        List<T> answers = new ArrayList<>();
         for (ServerUnderTest server : servers) {
-            server.configure(setting, value);
+            answers.add(question.ask(server));
         }
+        return answers;
+    }
+
+    public double sum(Question<Double> question) throws IOException {
+        return ofEach(question).stream().mapToDouble(Double::doubleValue).sum();
     }
 
     /** The last of what each of its servers has printed, a line for each. */
     public String lastOutput() throws IOException {
-        StringBuilder words = new StringBuilder();
-        for (ServerUnderTest server : servers) {
-            words.append("\n  ").append(server.lastOutput());
-        }
-        return words.toString();
-    }
-
-    public double cpuSeconds() throws IOException {
-        double sum = 0;
-        for (ServerUnderTest server : servers) {
-            sum += server.cpuSeconds();
-        }
-        return sum;
+        return "\n  " + String.join("\n  ", ofEach(ServerUnderTest::lastOutput));
     }
 
     public double compilerSeconds() {
@@ -219,15 +213,8 @@ public final class SystemUnderTest implements Closeable {
     /** Kills all its servers, waits for their ends, deletes their data. */
     @Override
     public void close() throws IOException {
-        IOException failure = null;
-        for (ServerUnderTest server : servers) {
-            try {
-                server.close();
-            } catch (IOException e) {
-                failure = e;
-            }
-        }
-        if (failure != null) {
+        IOException failure = closing(servers, new IOException("the data of " + name + " cannot be deleted"));
+        if (failure.getSuppressed().length > 0) {
             throw failure;
         }
     }

@@ -2,29 +2,24 @@ package io.ringtail.bench.load;
 
 import io.ringtail.bench.CpuAffinity;
 import io.ringtail.bench.Median;
+import io.ringtail.bench.Programs;
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TemporaryDirectory;
 import io.ringtail.bench.TextTable;
-import io.ringtail.server.cli.Main;
 import io.ringtail.server.local.FreePorts;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code ringtail bench tls}: the same load with and without TLS, on Ringtail and on Redis. Confined to one thread. */
 @Command(
         name = "tls",
-        mixinStandardHelpOptions = true,
-        showDefaultValues = true,
         description = "Measures what TLS costs, beside Redis. Needs redis-server, redis-benchmark and openssl.")
-public final class TlsBenchCommand implements Callable<Integer> {
+public final class TlsBenchCommand extends Subcommand {
     private static final int WARM_UP_ROUNDS = 2;
 
     private record Served(ServerUnderTest server, int tlsPort) {}
@@ -35,38 +30,30 @@ public final class TlsBenchCommand implements Callable<Integer> {
     @Option(names = "--requests", paramLabel = "COUNT", description = "of SET and of GET; five times that in pipelines")
     private int requests = 40_000;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    protected int run() throws IOException {
         int core = CpuAffinity.obstacle().isEmpty() ? 0 : -1;
         RedisBenchmark driver = new RedisBenchmark(core < 0 ? -1 : 1);
         int ourPort = FreePorts.one();
         int redisPort = FreePorts.one();
         try (TemporaryDirectory files = TemporaryDirectory.create("ringtail-bench-tls-");
-                ServerUnderTest ours =
-                        ServerUnderTest.ringtail(Main.class.getName(), core, 1024, options(files.path(), ourPort));
-                ServerUnderTest redis = ServerUnderTest.redis(core, options(files.path(), redisPort))) {
+                ServerUnderTest ours = ServerUnderTest.ringtail(core, 1024, options(files.path(), ourPort));
+                ServerUnderTest redis = ServerUnderTest.redis("redis-server", core, options(files.path(), redisPort))) {
             TextTable table = new TextTable().row("CPU microseconds a request", "plain", "TLS", "added", "factor");
             for (int pipeline : new int[] {1, 16}) {
                 compare(driver, List.of(new Served(ours, ourPort), new Served(redis, redisPort)), pipeline, table);
             }
-            spec.commandLine().getOut().println(table);
+            say(table);
         }
         return 0;
     }
 
-    private static List<String> options(Path directory, int port) throws IOException, InterruptedException {
+    private static List<String> options(Path directory, int port) throws IOException {
         String key = directory.resolve(port + ".key").toString();
         String certificate = directory.resolve(port + ".crt").toString();
-        Process openssl = new ProcessBuilder("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes",
-                "-subj", "/CN=localhost", "-keyout", key, "-out", certificate).redirectErrorStream(true).start();
-        String output = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (openssl.waitFor() != 0) {
-            throw new IOException("openssl made no certificate: " + output);
-        }
+        Programs.run(List.of(
+                "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost",
+                "-keyout", key, "-out", certificate));
         return List.of("--tls-port", "" + port, "--tls-cert-file", certificate, "--tls-key-file", key,
                 "--tls-auth-clients", "no");
     }

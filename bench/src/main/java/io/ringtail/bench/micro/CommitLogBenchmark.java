@@ -13,21 +13,12 @@ import io.ringtail.engine.record.Record;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Level;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * One turn of an event loop as the commit log sees it: records added under the write lock, then one append. Time is
@@ -37,14 +28,8 @@ import org.openjdk.jmh.annotations.Warmup;
  * <p>Files are in memory ({@code /dev/shm}) where that is to be had: a turn of 64 records in a loop writes a gigabyte
  * a second, and it would be the disk that was measured.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-@Fork(1)
 @SuppressWarnings("NullAway.Init") // JMH calls the setup before anything else
-public class CommitLogBenchmark {
+public class CommitLogBenchmark extends MicroBenchmark {
     private static final int TURNS_BETWEEN_RELEASES = 4_096;
 
     @Param({"1", "16", "64"})
@@ -63,9 +48,7 @@ public class CommitLogBenchmark {
     @Setup(Level.Trial)
     public void open() throws IOException {
         Path inMemory = Path.of("/dev/shm");
-        directory = Files.isWritable(inMemory)
-                ? TemporaryDirectory.create(inMemory, "ringtail-log-")
-                : TemporaryDirectory.create("ringtail-log-");
+        directory = TemporaryDirectory.create(Files.isWritable(inMemory) ? inMemory : null, "ringtail-log-");
         CommitLogReplay nothing = new CommitLogReplay() {
             @Override
             public void record(Key replayed, Record ignored) {

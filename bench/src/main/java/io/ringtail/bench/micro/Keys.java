@@ -4,6 +4,7 @@ import io.ringtail.engine.record.Key;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.SplittableRandom;
 
 /**
  * Numbered keys of 16 bytes and the walk over their numbers that benchmarks take: the same in each. Pure but for the
@@ -14,7 +15,7 @@ final class Keys {
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] bytes = new byte[16];
-    private long state = 42;
+    private final SplittableRandom random = new SplittableRandom(42);
 
     /** The key of this number, in database 0. */
     Key set(Key key, long number) {
@@ -25,9 +26,6 @@ final class Keys {
 
     /** A pseudo-random number, 0 inclusive to {@code bound} exclusive. */
     int below(int bound) {
-        state += 0x9E3779B97F4A7C15L;
-        long mixed = (state ^ (state >>> 30)) * 0xBF58476D1CE4E5B9L;
-        mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-        return (int) Math.multiplyHigh((mixed ^ (mixed >>> 31)) >>> 1, 2L * bound);
+        return (int) Math.multiplyHigh(random.nextLong() >>> 1, 2L * bound);
     }
 }

@@ -8,28 +8,13 @@ import io.ringtail.lua.Script;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Scope;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * One run of a script, from the request to the reply. Its commands have fixed replies and cost nothing. Made and called
  * by JMH; confined to its thread.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-@Fork(1)
-public class LuaBenchmark {
+public class LuaBenchmark extends MicroBenchmark {
     private static final Script RATE_LIMITER = Script.of(bytes("""
             local used = tonumber(redis.call('GET', KEYS[1]) or '0')
             if used >= tonumber(ARGV[1]) then return 0 end

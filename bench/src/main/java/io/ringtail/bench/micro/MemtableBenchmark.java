@@ -3,33 +3,18 @@ package io.ringtail.bench.micro;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Level;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * The memtable with keys of 16 bytes and values of 100: the making of the internal key is part of each figure, as it
  * is part of each command. Made and called by JMH; confined to its thread.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-@Fork(1)
 @SuppressWarnings("NullAway.Init") // JMH calls the setup before anything else
-public class MemtableBenchmark {
+public class MemtableBenchmark extends MicroBenchmark {
     /** Keys that are there. */
     @Param("250000")
     public int entries;

@@ -8,34 +8,19 @@ import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestDecoder;
 import io.ringtail.protocol.client.RequestEncoder;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Level;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Decoding of requests, as a connection does it: a read's bytes fed, then every request in them decoded. Time is that
  * of one request. Made and called by JMH; confined to its thread.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-@Fork(1)
 @SuppressWarnings("NullAway.Init") // JMH calls the setup before anything else
-public class RequestDecoderBenchmark {
+public class RequestDecoderBenchmark extends MicroBenchmark {
     static final int REQUESTS = 64;
 
     /** The command: SET with a value of 100 bytes, or GET, both with a key of 16. */
@@ -56,13 +41,12 @@ public class RequestDecoderBenchmark {
     @Setup(Level.Trial)
     public void encode() {
         wire = Unpooled.directBuffer();
-        byte[] value = new byte[100];
         for (int i = 0; i < REQUESTS; i++) {
-            byte[] key = String.format(Locale.ROOT, "key:%012d", i * 7919).getBytes(java.nio.charset.StandardCharsets.US_ASCII);
+            String key = String.format(Locale.ROOT, "key:%012d", i * 7919);
             if (command.equals("SET")) {
-                RequestEncoder.encode(wire, ascii("SET"), key, value);
+                RequestEncoder.encode(wire, "SET", key, "\0".repeat(100));
             } else {
-                RequestEncoder.encode(wire, ascii("GET"), key);
+                RequestEncoder.encode(wire, "GET", key);
             }
         }
     }
@@ -91,9 +75,5 @@ public class RequestDecoderBenchmark {
             throw new IllegalStateException("decoded " + decoded + " of " + REQUESTS + " requests");
         }
         return decoded;
-    }
-
-    static byte[] ascii(String text) {
-        return text.getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     }
 }

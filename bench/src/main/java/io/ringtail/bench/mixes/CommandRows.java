@@ -29,12 +29,19 @@ public record CommandRows(int keys, int valueBytes) {
     /** Writes the keys that a row needs, to servers that run already. */
     public void fill(String row, int[] ports, int clients, int pipeline) throws IOException {
         Extent all = new Extent(clients, pipeline, keys, Double.MAX_VALUE);
-        LoadResult ignored = MixClient.run(ports, all, named(row).fills(), new Draws(0, System::currentTimeMillis));
+        LoadResult ignored = MixClient.run(ports, all, named(row).fills(), Draws.from(0));
     }
 
     /** Sends the command of a row to servers that run already. */
     public LoadResult run(String row, int[] ports, Extent extent) throws IOException {
         Draws draws = new Draws(SEEDS.incrementAndGet(), System::currentTimeMillis);
         return MixClient.run(ports, extent, named(row).operations(), draws);
+    }
+
+    /** One client sends the commands of a {@link Template} so many times. The index begins with {@code first}. */
+    public static LoadResult repeat(int port, String commands, int first, int count, int pipeline) throws IOException {
+        List<Mix.Operation> one = List.of(new Mix.Operation(1, true, new Template(commands)));
+        Extent all = new Extent(1, pipeline, count, Double.MAX_VALUE);
+        return MixClient.run(new int[] {port}, all, one, Draws.from(first));
     }
 }

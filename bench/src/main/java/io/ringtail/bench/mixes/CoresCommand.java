@@ -5,6 +5,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.local.LocalIoHandler;
 import io.netty.util.concurrent.EventExecutor;
 import io.ringtail.bench.Median;
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TemporaryDirectory;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.Client;
@@ -16,10 +17,8 @@ import io.ringtail.server.config.Configuration;
 import io.ringtail.server.data.ClusterDataSource;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -28,10 +27,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench cores}: how the work of one node grows with its event loops. The node runs in this process, and
@@ -39,10 +35,8 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "cores",
-        mixinStandardHelpOptions = true,
-        showDefaultValues = true,
         description = "Measures one node with more and more event loops, driven from inside the process.")
-public final class CoresCommand implements Callable<Integer> {
+public final class CoresCommand extends Subcommand {
 
     private static final int ROUNDS = 9;
     private static final int CLIENTS_OF_LOOP = 25;
@@ -80,10 +74,6 @@ public final class CoresCommand implements Callable<Integer> {
     @Option(names = "--memory-limit", paramLabel = "MB", description = "of the node")
     private int memoryLimitMegabytes = 2048;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     private long seed;
 
     /** A node with so many loops. */
@@ -110,7 +100,7 @@ public final class CoresCommand implements Callable<Integer> {
         }
 
         void fill(Operation fill) throws IOException {
-            Draws fromZero = new Draws(0, System::currentTimeMillis);
+            Draws fromZero = Draws.from(0);
             ErrorTally errors = new ErrorTally();
             Supplier<Client> clients =
                     () -> new MixClient(List.of(fill), FILL_PIPELINE, Waiting.NEVER, fromZero, errors);
@@ -118,7 +108,7 @@ public final class CoresCommand implements Callable<Integer> {
             long ignored = driven.getFirst()
                     .drive(1, clients, FILL_PIPELINE, count, System.nanoTime() + TimeUnit.DAYS.toNanos(1))
                     .join();
-            requireNone(errors);
+            errors.requireNone("the node");
         }
 
         @Override
@@ -150,52 +140,38 @@ public final class CoresCommand implements Callable<Integer> {
         long answered = counts.stream().mapToLong(CompletableFuture::join).sum();
         double rate = answered * 1e9 / (System.nanoTime() - startNanos);
         for (ErrorTally errors : tallies) {
-            requireNone(errors);
+            errors.requireNone("the node");
         }
         return rate;
     }
 
-    private static void requireNone(ErrorTally errors) throws IOException {
-        if (errors.count() > 0) {
-            throw new IOException("the node gave " + errors.summary());
-        }
-    }
-
     @Override
-    public Integer call() throws IOException {
+    protected int run() throws IOException {
         int cores = Runtime.getRuntime().availableProcessors();
         List<Integer> counts = loops != null
                 ? loops
                 : IntStream.iterate(2, count -> count <= Math.clamp(cores, 2, 128), count -> 2 * count)
                         .boxed()
                         .toList();
-        List<Mix> mixes;
-        try {
-            counts.forEach(count -> TrialOptions.requireWithin("--loops", count, 1, 128));
-            TrialOptions.requireWithin("--pipeline", pipeline, 1, 1024);
-            TrialOptions.requireWithin("--fill", fillShare, 0, 1);
-            TrialOptions.requireWithin("--seconds", seconds, 0.01, 3600);
-            TrialOptions.requireWithin("--warmup-seconds", warmupSeconds, 0, 3600);
-            mixes = Mix.named(only, Mix.known());
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-        }
+        counts.forEach(count -> requireWithin("--loops", count, 1, 128));
+        requireWithin("--pipeline", pipeline, 1, 1024);
+        requireWithin("--fill", fillShare, 0, 1);
+        requireWithin("--seconds", seconds, 0.01, 3600);
+        requireWithin("--warmup-seconds", warmupSeconds, 0, 3600);
+        List<Mix> mixes = Mix.named(only, Mix.known());
         TextTable table = new TextTable().row("mix", "loops", "operations a second", "one loop", "ratio", "apart");
         for (Mix mix : mixes) {
             for (int count : counts) {
                 table.row(measure(mix, count));
             }
         }
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(
-                cores + " cores; " + CLIENTS_OF_LOOP + " clients on each loop, by " + pipeline + ", without sockets.");
-        out.println(table);
-        out.flush();
+        say(cores + " cores; " + CLIENTS_OF_LOOP + " clients on each loop, by " + pipeline + ", without sockets.");
+        say(table);
         return 0;
     }
 
     /** One loop, many loops and separate nodes take turns, so that a change of the machine's speed meets them all. */
-    private String[] measure(Mix mix, int loopCount) throws IOException {
+    private Object[] measure(Mix mix, int loopCount) throws IOException {
         List<Node> nodes = new ArrayList<>();
         try {
             List<LoopClients> one = filledNode(mix, 1, nodes);
@@ -207,13 +183,13 @@ public final class CoresCommand implements Callable<Integer> {
             List<List<LoopClients>> rivals = measuresApart ? List.of(one, many, apart) : List.of(one, many);
             double[][] ignored = inTurns(rivals, mix, warmupSeconds);
             double[][] rates = inTurns(rivals, mix, seconds);
-            return new String[] {
+            return new Object[] {
                 mix.name(),
-                Integer.toString(loopCount),
-                TextTable.number(Median.of(rates[1])),
-                TextTable.number(Median.of(rates[0])),
-                TextTable.number(Median.ofRatios(rates[1], rates[0])),
-                TextTable.number(measuresApart ? Median.ofRatios(rates[2], rates[0]) : Double.NaN)
+                loopCount,
+                Median.of(rates[1]),
+                Median.of(rates[0]),
+                Median.ofRatios(rates[1], rates[0]),
+                measuresApart ? Median.ofRatios(rates[2], rates[0]) : Double.NaN
             };
         } finally {
             for (Node node : nodes) {

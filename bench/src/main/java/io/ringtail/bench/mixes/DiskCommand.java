@@ -1,28 +1,23 @@
 package io.ringtail.bench.mixes;
 
-import io.ringtail.bench.CpuAffinity;
 import io.ringtail.bench.MemoryGroup;
+import io.ringtail.bench.Programs;
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.LoadResult;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.mixes.Mix.Operation;
-import io.ringtail.server.cli.Main;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench disk}: strings that are several times the memory which the server and its page cache may use,
@@ -30,11 +25,9 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "disk",
-        mixinStandardHelpOptions = true,
-        showDefaultValues = true,
         description =
                 "Measures GET and SET on data that are several times the memory of the server and its page cache.")
-public final class DiskCommand implements Callable<Integer> {
+public final class DiskCommand extends Subcommand {
 
     private static final int FILL_CLIENTS = 4;
     private static final int FILL_PIPELINE = 64;
@@ -71,10 +64,6 @@ public final class DiskCommand implements Callable<Integer> {
     @Option(names = "--ringtail-option", paramLabel = "WORD", description = "a further option for 'ringtail server'")
     private List<String> ringtailOptions = new ArrayList<>();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     private final Draws draws = new Draws(1, System::currentTimeMillis);
 
     private interface Starter {
@@ -84,29 +73,23 @@ public final class DiskCommand implements Callable<Integer> {
     private record Row(String work, int pipeline, String system, LoadResult result, double readsEach) {}
 
     @Override
-    public Integer call() throws IOException {
-        try {
-            TrialOptions.requireWithin("--memory", memoryMegabytes, 256, 1 << 20);
-            TrialOptions.requireWithin("--times", times, 0.001, 1000);
-            TrialOptions.requireWithin("--clients", clients, 1, 1000);
-            TrialOptions.requireWithin("--seconds", seconds, 0.01, 3600);
-            pipelines.forEach(depth -> TrialOptions.requireWithin("--pipeline", depth, 1, 1024));
-            for (int size : valueSizes) {
-                TrialOptions.requireWithin("--value-size", size, 1, 1 << 20);
-                TrialOptions.requireWithin("the number of keys", keyCount(size), 1, 999_999_999);
-            }
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    protected int run() throws IOException {
+        requireWithin("--memory", memoryMegabytes, 256, 1 << 20);
+        requireWithin("--times", times, 0.001, 1000);
+        requireWithin("--clients", clients, 1, 1000);
+        requireWithin("--seconds", seconds, 0.01, 3600);
+        pipelines.forEach(depth -> requireWithin("--pipeline", depth, 1, 1024));
+        for (int size : valueSizes) {
+            requireWithin("--value-size", size, 1, 1 << 20);
+            requireWithin("the number of keys", keyCount(size), 1, 999_999_999);
         }
-        String peer = kvrocks != null ? kvrocks.toString() : CpuAffinity.onPath("kvrocks") ? "kvrocks" : null;
-        PrintWriter out = spec.commandLine().getOut();
+        String peer = kvrocks != null ? kvrocks.toString() : Programs.isOnPath("kvrocks") ? "kvrocks" : null;
         for (int size : valueSizes) {
             List<Row> rows = measure(size, this::startRingtail);
             List<Row> ofPeer = peer == null ? List.of() : measure(size, prefix -> startKvrocks(peer, prefix));
-            out.println(keyCount(size) + " values of " + size + " bytes in " + memoryMegabytes + " MB; " + clients
+            say(keyCount(size) + " values of " + size + " bytes in " + memoryMegabytes + " MB; " + clients
                     + " clients; nothing is pinned to a core.");
-            out.println(tableOf(rows, ofPeer));
-            out.flush();
+            say(tableOf(rows, ofPeer));
         }
         return 0;
     }
@@ -116,7 +99,7 @@ public final class DiskCommand implements Callable<Integer> {
     }
 
     private ServerUnderTest startRingtail(List<String> prefix) throws IOException {
-        return ServerUnderTest.ringtail(Main.class.getName(), "", prefix, memoryMegabytes / OWN_SHARE, ringtailOptions);
+        return ServerUnderTest.ringtail("", prefix, memoryMegabytes / OWN_SHARE, ringtailOptions);
     }
 
     /** Its workers read from the disk themselves, so it gets its default number of them. */
@@ -135,12 +118,12 @@ public final class DiskCommand implements Callable<Integer> {
             for (Row row : ofPeer.isEmpty() ? List.of(rows.get(i)) : List.of(rows.get(i), ofPeer.get(i))) {
                 table.row(
                         row.work,
-                        Integer.toString(row.pipeline),
+                        row.pipeline,
                         row.system,
-                        TextTable.number(row.result.requestsPerSecond()),
-                        TextTable.number(row.result.requestsPerSecond() / base),
-                        TextTable.number(row.result.p999Micros() / 1000),
-                        TextTable.number(row.readsEach));
+                        row.result.requestsPerSecond(),
+                        row.result.requestsPerSecond() / base,
+                        row.result.p999Micros() / 1000,
+                        row.readsEach);
             }
         }
         return table;
@@ -152,7 +135,11 @@ public final class DiskCommand implements Callable<Integer> {
         try (MemoryGroup group = MemoryGroup.create((long) memoryMegabytes << 20);
                 ServerUnderTest server = starter.start(group.prefix())) {
             Extent all = new Extent(FILL_CLIENTS, FILL_PIPELINE, keys, Double.MAX_VALUE);
-            LoadResult ignored = drive(server, "SET key:{index}" + value, all, new Draws(0, System::currentTimeMillis));
+            LoadResult ignored = drive(
+                    server,
+                    List.of(new Operation(1, true, new Template("SET key:{index}" + value))),
+                    all,
+                    Draws.from(0));
             settle(server);
             List<Row> rows = new ArrayList<>();
             for (Mix work : Mix.parse(String.join(
@@ -175,11 +162,6 @@ public final class DiskCommand implements Callable<Integer> {
         LoadResult result = drive(server, work.operations(), extent, draws);
         double reads = diskReads(server.directory()) - readsBefore;
         return new Row(work.name(), pipeline, server.name(), result, reads / result.requests());
-    }
-
-    private static LoadResult drive(ServerUnderTest server, String write, Extent extent, Draws from)
-            throws IOException {
-        return drive(server, List.of(new Operation(1, true, new Template(write))), extent, from);
     }
 
     private static LoadResult drive(ServerUnderTest server, List<Operation> operations, Extent extent, Draws from)

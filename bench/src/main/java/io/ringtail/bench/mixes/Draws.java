@@ -31,6 +31,13 @@ final class Draws {
         this.clockMillis = clockMillis;
     }
 
+    /** The draws of a fill, whose first operation has this index. */
+    static Draws from(long index) {
+        Draws draws = new Draws(0, System::currentTimeMillis);
+        draws.index = index;
+        return draws;
+    }
+
     /** JSON members whose names repeat and whose values are random, so that about half can be compressed away. */
     private static byte[] texts() {
         List<String> names = List.of("account_id", "created_at", "description", "session_token");

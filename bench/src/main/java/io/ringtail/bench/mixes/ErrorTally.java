@@ -1,5 +1,6 @@
 package io.ringtail.bench.mixes;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -21,5 +22,11 @@ final class ErrorTally {
 
     String summary() {
         return count + " error replies, the first: " + first;
+    }
+
+    void requireNone(String server) throws IOException {
+        if (count > 0) {
+            throw new IOException(server + " gave " + summary());
+        }
     }
 }

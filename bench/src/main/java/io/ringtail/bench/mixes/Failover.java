@@ -33,11 +33,10 @@ final class Failover {
         boolean ignored = killed.destroyForcibly();
         while (true) {
             ErrorTally errors = new ErrorTally();
-            new LoadGenerator()
-                    .run(
-                            port,
-                            new Extent(1, PIPELINE, PIPELINE, Double.MAX_VALUE),
-                            _ -> new MixClient(probes, PIPELINE, Waiting.NEVER, draws, errors));
+            LoadGenerator.run(
+                    port,
+                    new Extent(1, PIPELINE, PIPELINE, Double.MAX_VALUE),
+                    _ -> new MixClient(probes, PIPELINE, Waiting.NEVER, draws, errors));
             long nanos = System.nanoTime() - startNanos;
             if (errors.count() == 0 && !killed.isAlive()) {
                 return nanos / 1e6;

@@ -1,11 +1,14 @@
 package io.ringtail.bench.mixes;
 
+import io.ringtail.bench.TextTable;
+import io.ringtail.bench.load.Info;
 import io.ringtail.bench.load.SystemUnderTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,16 +17,6 @@ import org.jspecify.annotations.Nullable;
  * background of another. One that fails leaves the heat. Confined to the driver's thread.
  */
 final class Heat {
-    /** Hears what becomes of the contestants. */
-    interface Listener {
-        void started(Contestant contestant, String version);
-
-        /** @param lastOutput of its servers; empty if there is none */
-        void failed(Contestant contestant, String reason, String lastOutput);
-
-        /** Told once for each row, without figures if the contestant has failed before. */
-        void measured(Contestant contestant, int pipeline, Map<Figure, Double> figures);
-    }
 
     private interface Step {
         void take(Runner runner) throws IOException;
@@ -39,17 +32,19 @@ final class Heat {
 
     private final Trial.Plan plan;
     private final Mix mix;
-    private final Listener listener;
+    private final Report report;
+    private final Consumer<String> progress;
     private final List<Runner> runners = new ArrayList<>();
     private final Map<Contestant, Map<Integer, Map<Figure, Double>>> results = new HashMap<>();
 
     /** The only one that is not stopped. */
     private @Nullable Runner awake;
 
-    Heat(Trial.Plan plan, Mix mix, Listener listener) {
+    Heat(Trial.Plan plan, Mix mix, Report report, Consumer<String> progress) {
         this.plan = plan;
         this.mix = mix;
-        this.listener = listener;
+        this.report = report;
+        this.progress = progress;
     }
 
     /** @param kills whether a node of each Ringtail cluster is killed in the end */
@@ -73,7 +68,13 @@ final class Heat {
         }
         for (Contestant contestant : contestants) {
             Map<Integer, Map<Figure, Double>> rows = results.getOrDefault(contestant, Map.of());
-            pipelines.forEach(depth -> listener.measured(contestant, depth, rows.getOrDefault(depth, Map.of())));
+            for (int pipeline : pipelines) {
+                // A contestant that has failed gets its row too, without figures.
+                Map<Figure, Double> figures = rows.getOrDefault(pipeline, Map.of());
+                report.add(new Report.Row(mix.name(), pipeline), contestant, figures);
+                String rate = TextTable.number(figures.getOrDefault(Figure.RATE, Double.NaN));
+                progress.accept(title(contestant) + ", pipeline " + pipeline + ": " + rate + " ops/s");
+            }
         }
     }
 
@@ -83,7 +84,7 @@ final class Heat {
         try {
             system = contestant.starter().start(mix);
         } catch (IOException e) {
-            listener.failed(contestant, String.valueOf(e.getMessage()), "");
+            fail(contestant, String.valueOf(e.getMessage()));
             return;
         }
         ErrorTally errors = new ErrorTally();
@@ -93,7 +94,8 @@ final class Heat {
         results.put(contestant, runner.rows);
         awake = runner;
         take(runner, _ -> {
-            listener.started(contestant, Info.of(system.servers().getFirst()).version());
+            report.versions.put(
+                    contestant.name(), Info.of(system.servers().getFirst()).version());
             trial.prepare();
         });
     }
@@ -129,7 +131,8 @@ final class Heat {
             }
             step.take(runner);
         } catch (IOException e) {
-            listener.failed(runner.contestant, String.valueOf(e.getMessage()), runner.system.lastOutput());
+            progress.accept("The last output of " + runner.contestant.name() + ":" + runner.system.lastOutput());
+            fail(runner.contestant, String.valueOf(e.getMessage()));
             runner.rows.clear();
             awake = null;
             end(runner);
@@ -146,12 +149,21 @@ final class Heat {
     private void end(Runner runner) {
         runners.remove(runner);
         if (runner.errors.count() > 0) {
-            listener.failed(runner.contestant, runner.errors.summary(), "");
+            fail(runner.contestant, runner.errors.summary());
         }
         try {
             runner.system.close();
         } catch (IOException e) {
-            listener.failed(runner.contestant, String.valueOf(e.getMessage()), "");
+            fail(runner.contestant, String.valueOf(e.getMessage()));
         }
+    }
+
+    private void fail(Contestant contestant, String reason) {
+        report.failures.add(title(contestant) + ": " + reason);
+        progress.accept(report.failures.getLast());
+    }
+
+    private String title(Contestant contestant) {
+        return mix.name() + ", " + contestant.name();
     }
 }

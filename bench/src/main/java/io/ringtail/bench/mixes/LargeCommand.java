@@ -1,15 +1,13 @@
 package io.ringtail.bench.mixes;
 
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.protocol.client.BlockingClient;
-import io.ringtail.protocol.client.Reply;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,22 +16,15 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench large}: how long single commands on large collections take, and how long a client of another
  * key waits meanwhile. Each case gets a new server, which has run it once on a tenth of the elements. Confined to the
  * main thread, beside which one thread is the other client.
  */
-@Command(
-        name = "large",
-        mixinStandardHelpOptions = true,
-        showDefaultValues = true,
-        description = "Measures commands on large collections, and the waits of another client.")
-public final class LargeCommand implements Callable<Integer> {
+@Command(name = "large", description = "Measures commands on large collections, and the waits of another client.")
+public final class LargeCommand extends Subcommand {
     private static final int TIMEOUT_MILLIS = 3_600_000;
     private static final int FILLED_AT_ONCE = 1000;
     private static final long OTHER_PAUSE_NANOS = 500_000;
@@ -96,23 +87,14 @@ public final class LargeCommand implements Callable<Integer> {
     @Option(names = "--only", paramLabel = "CASE", split = ",", description = "a list (default: all cases)")
     private @Nullable List<String> only;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
-    public Integer call() throws IOException {
-        List<Contestant> contestants;
-        try {
-            TrialOptions.requireWithin("--elements", elements, 100, 1_000_000_000);
-            List<String> names = CASES.stream().map(Case::name).toList();
-            if (only != null && !names.containsAll(only)) {
-                throw new IllegalArgumentException("--only " + only + ": the cases are " + names);
-            }
-            contestants = lineup.contestants(-1);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    protected int run() throws IOException {
+        requireWithin("--elements", elements, 100, 1_000_000_000);
+        List<String> names = CASES.stream().map(Case::name).toList();
+        if (only != null && !names.containsAll(only)) {
+            throw new IllegalArgumentException("--only " + only + ": the cases are " + names);
         }
+        List<Contestant> contestants = lineup.contestants(-1);
         TextTable table = new TextTable().row("case", "system", "reply, ms", "readable, ms", "others wait, ms");
         for (Case each : CASES) {
             for (Contestant contestant :
@@ -123,16 +105,14 @@ public final class LargeCommand implements Callable<Integer> {
                     table.row(
                             each.name,
                             contestant.name(),
-                            TextTable.number(result.replyMillis),
-                            TextTable.number(result.readableMillis),
-                            TextTable.number(result.longestWaitMillis));
+                            result.replyMillis,
+                            result.readableMillis,
+                            result.longestWaitMillis);
                 }
             }
         }
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(elements + " elements, " + lineup.nodes() + " node(s), not pinned to cores.");
-        out.println(table);
-        out.flush();
+        say(elements + " elements, " + lineup.nodes() + " node(s), not pinned to cores.");
+        say(table);
         return 0;
     }
 
@@ -158,10 +138,10 @@ public final class LargeCommand implements Callable<Integer> {
                 long startNanos = System.nanoTime();
                 ask(client, measured.command.apply(count));
                 long replyNanos = System.nanoTime();
-                Reply found = ask(client, measured.check);
+                String found = ask(client, measured.check);
                 long readableNanos = System.nanoTime();
                 isOver.set(true);
-                if (!(found instanceof Reply.Int number && number.value() == measured.expected.apply(count))) {
+                if (!found.equals(measured.expected.apply(count).toString())) {
                     throw new IOException(measured.check + " answers " + found + " after " + measured.name);
                 }
                 return new Result(
@@ -180,7 +160,7 @@ public final class LargeCommand implements Callable<Integer> {
             for (int i = from; i < Math.min(count, from + FILLED_AT_ONCE); i++) {
                 words.addAll(filling.wordsOf(i));
             }
-            ask(client, words.toArray(String[]::new));
+            client.text(words.toArray(String[]::new));
         }
     }
 
@@ -199,15 +179,8 @@ public final class LargeCommand implements Callable<Integer> {
         return longest;
     }
 
-    private static Reply ask(BlockingClient client, String line) throws IOException {
-        return ask(client, line.split(" ", -1));
-    }
-
-    private static Reply ask(BlockingClient client, String[] words) throws IOException {
-        Reply reply = client.call(words);
-        if (reply instanceof Reply.Failure error) {
-            throw new IOException(words[0] + " answers " + error);
-        }
-        return reply;
+    /** @throws IOException if the reply is an error */
+    private static String ask(BlockingClient client, String line) throws IOException {
+        return client.text(line.split(" ", -1));
     }
 }

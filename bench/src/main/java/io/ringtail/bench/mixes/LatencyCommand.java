@@ -1,9 +1,10 @@
 package io.ringtail.bench.mixes;
 
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TextTable;
+import io.ringtail.bench.load.Info;
 import io.ringtail.bench.load.SystemUnderTest;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,14 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench latency}: finds the highest rate of each system on a mix, and then gives each of them half of
@@ -29,10 +26,8 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "latency",
-        mixinStandardHelpOptions = true,
-        showDefaultValues = true,
         description = "Measures how long clients wait at half of the highest rate, and plots that over time.")
-public final class LatencyCommand implements Callable<Integer> {
+public final class LatencyCommand extends Subcommand {
     private static final double RATE_SECONDS = 3;
 
     @Mixin
@@ -47,32 +42,21 @@ public final class LatencyCommand implements Callable<Integer> {
     @Option(names = "--plot", paramLabel = "FILE", description = "the SVG file that is written after each mix")
     private Path plot = Path.of("latency.svg");
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     private final Map<String, String> versions = new LinkedHashMap<>();
     private final List<LatencyRow> rows = new ArrayList<>();
 
     @Override
-    public Integer call() throws IOException {
-        Trial.Plan plan;
-        List<Mix> mixes;
-        List<Contestant> contestants;
-        try {
-            TrialOptions.requireWithin("--seconds", seconds, 0.01, 86_400);
-            Path directory = plot.toAbsolutePath().getParent();
-            if (directory == null || !Files.isWritable(directory) || Files.isDirectory(plot)) {
-                throw new IllegalArgumentException("--plot " + plot + ": it cannot be written");
-            }
-            plan = options.plan(List.of(pipeline), Math.min(RATE_SECONDS, seconds));
-            List<Mix> builtIn = Stream.concat(Mix.builtIn().stream(), Mix.read("beyond-memory.txt").stream())
-                    .toList();
-            mixes = options.mixes(builtIn, builtIn, plan.pipelines());
-            contestants = options.takePlaces(spec.commandLine().getErr());
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    protected int run() throws IOException {
+        requireWithin("--seconds", seconds, 0.01, 86_400);
+        Path directory = plot.toAbsolutePath().getParent();
+        if (directory == null || !Files.isWritable(directory) || Files.isDirectory(plot)) {
+            throw new IllegalArgumentException("--plot " + plot + ": it cannot be written");
         }
+        Trial.Plan plan = options.plan(List.of(pipeline), Math.min(RATE_SECONDS, seconds));
+        List<Mix> builtIn = Stream.concat(Mix.builtIn().stream(), Mix.read("beyond-memory.txt").stream())
+                .toList();
+        List<Mix> mixes = options.mixes(builtIn, builtIn, plan.pipelines());
+        List<Contestant> contestants = options.takePlaces(this::progress);
         List<String> failures = new ArrayList<>();
         for (Mix mix : mixes) {
             try {
@@ -83,13 +67,10 @@ public final class LatencyCommand implements Callable<Integer> {
                 progress(failures.getLast());
             }
         }
-        PrintWriter out = spec.commandLine().getOut();
         String measurements = String.format(Locale.ROOT, "%.1f s on schedule, pipeline %d", seconds, pipeline);
-        out.println(options.conditions(versions, plan, measurements));
-        out.println(LatencyRow.table(rows));
-        out.println(
-                failures.isEmpty() ? "The plot is " + plot + "." : "Failures:\n\n* " + String.join("\n* ", failures));
-        out.flush();
+        say(options.conditions(versions, plan, measurements));
+        say(LatencyRow.table(rows));
+        say(failures.isEmpty() ? "The plot is " + plot + "." : "Failures:\n\n* " + String.join("\n* ", failures));
         return failures.isEmpty() ? 0 : 1;
     }
 
@@ -120,11 +101,5 @@ public final class LatencyCommand implements Callable<Integer> {
             progress(measured.getFirst().line().strip());
             return measured;
         }
-    }
-
-    private void progress(String line) {
-        PrintWriter err = spec.commandLine().getErr();
-        err.println(line);
-        err.flush();
     }
 }

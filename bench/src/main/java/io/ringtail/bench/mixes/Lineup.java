@@ -1,9 +1,9 @@
 package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.CpuAffinity;
+import io.ringtail.bench.Programs;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SystemUnderTest;
-import io.ringtail.server.cli.Main;
 import io.ringtail.server.config.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +106,10 @@ final class Lineup {
             all.add(new Contestant(
                     "Kvrocks",
                     true,
-                    _ -> SystemUnderTest.of("Kvrocks", ServerUnderTest.kvrocks(kvrocksProgram, core))));
+                    _ -> SystemUnderTest.of(
+                            "Kvrocks",
+                            ServerUnderTest.kvrocks(
+                                    kvrocksProgram, CpuAffinity.prefix(core), List.of("--workers", "1")))));
         } else if (kvrocksProgram != null && (peers != null || kvrocks != null)) {
             throw new IllegalArgumentException("Kvrocks is measured with --nodes 1 only");
         }
@@ -141,7 +144,7 @@ final class Lineup {
             requireProgram("--" + peer, given);
             return given.toAbsolutePath().toString();
         }
-        if (CpuAffinity.onPath(usualName)) {
+        if (Programs.isOnPath(usualName)) {
             return usualName;
         }
         if (peers != null) {
@@ -162,9 +165,8 @@ final class Lineup {
 
     private Function<Mix, SystemUnderTest.Starter> thisVersion(String javaOptions, List<String> options, int core) {
         return mix -> own -> ServerUnderTest.ringtail(
-                Main.class.getName(),
                 javaOptions,
-                core,
+                CpuAffinity.prefix(core),
                 limit(mix),
                 with(Stream.concat(own.stream(), options.stream()).toList()));
     }

@@ -1,28 +1,22 @@
 package io.ringtail.bench.mixes;
 
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.LoadResult;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code ringtail bench load}: {@link CommandRows} on a server that runs already. Confined to the main thread. */
 @Command(
         name = "load",
-        mixinStandardHelpOptions = true,
-        showDefaultValues = true,
         description = {
             "Puts a load on a server of this machine that runs already, of whatever kind: SETs and then GETs of",
             "the keys key:000000000000 and on, which stay there."
         })
-public final class LoadCommand implements Callable<Integer> {
+public final class LoadCommand extends Subcommand {
     @Option(names = "--port", paramLabel = "PORT", description = "of the server")
     private int port = 6379;
 
@@ -48,27 +42,20 @@ public final class LoadCommand implements Callable<Integer> {
             description = "of SET, GET, INCR, MULTI, HSET, HGET, HGETALL, HSET_ALL; a list")
     private List<String> commands = List.of("SET", "GET");
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
-    public Integer call() {
+    protected int run() throws IOException {
+        requireWithin("--clients", clients, 1, 10_000);
+        requireWithin("--seconds", seconds, 0.001, Double.MAX_VALUE);
+        pipelines.forEach(pipeline -> requireWithin("--pipeline", pipeline, 1, 1024));
         try {
-            TrialOptions.requireWithin("--clients", clients, 1, 10_000);
-            TrialOptions.requireWithin("--seconds", seconds, 0.001, Double.MAX_VALUE);
-            pipelines.forEach(pipeline -> TrialOptions.requireWithin("--pipeline", pipeline, 1, 1024));
             for (int pipeline : pipelines) {
                 for (String command : commands) {
                     measure(command, pipeline);
                 }
             }
             return 0;
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
-            spec.commandLine().getErr().println("ringtail: the server on port " + port + ": " + e.getMessage());
-            return 1;
+            throw new IOException("the server on port " + port + ": " + e.getMessage(), e);
         }
     }
 
@@ -76,16 +63,13 @@ public final class LoadCommand implements Callable<Integer> {
         Extent extent = new Extent(clients, pipeline, Long.MAX_VALUE, seconds);
         LoadResult result =
                 new CommandRows(keys, valueBytes).run(command.toLowerCase(Locale.ROOT), new int[] {port}, extent);
-        PrintWriter out = spec.commandLine().getOut();
-        out.printf(
-                Locale.ROOT,
-                "%s by %d: %,.0f ops/s, p50 %,.0f us, p99 %,.0f us, %,d keys missing%n",
+        say(
+                "%s by %d: %,.0f ops/s, p50 %,.0f us, p99 %,.0f us, %,d keys missing",
                 command,
                 pipeline,
                 result.requestsPerSecond(),
                 result.p50Micros(),
                 result.p99Micros(),
                 result.missing());
-        out.flush();
     }
 }

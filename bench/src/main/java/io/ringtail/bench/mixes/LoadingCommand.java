@@ -1,18 +1,14 @@
 package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.Median;
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.SystemUnderTest;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench loading}: how fast a server that has just started takes its first data. Each measurement has
@@ -20,10 +16,8 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "loading",
-        mixinStandardHelpOptions = true,
-        showDefaultValues = true,
         description = "Measures how fast a server that has just started takes a million elements of each type.")
-public final class LoadingCommand implements Callable<Integer> {
+public final class LoadingCommand extends Subcommand {
     private static final List<Integer> PIPELINES = List.of(1);
 
     @Mixin
@@ -32,24 +26,13 @@ public final class LoadingCommand implements Callable<Integer> {
     @Option(names = "--rounds", paramLabel = "COUNT", description = "each with new servers; figures are medians")
     private int rounds = 3;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
-    public Integer call() throws IOException {
-        Trial.Plan plan;
-        List<Mix> mixes;
-        List<Contestant> contestants;
-        try {
-            TrialOptions.requireWithin("--rounds", rounds, 1, 1000);
-            plan = options.plan(PIPELINES, 0);
-            List<Mix> builtIn = Mix.read("loading.txt");
-            mixes = options.mixes(builtIn, builtIn, PIPELINES);
-            contestants = options.takePlaces(spec.commandLine().getErr());
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-        }
+    protected int run() throws IOException {
+        requireWithin("--rounds", rounds, 1, 1000);
+        Trial.Plan plan = options.plan(PIPELINES, 0);
+        List<Mix> builtIn = Mix.read("loading.txt");
+        List<Mix> mixes = options.mixes(builtIn, builtIn, PIPELINES);
+        List<Contestant> contestants = options.takePlaces(this::progress);
         TextTable table = new TextTable().row("data", "system", "commands a second", "Ringtail's ratio");
         for (Mix mix : mixes) {
             double[][] rates = measure(plan, mix, contestants);
@@ -57,13 +40,11 @@ public final class LoadingCommand implements Callable<Integer> {
                 table.row(
                         mix.name(),
                         contestants.get(i).name(),
-                        TextTable.number(Median.of(rates[i])),
-                        i == 0 ? "" : TextTable.number(Median.ofRatios(rates[0], rates[i])));
+                        Median.of(rates[i]),
+                        i == 0 ? "" : Median.ofRatios(rates[0], rates[i]));
             }
         }
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(table);
-        out.flush();
+        say(table);
         return 0;
     }
 

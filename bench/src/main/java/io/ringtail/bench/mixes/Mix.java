@@ -37,6 +37,7 @@ record Mix(
      * @param saves whether {@code SAVE} follows the fills, and the size of its result is told
      * @param findsAll whether a null reply is a failure
      * @param settings what {@code CONFIG SET} gives every server after the fills
+     * @param subscribers how many clients listen to the channel {@code news}, to which each operation publishes
      * @param redisBenchmark the options by which that program sends the same commands; empty if it cannot
      */
     record Conditions(
@@ -44,8 +45,9 @@ record Mix(
             boolean saves,
             boolean findsAll,
             Map<String, String> settings,
+            int subscribers,
             List<String> redisBenchmark) {
-        static final Conditions USUAL = new Conditions(OptionalInt.empty(), false, false, Map.of(), List.of());
+        static final Conditions USUAL = new Conditions(OptionalInt.empty(), false, false, Map.of(), 0, List.of());
     }
 
     static List<Mix> builtIn() throws IOException {
@@ -103,6 +105,7 @@ record Mix(
         List<Operation> fills = new ArrayList<>();
         List<Operation> operations = new ArrayList<>();
         Map<String, String> settings = new HashMap<>();
+        int subscribers = 0;
         List<String> redisBenchmark = List.of();
         for (String line : lines.subList(1, lines.size())) {
             String[] words = line.split("\\s+", 3);
@@ -114,6 +117,7 @@ record Mix(
                     case "setting ..." -> settings.put(second, rest);
                     case "redis-benchmark ..." ->
                         redisBenchmark = List.of((second + " " + rest).strip().split("\\s+", -1));
+                    case "subscribers ..." -> subscribers = Template.positive(second);
                     case "pipeline-max ..." -> pipelineMax = Template.positive(second);
                     case "memory-limit ..." -> memoryLimit = OptionalInt.of(Template.positive(second));
                     case "fill ..." -> fills.add(new Operation(Template.positive(second), true, new Template(rest)));
@@ -122,7 +126,7 @@ record Mix(
                                 new Operation(Template.positive(second), words[0].equals("write"), new Template(rest)));
                     default ->
                         throw new IllegalArgumentException("expected fill, read, write, save, finds-all, setting,"
-                                + " pipeline-max, memory-limit or redis-benchmark, with their arguments");
+                                + " subscribers, pipeline-max, memory-limit or redis-benchmark, with their arguments");
                 }
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("'" + line + "': " + e.getMessage(), e);
@@ -132,7 +136,12 @@ record Mix(
             throw new IllegalArgumentException("the mix " + name + " neither reads nor writes");
         }
         Conditions conditions = new Conditions(
-                memoryLimit, lines.contains("save"), lines.contains("finds-all"), Map.copyOf(settings), redisBenchmark);
+                memoryLimit,
+                lines.contains("save"),
+                lines.contains("finds-all"),
+                Map.copyOf(settings),
+                subscribers,
+                redisBenchmark);
         return new Mix(name, 1, pipelineMax, conditions, List.copyOf(fills), List.copyOf(operations));
     }
 

@@ -60,11 +60,9 @@ final class MixClient implements Client {
      */
     static LoadResult run(int[] ports, Extent extent, List<Operation> operations, Draws draws) throws IOException {
         ErrorTally errors = new ErrorTally();
-        LoadResult result = new LoadGenerator()
-                .run(ports, extent, _ -> new MixClient(operations, extent.pipeline(), Waiting.NEVER, draws, errors));
-        if (errors.count() > 0) {
-            throw new IOException("the server gave " + errors.summary());
-        }
+        LoadResult result = LoadGenerator.run(
+                ports, extent, _ -> new MixClient(operations, extent.pipeline(), Waiting.NEVER, draws, errors));
+        errors.requireNone("the server");
         return result;
     }
 

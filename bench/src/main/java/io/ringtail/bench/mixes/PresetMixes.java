@@ -1,21 +1,18 @@
 package io.ringtail.bench.mixes;
 
-import io.ringtail.bench.CpuAffinity;
+import io.ringtail.bench.Programs;
+import io.ringtail.bench.Subcommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * The benchmarks that are a file of mixes with options of their own. The options fill in the file's variables, and {@link MixesCommand} measures the rows. Confined to
@@ -33,8 +30,6 @@ public final class PresetMixes {
     /** {@code ringtail bench hash-sizes}. */
     @Command(
             name = "hash-sizes",
-            mixinStandardHelpOptions = true,
-            showDefaultValues = true,
             description = "Measures what the size of a hash costs, beside Redis where a redis-server is on the path.")
     public static final class HashSizes extends Preset {
         private static final int PIPELINE = 200;
@@ -63,11 +58,7 @@ public final class PresetMixes {
     }
 
     /** {@code ringtail bench sets}. */
-    @Command(
-            name = "sets",
-            mixinStandardHelpOptions = true,
-            showDefaultValues = true,
-            description = "Measures what a change costs in a small set and in a large one.")
+    @Command(name = "sets", description = "Measures what a change costs in a small set and in a large one.")
     public static final class Sets extends Preset {
         @Option(names = "--small", paramLabel = "COUNT", description = "members")
         private int small = 1000;
@@ -106,8 +97,6 @@ public final class PresetMixes {
     /** {@code ringtail bench types}. */
     @Command(
             name = "types",
-            mixinStandardHelpOptions = true,
-            showDefaultValues = true,
             description = "Measures the tests of redis-benchmark, beside Redis where a redis-server is on the path.")
     public static final class Types extends Preset {
         @Option(names = "--tests", paramLabel = "NAME", split = ",", description = "as redis-benchmark names them")
@@ -162,18 +151,13 @@ public final class PresetMixes {
     /** {@code ringtail bench cluster}. */
     @Command(
             name = "cluster",
-            mixinStandardHelpOptions = true,
-            showDefaultValues = true,
             description = "Measures plain commands in a cluster, beside Redis with replicas and beside a single node.")
-    public static final class Cluster implements Callable<Integer> {
+    public static final class Cluster extends RowsCommand {
         enum Measured {
             cluster,
             redis,
             single
         }
-
-        @Mixin
-        private RowOptions rows = new RowOptions(200_000, 1024);
 
         @Option(names = "--systems", paramLabel = "SYSTEM", split = ",", description = "the cluster is always measured")
         private List<Measured> systems = List.of(Measured.values());
@@ -184,47 +168,41 @@ public final class PresetMixes {
         @Option(names = "--spread", description = "clients connect to all nodes, and not to one")
         private boolean spread;
 
-        @Spec
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private CommandSpec spec;
+        public Cluster() {
+            super(200_000, 1024);
+        }
 
         @Override
-        public Integer call() throws IOException {
+        protected int run() throws IOException {
             List<String> options = List.of(
                     peers(systems.contains(Measured.redis)),
                     "--wait-per-batch",
                     "--also-single=" + systems.contains(Measured.single),
                     "--to-one-node=" + !spread);
-            return rows.measure(spec, List.of("set", "get"), List.of("incr", "multi"), nodes, options);
+            return measure(List.of("set", "get"), List.of("incr", "multi"), nodes, options);
         }
     }
 
     /** {@code ringtail bench siblings}. */
     @Command(
             name = "siblings",
-            mixinStandardHelpOptions = true,
-            showDefaultValues = true,
             description = "Measures SET and INCR where the last writer wins, beside a node that keeps siblings.")
-    public static final class Siblings implements Callable<Integer> {
-        @Mixin
-        private RowOptions rows = new RowOptions(100_000, 1024);
+    public static final class Siblings extends RowsCommand {
 
-        @Spec
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private CommandSpec spec;
+        public Siblings() {
+            super(100_000, 1024);
+        }
 
         @Override
-        public Integer call() throws IOException {
+        protected int run() throws IOException {
             List<String> options = List.of(peers(false), "--also-setting=keyspace \"\" conflict siblings");
-            return rows.measure(spec, List.of("set", "incr"), List.of(), 1, options);
+            return measure(List.of("set", "incr"), List.of(), 1, options);
         }
     }
 
     /** {@code ringtail bench values}. */
     @Command(
             name = "values",
-            mixinStandardHelpOptions = true,
-            showDefaultValues = true,
             description = "Measures commands that read or change a little of a large value, beside Redis.")
     public static final class Values extends Preset {
         private static final double WARMUP_SECONDS = 3;
@@ -273,33 +251,25 @@ public final class PresetMixes {
     }
 
     /** A subcommand that gives mixes and options to {@link MixesCommand}. */
-    abstract static class Preset implements Callable<Integer> {
-        @Spec
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private CommandSpec spec;
-
+    abstract static class Preset extends Subcommand {
         abstract List<Mix> mixes() throws IOException;
 
         abstract List<String> options();
 
         @Override
-        public final Integer call() throws IOException {
-            try {
-                return measure(spec, mixes(), options());
-            } catch (IllegalArgumentException e) {
-                throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-            }
+        protected final int run() throws IOException {
+            return measure(spec, mixes(), options());
         }
     }
 
-    /** Measures one of the mixes that {@code bench mixes --only} knows, and returns the exit code. */
-    public static int measure(CommandSpec spec, String name, List<String> options) throws IOException {
-        return measure(spec, Mix.named(List.of(name), Mix.known()), options);
+    /** Measures one mix of a resource, and returns the exit code. */
+    public static int measure(CommandSpec spec, String resource, String name, List<String> options) throws IOException {
+        return measure(spec, Mix.named(List.of(name), Mix.read(resource)), options);
     }
 
     /** The option that measures Redis too, if that is wanted and it is installed. */
     public static String peers(boolean wantsRedis) {
-        return "--peers=" + (wantsRedis && CpuAffinity.onPath("redis-server") ? "redis" : "none");
+        return "--peers=" + (wantsRedis && Programs.isOnPath("redis-server") ? "redis" : "none");
     }
 
     static int measure(CommandSpec spec, List<Mix> mixes, List<String> options) throws IOException {
@@ -308,7 +278,7 @@ public final class PresetMixes {
                 .setOut(spec.commandLine().getOut())
                 .setErr(spec.commandLine().getErr())
                 .parseArgs(options.toArray(String[]::new));
-        return command.call();
+        return command.run();
     }
 
     /** The mixes of a file for each value of its variable {@code size}. A mix without that variable comes once. */

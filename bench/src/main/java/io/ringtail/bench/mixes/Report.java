@@ -22,6 +22,11 @@ final class Report {
     /** A column of the table of rates. */
     private record Column(String title, boolean isRatio, ToDoubleFunction<Row> value) {}
 
+    /** By the names of contestants. */
+    final Map<String, String> versions = new LinkedHashMap<>();
+
+    final List<String> failures = new ArrayList<>();
+
     private final List<Contestant> contestants;
     private final boolean sharesCore;
     private final Map<Row, Map<Contestant, List<Map<Figure, Double>>>> rows = new LinkedHashMap<>();

@@ -1,6 +1,7 @@
 package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.Median;
+import io.ringtail.bench.load.Info;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,23 +1,21 @@
 package io.ringtail.bench.mixes;
 
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.load.LoadGenerator;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.mixes.Mix.Operation;
 import io.ringtail.bench.mixes.MixClient.Waiting;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * The load under which the build records what a JVM has to compile: every type, transactions, scripts and waiting
  * clients, at all nodes of a cluster. It measures nothing.
  */
 @Command(name = "train", hidden = true, description = "Sends all kinds of work to servers on this machine.")
-public final class TrainCommand implements Callable<Integer> {
+public final class TrainCommand extends Subcommand {
 
     private static final int CLIENTS = 24;
     private static final int FILL_PIPELINE = 32;
@@ -32,14 +30,10 @@ public final class TrainCommand implements Callable<Integer> {
     @Option(names = "--rounds", defaultValue = "1", paramLabel = "COUNT")
     private int rounds;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     private final ErrorTally errors = new ErrorTally();
 
     @Override
-    public Integer call() throws IOException {
+    protected int run() throws IOException {
         List<Mix> mixes = Mix.read("training.txt");
         for (Mix mix : mixes) {
             for (Operation fill : mix.fills()) {
@@ -50,20 +44,20 @@ public final class TrainCommand implements Callable<Integer> {
             for (Mix mix : mixes) {
                 for (int pipeline : mix.pipelinesOf(PIPELINES)) {
                     long count = run(mix.operations(), new Extent(CLIENTS, pipeline, Long.MAX_VALUE, seconds));
-                    spec.commandLine().getOut().println(mix.name() + " by " + pipeline + ": " + count + " operations");
+                    say(mix.name() + " by " + pipeline + ": " + count + " operations");
                 }
             }
         }
         if (errors.count() > 0) {
-            spec.commandLine().getErr().println(errors.summary());
+            progress(errors.summary());
         }
         return errors.count() > 0 ? 1 : 0;
     }
 
     private long run(List<Operation> operations, Extent extent) throws IOException {
-        Draws draws = new Draws(0, System::currentTimeMillis);
-        return new LoadGenerator()
-                .run(ports, extent, _ -> new MixClient(operations, extent.pipeline(), Waiting.NEVER, draws, errors))
+        Draws draws = Draws.from(0);
+        return LoadGenerator.run(
+                        ports, extent, _ -> new MixClient(operations, extent.pipeline(), Waiting.NEVER, draws, errors))
                 .requests();
     }
 }

@@ -1,6 +1,7 @@
 package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.Median;
+import io.ringtail.bench.load.Info;
 import io.ringtail.bench.load.LoadGenerator;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.LoadResult;
@@ -106,7 +107,7 @@ final class Trial {
     double load() throws IOException {
         isRingtail = Info.of(system.servers().getFirst()).isRingtail();
         awaitLeaders();
-        idleMegabytes = residentMegabytes();
+        idleMegabytes = system.sum(ServerUnderTest::anonymousMegabytes);
         long startNanos = System.nanoTime();
         long loaded = 0;
         for (Operation fill : mix.fills()) {
@@ -120,10 +121,12 @@ final class Trial {
     void prepare() throws IOException {
         double ignored = load();
         if (mix.conditions().saves()) {
-            savedMegabytes = save() / 1e6;
+            savedMegabytes = system.sum(Trial::save) / 1e6;
         }
         for (Map.Entry<String, String> setting : mix.conditions().settings().entrySet()) {
-            system.configure(setting.getKey(), setting.getValue());
+            for (ServerUnderTest server : system.servers()) {
+                server.configure(setting.getKey(), setting.getValue());
+            }
         }
         if (plan.warmupSeconds > 0) {
             warmUp(mix.pipelinesOf(plan.pipelines), isRingtail ? plan.warmupSeconds : 0);
@@ -131,20 +134,16 @@ final class Trial {
     }
 
     /** Returns the bytes of Ringtail's tables, or of a peer's RDB file; NaN for a peer that has none. */
-    private double save() throws IOException {
-        double bytes = 0;
-        for (ServerUnderTest server : system.servers()) {
-            server.request("SAVE");
-            Path dump = server.directory().resolve("dump.rdb");
-            bytes += Files.exists(dump) ? Files.size(dump) : Info.of(server).number("table_bytes");
-        }
-        return bytes;
+    private static double save(ServerUnderTest server) throws IOException {
+        server.request("SAVE");
+        Path dump = server.directory().resolve("dump.rdb");
+        return Files.exists(dump) ? Files.size(dump) : Info.of(server).number("table_bytes");
     }
 
     /** Operations a second of a system that is prepared. */
     double highestRate(int pipeline) throws IOException {
         double rate = drive(pipeline, plan.seconds).requestsPerSecond();
-        requireNoErrors();
+        errors.requireNone(system.name());
         return rate;
     }
 
@@ -158,10 +157,10 @@ final class Trial {
             server.request("CONFIG", "RESETSTAT");
             before.add(Info.of(server));
         }
-        double cpuBefore = system.cpuSeconds();
+        double cpuBefore = system.sum(ServerUnderTest::cpuSeconds);
         Waits waits = driveOnSchedule(pipeline, rate, seconds);
-        double cpuMicros = (system.cpuSeconds() - cpuBefore) * 1e6 / waits.count();
-        requireNoErrors();
+        double cpuMicros = (system.sum(ServerUnderTest::cpuSeconds) - cpuBefore) * 1e6 / waits.count();
+        errors.requireNone(system.name());
         double flushes = isRingtail ? 0 : Double.NaN;
         double compactions = flushes;
         double pauses = flushes;
@@ -173,14 +172,8 @@ final class Trial {
             pauses += after.number("gc_pauses");
             longestMillis = Math.max(longestMillis, after.number("gc_pause_max_millis"));
         }
-        double megabytes = residentMegabytes() - idleMegabytes;
+        double megabytes = system.sum(ServerUnderTest::anonymousMegabytes) - idleMegabytes;
         return new OnSchedule(waits, flushes, compactions, pauses, longestMillis, cpuMicros, megabytes);
-    }
-
-    private void requireNoErrors() throws IOException {
-        if (errors.count() > 0) {
-            throw new IOException(system.name() + " gave " + errors.summary());
-        }
     }
 
     /** Stops the servers that are alive where they are. */
@@ -195,7 +188,7 @@ final class Trial {
     }
 
     Series beginSeries(int pipeline) throws IOException {
-        return new Series(pipeline, infos());
+        return new Series(pipeline, system.ofEach(Info::of));
     }
 
     /** Adds a measurement. A moment of load comes first, in which a system that was stopped catches up. */
@@ -208,7 +201,7 @@ final class Trial {
     }
 
     Map<Figure, Double> endSeries(Series series) throws IOException {
-        return series.end(infos());
+        return series.end(system.ofEach(Info::of));
     }
 
     /** Adds the bytes of an operation to the figures of each depth of pipeline. */
@@ -276,7 +269,7 @@ final class Trial {
     private long fill(Operation fill) throws IOException {
         int pipeline = Math.clamp(FILL_BATCH_BYTES / fill.template().sizeMax(), 1, FILL_PIPELINE_MAX);
         long count = (long) Math.ceil(fill.count() * plan.fillShare);
-        Draws fromZero = new Draws(0, System::currentTimeMillis);
+        Draws fromZero = Draws.from(0);
         long gentleCount = Math.min(count, FILL_GENTLE_COUNT);
         fill(fill, 1, gentleCount, fromZero);
         if (count > gentleCount) {
@@ -287,11 +280,10 @@ final class Trial {
 
     private void fill(Operation fill, int pipeline, long count, Draws draws) throws IOException {
         Waiting waiting = system.replicasAwaited() > 0 ? Waiting.AFTER_EACH_BATCH : Waiting.NEVER;
-        new LoadGenerator()
-                .run(
-                        system.ports(),
-                        new Extent(FILL_CLIENTS, pipeline, count, Double.MAX_VALUE),
-                        _ -> new MixClient(List.of(fill), pipeline, waiting, draws, errors));
+        LoadGenerator.run(
+                system.ports(),
+                new Extent(FILL_CLIENTS, pipeline, count, Double.MAX_VALUE),
+                _ -> new MixClient(List.of(fill), pipeline, waiting, draws, errors));
         if (errors.count() > 0) {
             throw new IOException("it refused a part of its data");
         }
@@ -316,20 +308,10 @@ final class Trial {
         }
     }
 
-    private List<Info> infos() throws IOException {
-        List<Info> infos = new ArrayList<>();
-        for (ServerUnderTest server : system.servers()) {
-            infos.add(Info.of(server));
-        }
-        return infos;
-    }
-
     private double[] cpuSeconds() throws IOException {
-        double[] seconds = new double[system.servers().size()];
-        for (int i = 0; i < seconds.length; i++) {
-            seconds[i] = system.servers().get(i).cpuSeconds();
-        }
-        return seconds;
+        return system.ofEach(ServerUnderTest::cpuSeconds).stream()
+                .mapToDouble(Double::doubleValue)
+                .toArray();
     }
 
     /** A load with error replies has no rate: a refusal is faster than the work. */
@@ -343,7 +325,7 @@ final class Trial {
         Arrays.setAll(cpu, i -> cpu[i] - cpuBefore[i]);
         double cpuSeconds = Arrays.stream(cpu).sum();
         double compilerSeconds = Math.max(0, system.compilerSeconds() - compilerBefore);
-        double megabytes = residentMegabytes();
+        double megabytes = system.sum(ServerUnderTest::anonymousMegabytes);
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
         figures.put(Figure.RATE, errors.count() == errorsBefore ? result.requestsPerSecond() : Double.NaN);
         figures.put(Figure.P50, result.p50Micros());
@@ -360,19 +342,11 @@ final class Trial {
         return figures;
     }
 
-    private double residentMegabytes() throws IOException {
-        double megabytes = 0;
-        for (ServerUnderTest server : system.servers()) {
-            megabytes += server.anonymousMegabytes();
-        }
-        return megabytes;
-    }
-
     /** Repeats a short load until no table was written during it, because a table hides the logged bytes. */
     private Map<Figure, Double> countBytes(int pipeline, Allocations allocations, int attemptsMax) throws IOException {
         List<ServerUnderTest> servers = system.servers();
         for (int attempt = 1; ; attempt++) {
-            List<Info> before = infos();
+            List<Info> before = system.ofEach(Info::of);
             double allocatedBefore = allocations.bytes();
             long count = drive(pipeline, Math.min(COUNT_SECONDS, plan.seconds)).requests();
             double allocated = allocations.bytes() - allocatedBefore;
@@ -396,7 +370,8 @@ final class Trial {
                 .filter(port -> alive.stream().anyMatch(server -> server.port() == port))
                 .toArray();
         LoadResult result = plan.foreignDriver == null
-                ? new LoadGenerator().run(ports, extent, _ -> client(pipeline))
+                ? LoadGenerator.run(
+                        ports, extent, _ -> client(pipeline), mix.conditions().subscribers())
                 : plan.foreignDriver.run(ports[0], extent, mix.conditions().redisBenchmark());
         if (mix.conditions().findsAll() && result.missing() > 0) {
             throw new IOException("it has lost keys: " + result.missing() + " replies were null");

@@ -1,16 +1,19 @@
 package io.ringtail.bench.mixes;
 
+import static io.ringtail.bench.Subcommand.requireWithin;
+
 import io.ringtail.bench.CpuAffinity;
+import io.ringtail.bench.Programs;
 import io.ringtail.bench.load.RedisBenchmark;
 import io.ringtail.bench.mixes.MixClient.Waiting;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -68,10 +71,10 @@ final class TrialOptions {
     }
 
     /** Returns the contestants, and moves this process to the driver's core. */
-    List<Contestant> takePlaces(PrintWriter progress) throws IOException {
+    List<Contestant> takePlaces(Consumer<String> progress) throws IOException {
         String obstacle = CpuAffinity.obstacle();
         if (!obstacle.isEmpty()) {
-            progress.println("Nothing is pinned, as " + obstacle + ": read the figures with care.");
+            progress.accept("Nothing is pinned, as " + obstacle + ": read the figures with care.");
             serverCore = -1;
             driverCore = -1;
         }
@@ -111,17 +114,11 @@ final class TrialOptions {
         if (driver.equals("own")) {
             return null;
         }
-        if (!driver.equals("redis-benchmark") || !CpuAffinity.onPath(driver) || lineup.nodes() > 1) {
+        if (!driver.equals("redis-benchmark") || !Programs.isOnPath(driver) || lineup.nodes() > 1) {
             throw new IllegalArgumentException(
                     "--driver " + driver + ": there are own and, for one node, a redis-benchmark on the path");
         }
         return new RedisBenchmark(CpuAffinity.obstacle().isEmpty() ? driverCore : -1);
-    }
-
-    static void requireWithin(String option, Number value, Number min, Number max) {
-        if (!(value.doubleValue() >= min.doubleValue() && value.doubleValue() <= max.doubleValue())) {
-            throw new IllegalArgumentException(option + " " + value + ", must be " + min + " to " + max);
-        }
     }
 
     /**

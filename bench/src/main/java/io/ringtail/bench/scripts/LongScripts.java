@@ -1,8 +1,8 @@
 package io.ringtail.bench.scripts;
 
 import io.ringtail.bench.TextTable;
-import io.ringtail.bench.TimedClient;
 import io.ringtail.bench.load.ServerUnderTest;
+import io.ringtail.bench.mixes.CommandRows;
 import io.ringtail.protocol.client.BlockingClient;
 import io.ringtail.protocol.client.Reply;
 import java.io.IOException;
@@ -43,14 +43,9 @@ final class LongScripts {
 
     TextTable measure(int keys) throws IOException {
         TextTable table = new TextTable().row("beside", "p99, ms", "paced p99", "max", "script's first reply");
-        try (TimedClient other = new TimedClient(server.port())) {
-            for (int key = 0; key < keys; key++) {
-                other.add("SET", "key:" + key, "v");
-                if (key % FILLED_AT_ONCE == 0) {
-                    long ignored = other.send();
-                }
-            }
-            long ignored = other.run("SAVE");
+        try (BlockingClient other = new BlockingClient(server.port(), TIMEOUT_MILLIS)) {
+            CommandRows.repeat(server.port(), "SET key:{index} v", 0, keys, FILLED_AT_ONCE);
+            other.text("SAVE");
             // For the server's compiler.
             measure(ROWS.getFirst(), other, new TextTable());
             for (Row row : ROWS) {
@@ -61,7 +56,7 @@ final class LongScripts {
     }
 
     /** A paced time counts from when the request was due, so a stall counts for each request that it has delayed. */
-    private void measure(Row row, TimedClient other, TextTable table) throws IOException {
+    private void measure(Row row, BlockingClient other, TextTable table) throws IOException {
         AtomicBoolean isOver = new AtomicBoolean();
         CompletableFuture<String> firstReply =
                 CompletableFuture.supplyAsync(() -> repeat(row.script, isOver), task -> new Thread(task).start());
@@ -71,7 +66,9 @@ final class LongScripts {
         try {
             for (int i = 0; i < nanos.length; i++, dueNanos += INTERVAL_NANOS) {
                 LockSupport.parkNanos(dueNanos - System.nanoTime());
-                nanos[i] = i % 2 == 0 ? other.run("SET", "other", "v") : other.run("GET", "other");
+                long startNanos = System.nanoTime();
+                String ignored = i % 2 == 0 ? other.text("SET", "other", "v") : other.text("GET", "other");
+                nanos[i] = System.nanoTime() - startNanos;
                 paced[i] = System.nanoTime() - dueNanos;
             }
         } finally {

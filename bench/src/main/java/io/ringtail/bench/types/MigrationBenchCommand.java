@@ -3,10 +3,10 @@ package io.ringtail.bench.types;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.ringtail.bench.CpuAffinity;
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.protocol.client.Reply;
-import io.ringtail.server.cli.Main;
 import io.ringtail.server.migration.Export;
 import io.ringtail.server.migration.ExportTarget;
 import io.ringtail.server.migration.Importer;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -31,10 +30,8 @@ import picocli.CommandLine.Option;
 /** {@code ringtail bench migration}: keys of all types go from a Redis under load to Ringtail, and back. */
 @Command(
         name = "migration",
-        mixinStandardHelpOptions = true,
-        showDefaultValues = true,
         description = "Imports from a redis-server under load, exports into another one, and compares every key.")
-public final class MigrationBenchCommand implements Callable<Integer> {
+public final class MigrationBenchCommand extends Subcommand {
     private static final int PAGE = 1000;
     private static final int TIMEOUT_MILLIS = 600_000;
     private static final long LOAD_PAUSE_NANOS = 20_000_000;
@@ -64,11 +61,11 @@ public final class MigrationBenchCommand implements Callable<Integer> {
     private volatile boolean isLoading = true;
 
     @Override
-    public Integer call() throws IOException {
+    protected int run() throws IOException {
         boolean pins = CpuAffinity.available();
-        try (ServerUnderTest ours = ServerUnderTest.ringtail(Main.class.getName(), pins ? 0 : -1, 2048, List.of());
-                ServerUnderTest source = ServerUnderTest.redis(pins ? 1 : -1, REDIS_OPTIONS);
-                ServerUnderTest other = ServerUnderTest.redis(pins ? 0 : -1, REDIS_OPTIONS);
+        try (ServerUnderTest ours = ServerUnderTest.ringtail(pins ? 0 : -1, 2048, List.of());
+                ServerUnderTest source = ServerUnderTest.redis("redis-server", pins ? 1 : -1, REDIS_OPTIONS);
+                ServerUnderTest other = ServerUnderTest.redis("redis-server", pins ? 0 : -1, REDIS_OPTIONS);
                 RemoteServer toOurs = RemoteServer.connect(endpoint(ours));
                 RemoteServer toSource = RemoteServer.connect(endpoint(source));
                 RemoteServer toOther = RemoteServer.connect(endpoint(other))) {
@@ -88,11 +85,11 @@ public final class MigrationBenchCommand implements Callable<Integer> {
             Path file = other.directory().resolve("dump.rdb");
             measure(table, "export", ours, () ->
                     Export.run(toOurs, file, ExportTarget.UNKNOWN, new Progress(System.err)));
-            System.out.println(table);
+            say(table);
             toOther.call("DEBUG", "RELOAD", "NOSAVE");
             toOurs.call("SELECT", 0);
             long differing = countDiffering(List.of(toSource, toOurs, toOther));
-            System.out.println(differing + " keys differ between the source, Ringtail and the loaded export");
+            say(differing + " keys differ between the source, Ringtail and the loaded export");
             return differing == 0 ? 0 : 1;
         }
     }
@@ -109,8 +106,7 @@ public final class MigrationBenchCommand implements Callable<Integer> {
         long startNanos = System.nanoTime();
         double cpuSeconds = server.cpuSeconds();
         work.run();
-        table.row(name, TextTable.number(1e9 * keys / (System.nanoTime() - startNanos)),
-                TextTable.number(keys / (server.cpuSeconds() - cpuSeconds)));
+        table.row(name, 1e9 * keys / (System.nanoTime() - startNanos), keys / (server.cpuSeconds() - cpuSeconds));
     }
 
     /** Switches over as an operator does: the writer stops when the import is in sync, and then the import. */

@@ -1,11 +1,13 @@
 package io.ringtail.bench.types;
 
 import io.ringtail.bench.Median;
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TextTable;
-import io.ringtail.bench.TimedClient;
+import io.ringtail.bench.load.Info;
 import io.ringtail.bench.load.ServerUnderTest;
+import io.ringtail.bench.mixes.CommandRows;
+import io.ringtail.protocol.client.BlockingClient;
 import io.ringtail.protocol.client.Reply;
-import io.ringtail.server.cli.Main;
 import io.ringtail.server.config.Settings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,15 +19,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code ringtail bench type-sizes}: what the size and the age of a collection cost. One client asks one by one, and
@@ -33,11 +31,10 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "type-sizes",
-        mixinStandardHelpOptions = true,
-        showDefaultValues = true,
         description = "Compares large lists, sorted sets and streams with small ones, and old queues with new ones.")
-public final class TypeSizesCommand implements Callable<Integer> {
+public final class TypeSizesCommand extends Subcommand {
     private static final int SMALL = 1000;
+    private static final int TIMEOUT_MILLIS = 120_000;
     private static final int SPACE_WAIT_SECONDS = 600;
 
     /**
@@ -65,35 +62,25 @@ public final class TypeSizesCommand implements Callable<Integer> {
     @Option(names = "--rounds", paramLabel = "COUNT", description = "commands, of which the median is told")
     private int rounds = 20_000;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     private final Random random = new Random(1);
     private final Map<String, Integer> added = new HashMap<>();
 
     @Override
-    public Integer call() throws IOException {
+    protected int run() throws IOException {
         if (large < 1 || passed < 1 || waiting < 0 || rounds < 1) {
-            throw new ParameterException(spec.commandLine(), "each count must be at least 1");
+            throw new IllegalArgumentException("each count must be at least 1");
         }
         List<String> options = List.of("--maxclients", Integer.toString(waiting + 100));
         int memoryLimitMegabytes = (int) (Long.parseLong(Settings.MEMORY_LIMIT.defaultText()) >> 20);
-        try (ServerUnderTest server =
-                        ServerUnderTest.ringtail(
-                                Main.class.getName(), -1, memoryLimitMegabytes, options);
-                TimedClient client = new TimedClient(server.port())) {
+        try (ServerUnderTest server = ServerUnderTest.ringtail(-1, memoryLimitMegabytes, options);
+                BlockingClient client = new BlockingClient(server.port(), TIMEOUT_MILLIS)) {
             for (Type type : TYPES) {
-                measure(client, type);
+                measure(server, client, type);
             }
             measureWaiting(server, client);
             measureDeletion(server, client);
         }
         return 0;
-    }
-
-    private void tell(String text) {
-        spec.commandLine().getOut().println(text);
     }
 
     private String[] command(String template, String key) {
@@ -110,23 +97,29 @@ public final class TypeSizesCommand implements Callable<Integer> {
     }
 
     /** Runs the commands so many times, in pipelines. Returns how many rounds that were a second. */
-    private double repeat(TimedClient client, String key, int count, String... templates) throws IOException {
-        long nanos = 0;
-        for (int i = 1; i <= count; i++) {
-            Stream.of(templates).forEach(template -> client.add(command(template, key)));
-            nanos += i % SMALL == 0 || i == count ? client.send() : 0;
-        }
-        return count * 1e9 / nanos;
+    private double repeat(ServerUnderTest server, String key, int count, String... templates) throws IOException {
+        int first = added.merge(key, count, Integer::sum) - count + 1;
+        String commands = String.join(";", templates).replace(" K", " " + key).replace(" N", " {index}");
+        return CommandRows.repeat(server.port(), commands, first, count, SMALL).requestsPerSecond();
     }
 
-    private void measure(TimedClient client, Type type) throws IOException {
+    /** The time of one round trip. */
+    private static long nanos(BlockingClient client, String... words) throws IOException {
+        long startNanos = System.nanoTime();
+        if (client.call(words) instanceof Reply.Failure error) {
+            throw new IOException("a command was answered " + error.text());
+        }
+        return System.nanoTime() - startNanos;
+    }
+
+    private void measure(ServerUnderTest server, BlockingClient client, Type type) throws IOException {
         String name = type.name;
         for (String key : List.of("small", "new", "old")) {
-            repeat(client, key + name, SMALL, type.add);
+            repeat(server, key + name, SMALL, type.add);
         }
-        double passing = repeat(client, "old" + name, passed, type.add, type.take);
-        double filling = repeat(client, "large" + name, large, type.add);
-        tell(name + ": " + TextTable.number(filling) + " elements/s added, " + TextTable.number(passing) + " passed");
+        double passing = repeat(server, "old" + name, passed, type.add, type.take);
+        double filling = repeat(server, "large" + name, large, type.add);
+        say(name + ": " + TextTable.number(filling) + " elements/s added, " + TextTable.number(passing) + " passed");
         TextTable table = new TextTable().row("microseconds", "small or new", "large or old", "ratio");
         for (String read : type.reads) {
             row(table, read, micros(client, List.of("small" + name, "large" + name), read));
@@ -135,27 +128,27 @@ public final class TypeSizesCommand implements Callable<Integer> {
             row(table, type.take, micros(client, List.of("small" + name, "large" + name), type.add, type.take));
         }
         row(table, type.take + ", old", micros(client, List.of("new" + name, "old" + name), type.add, type.take));
-        tell(table.toString());
+        say(table.toString());
     }
 
     /** The median time of the last of the commands, for each key. */
-    private double[] micros(TimedClient client, List<String> keys, String... templates) throws IOException {
+    private double[] micros(BlockingClient client, List<String> keys, String... templates) throws IOException {
         double[][] micros = new double[keys.size()][rounds];
         for (int turn = 0; turn < keys.size() * rounds; turn++) {
             int key = turn % keys.size();
             for (String template : templates) {
-                micros[key][turn / keys.size()] = client.run(command(template, keys.get(key))) / 1e3;
+                micros[key][turn / keys.size()] = nanos(client, command(template, keys.get(key))) / 1e3;
             }
         }
         return Stream.of(micros).mapToDouble(Median::of).toArray();
     }
 
     private static void row(TextTable table, String name, double... micros) {
-        table.row(name, TextTable.number(micros[0]), TextTable.number(micros[1]),
-                TextTable.number(micros[1] / micros[0]));
+        table.row(name, micros[0], micros[1],
+                micros[1] / micros[0]);
     }
 
-    private void measureWaiting(ServerUnderTest server, TimedClient client) throws IOException {
+    private void measureWaiting(ServerUnderTest server, BlockingClient client) throws IOException {
         double without = micros(client, List.of("newlist"), "LPOP K", "RPUSH K N")[0];
         List<Socket> sockets = new ArrayList<>();
         try {
@@ -166,7 +159,7 @@ public final class TypeSizesCommand implements Callable<Integer> {
             }
             TextTable table = new TextTable().row("microseconds", "nobody waits", "many wait", "ratio");
             row(table, "RPUSH K N", without, micros(client, List.of("newlist"), "LPOP K", "RPUSH K N")[0]);
-            tell(table.toString() + info(server, "clients", "blocked_clients") + " clients wait\n");
+            say(table.toString() + (long) Info.of(server).number("blocked_clients") + " clients wait\n");
         } finally {
             for (Socket socket : sockets) {
                 socket.close();
@@ -174,24 +167,19 @@ public final class TypeSizesCommand implements Callable<Integer> {
         }
     }
 
-    private void measureDeletion(ServerUnderTest server, TimedClient client) throws IOException {
-        long before = info(server, "everything", "table_bytes");
+    private void measureDeletion(ServerUnderTest server, BlockingClient client) throws IOException {
+        long before = (long) Info.of(server).number("table_bytes");
         for (Type type : TYPES) {
-            long ignored = client.run("DEL", "small" + type.name);
-            tell("DEL of the large " + type.name + ": " + client.run("DEL", "large" + type.name) / 1000
+            long ignored = nanos(client, "DEL", "small" + type.name);
+            say("DEL of the large " + type.name + ": " + nanos(client, "DEL", "large" + type.name) / 1000
                     + " microseconds");
         }
         int seconds = 0;
         long now = before;
         for (; now > before / 10 && seconds < SPACE_WAIT_SECONDS; seconds++) {
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-            now = info(server, "everything", "table_bytes");
+            now = (long) Info.of(server).number("table_bytes");
         }
-        tell("tables: " + before / 1_000_000 + " MB before, " + now / 1_000_000 + " MB after " + seconds + " s");
-    }
-
-    private static long info(ServerUnderTest server, String section, String field) throws IOException {
-        String text = new String(((Reply.Bulk) server.request("INFO", section)).bytes(), StandardCharsets.UTF_8);
-        return Long.parseLong(text.replaceAll("(?s).*\n" + field + ":(\\d+).*", "$1"));
+        say("tables: " + before / 1_000_000 + " MB before, " + now / 1_000_000 + " MB after " + seconds + " s");
     }
 }

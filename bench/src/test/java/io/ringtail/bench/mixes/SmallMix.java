@@ -68,11 +68,10 @@ final class SmallMix {
 
     private void send(int[] ports, int clients, int pipeline, List<Operation> operations, int count, Draws from)
             throws IOException {
-        new LoadGenerator()
-                .run(
-                        ports,
-                        new Extent(clients, pipeline, count, Double.MAX_VALUE),
-                        _ -> new MixClient(operations, pipeline, Waiting.NEVER, from, errors));
+        LoadGenerator.run(
+                ports,
+                new Extent(clients, pipeline, count, Double.MAX_VALUE),
+                _ -> new MixClient(operations, pipeline, Waiting.NEVER, from, errors));
         if (errors.count() > 0) {
             throw new IOException(errors.summary());
         }

@@ -209,7 +209,8 @@ final class RunningNode implements SimulatedNode {
         services = Server.services(configuration, data, RunningNode::register, flush -> {});
         services.scripts().simulate(new SimulatedScheduler(controlLoop, machine.random()));
         for (int i = 0; i < setup.dataLoops(); i++) {
-            loops.add(new NodeClients(setup, node, store, data, services, machine.newLoop("data-" + i), i + 1, this::syncSoon));
+            loops.add(new NodeClients(
+                    setup, node, store, data, services, machine.newLoop("data-" + i), i + 1, this::syncSoon));
         }
     }
 

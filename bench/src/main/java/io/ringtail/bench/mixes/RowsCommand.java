@@ -1,19 +1,18 @@
 package io.ringtail.bench.mixes;
 
+import io.ringtail.bench.Subcommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /**
- * The options of the benchmarks whose rows are {@link CommandRows}, and their translation for {@link MixesCommand}. A
+ * A benchmark whose rows are {@link CommandRows}: its options, and their translation for {@link MixesCommand}. A
  * row is named for its depth of pipeline, as {@code get-p16}. Confined to the main thread.
  */
-public final class RowOptions {
+public abstract class RowsCommand extends Subcommand {
     /** The systems take so many turns in each measurement. */
     private static final int TURNS = 5;
 
@@ -69,7 +68,7 @@ public final class RowOptions {
     private @Nullable Path other;
 
     /** The arguments are defaults. Without a memory limit the server chooses one. */
-    public RowOptions(int keys, @Nullable Integer memoryLimitMegabytes) {
+    protected RowsCommand(int keys, @Nullable Integer memoryLimitMegabytes) {
         this.keys = keys;
         this.memoryLimitMegabytes = memoryLimitMegabytes;
     }
@@ -81,25 +80,21 @@ public final class RowOptions {
      * @param single the commands that are sent one by one only
      * @param more further options of {@code bench mixes}
      */
-    public int measure(CommandSpec spec, List<String> pipelined, List<String> single, int nodes, List<String> more)
+    protected final int measure(List<String> pipelined, List<String> single, int nodes, List<String> more)
             throws IOException {
-        try {
-            CommandRows commands = new CommandRows(keys, valueBytes);
-            List<Mix> rows = new ArrayList<>();
-            for (int depth : pipelines.stream().distinct().toList()) {
-                for (String name : pipelined) {
-                    rows.add(commands.named(name).onlyWithPipeline(depth));
-                }
+        CommandRows commands = new CommandRows(keys, valueBytes);
+        List<Mix> rows = new ArrayList<>();
+        for (int depth : pipelines.stream().distinct().toList()) {
+            for (String name : pipelined) {
+                rows.add(commands.named(name).onlyWithPipeline(depth));
             }
-            for (String name : single) {
-                rows.add(commands.named(name).onlyWithPipeline(1));
-            }
-            List<String> words = optionsOfMixes(nodes);
-            words.addAll(more);
-            return PresetMixes.measure(spec, only == null ? rows : Mix.named(only, rows), words);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
+        for (String name : single) {
+            rows.add(commands.named(name).onlyWithPipeline(1));
+        }
+        List<String> words = optionsOfMixes(nodes);
+        words.addAll(more);
+        return PresetMixes.measure(spec, only == null ? rows : Mix.named(only, rows), words);
     }
 
     private List<String> optionsOfMixes(int nodes) {

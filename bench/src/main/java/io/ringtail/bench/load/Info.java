@@ -1,23 +1,20 @@
-package io.ringtail.bench.mixes;
+package io.ringtail.bench.load;
 
-import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.protocol.client.Reply;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /** One reply to {@code INFO}, from Ringtail or from a peer. Immutable. */
-record Info(Map<String, String> fields) {
-    static Info of(ServerUnderTest server) throws IOException {
+public record Info(Map<String, String> fields) {
+    public static Info of(ServerUnderTest server) throws IOException {
         if (!(server.request("INFO") instanceof Reply.Bulk bulk)) {
             throw new IOException(server.name() + " does not answer INFO");
         }
         Map<String, String> fields = new HashMap<>();
-        for (String line :
-                new String(bulk.bytes(), StandardCharsets.UTF_8).lines().toList()) {
+        for (String line : bulk.text().lines().toList()) {
             int colon = line.indexOf(':');
             if (colon > 0) {
                 fields.put(line.substring(0, colon), line.substring(colon + 1));
@@ -27,7 +24,7 @@ record Info(Map<String, String> fields) {
     }
 
     /** The product and its version. Every product also claims a version of Redis, so that name is tried last. */
-    String version() {
+    public String version() {
         for (String product : List.of("Ringtail", "Valkey", "Kvrocks", "Redis")) {
             String version = fields.get(product.toLowerCase(Locale.ROOT) + "_version");
             if (version != null) {
@@ -37,16 +34,16 @@ record Info(Map<String, String> fields) {
         return "an unknown version";
     }
 
-    boolean isRingtail() {
+    public boolean isRingtail() {
         return fields.containsKey("ringtail_version");
     }
 
-    boolean lacksLeaders() {
+    public boolean lacksLeaders() {
         return !fields.getOrDefault("cluster_partitions_leaderless", "0").equals("0");
     }
 
     /** The bytes that the server has logged since {@code before}; NaN when the two replies do not tell. */
-    double loggedBytesSince(Info before) {
+    public double loggedBytesSince(Info before) {
         if (!isRingtail()) {
             // Redis keeps its log in a buffer while a sync is under way.
             return growth("aof_current_size", before) + growth("aof_buffer_length", before);
@@ -61,11 +58,11 @@ record Info(Map<String, String> fields) {
     }
 
     /** NaN when the server has no such field. */
-    double number(String field) {
+    public double number(String field) {
         return Double.parseDouble(fields.getOrDefault(field, "NaN"));
     }
 
-    double growth(String field, Info before) {
+    public double growth(String field, Info before) {
         return number(field) - before.number(field);
     }
 }
