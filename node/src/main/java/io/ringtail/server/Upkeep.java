@@ -4,6 +4,7 @@ import io.ringtail.server.cache.EvictCommand;
 import io.ringtail.server.cache.Evictor;
 import io.ringtail.server.checkpoint.CheckpointCommand;
 import io.ringtail.server.checkpoint.Checkpointer;
+import io.ringtail.server.command.cluster.RingCommands;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Survey;
@@ -42,7 +43,8 @@ final class Upkeep {
     void register(Services services) {
         health = new Health(services);
         health().register(services.table());
-        ClusterStatus.register(services.table(), services, () -> Objects.requireNonNull(reporter));
+        ClusterStatus.register(services.table(), services,
+                () -> Objects.requireNonNull(reporter), () -> RingCommands.nodes(services));
         EvictCommand.register(services.table(), services);
         CollectCommand.register(services.table());
         CheckpointCommand.register(services.table());

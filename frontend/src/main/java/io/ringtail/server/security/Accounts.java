@@ -67,13 +67,16 @@ public final class Accounts {
 
     /** The caller still gets its reply. */
     void disconnect(Account account, @Nullable Session caller) {
-        sessionsOf(account).forEach(session -> {
-            if (session == caller) {
-                session.closeAfterReplies();
-            } else {
-                session.connection().kill();
-            }
-        });
+        sessionsOf(account).forEach(session -> disconnect(session, caller));
+    }
+
+    /** A client that ends itself still gets its reply. */
+    public static void disconnect(Session session, @Nullable Session caller) {
+        if (session == caller) {
+            session.closeAfterReplies();
+        } else {
+            session.connection().kill();
+        }
     }
 
     private Stream<Session> sessionsOf(Account account) {

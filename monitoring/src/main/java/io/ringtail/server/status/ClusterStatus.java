@@ -16,22 +16,16 @@ import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transfer.Rebalancer;
 import io.ringtail.protocol.Printable;
-import io.ringtail.protocol.ReplyWriter;
-import io.ringtail.protocol.Request;
-import io.ringtail.protocol.client.Reply;
-import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.LastBackup;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
-import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.session.Topic;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -69,8 +63,12 @@ public final class ClusterStatus {
         deadNodes = new DeadNodes(topology, liveness::isDown, changes, node.membership().waitingNodes());
     }
 
-    /** @param reporter asked only on a member of a cluster */
-    public static void register(CommandTable table, Services services, Supplier<Reporter> reporter) {
+    /**
+     * @param reporter asked only on a member of a cluster
+     * @param nodes gives the reply to {@code RT.NODES}
+     */
+    public static void register(
+            CommandTable table, Services services, Supplier<Reporter> reporter, Supplier<List<Fields>> nodes) {
         table.add("rt.status", 1, call -> {
                     Newcomer.throwIfWaiting(NodeIds.cluster(services));
                     ClusterNode node = NodeIds.member(services);
@@ -78,35 +76,18 @@ public final class ClusterStatus {
                     Map<String, NodeReport> reports = reporter.get().gather();
                     ReadableKeys readable = new ReadableKeys(table, call.caller());
                     Status status = new ClusterStatus(node, reports)
-                            .of(figures(table, call), lastBackup(services), askedUnixMillis, readable);
+                            .of(figures(nodes.get()), lastBackup(services), askedUnixMillis, readable);
                     call.reply().verbatim("txt", Printable.json(Status.JSON.toJson(status)));
                 })
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, STALE, WORKER, SKIP_SLOWLOG, ALLOW_BUSY)
                 .docs("ringtail", "0.1.0", "O(N^2), N members", "Describes the state of the cluster, in JSON.", "");
     }
 
-    /** The reply to {@code RT.NODES}. */
-    private static List<Map<String, String>> figures(CommandTable table, Call call) {
-        Request request = OwnCommands.request("rt.nodes");
-        Command command = table.require(request);
-        ReplyWriter reply = new ReplyWriter();
-        command.handler().run(new Call(call.execution()).begin(command, request, reply, 0));
-        List<Map<String, String>> nodes = new ArrayList<>();
-        for (Reply node : ((Reply.Array) OwnCommands.decode(reply.takeBytes())).elements()) {
-            List<Reply> pairs = ((Reply.Array) node).elements();
-            Map<String, String> figures = new LinkedHashMap<>();
-            for (int i = 0; i < pairs.size(); i += 2) {
-                String name = ((Reply.Bulk) pairs.get(i)).text();
-                if (pairs.get(i + 1) instanceof Reply.Int number) {
-                    figures.put(name, Long.toString(number.value()));
-                } else if (pairs.get(i + 1) instanceof Reply.Bulk text) {
-                    figures.put(name, text.text());
-                }
-            }
-            nodes.add(figures);
-        }
-        nodes.sort(Comparator.comparing(node -> node.get("datacenter") + " " + node.get("address")));
-        return nodes;
+    private static List<Map<String, String>> figures(List<Fields> nodes) {
+        return nodes.stream()
+                .map(Fields::asTexts)
+                .sorted(Comparator.comparing(node -> node.get("datacenter") + " " + node.get("address")))
+                .toList();
     }
 
     private static Status.Backup lastBackup(Services services) {

@@ -1,7 +1,6 @@
 package io.ringtail.server.status;
 
 import io.ringtail.cluster.node.ClusterNode;
-import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transfer.Forecast;
 import io.ringtail.server.command.service.ClusterView;
@@ -93,11 +92,7 @@ public final class Reporter implements AutoCloseable {
     /** Where clients find a member; its id if it is none. */
     static String address(Topology topology, long id) {
         int index = topology.indexOf(id);
-        if (index < 0) {
-            return NodeIds.name(id);
-        }
-        Member member = topology.members().get(index);
-        return (member.host().contains(":") ? "[" + member.host() + "]" : member.host()) + ":" + member.clientPort();
+        return index < 0 ? NodeIds.name(id) : NodeIds.address(topology.members().get(index));
     }
 
     private static Status.SlowCommand slow(CommandLog.Entry entry, String self) {

@@ -5,10 +5,10 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.resident.WantedCheckpoints.Wanted;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.data.WholeTrees;
+import io.ringtail.server.command.service.Arguments;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
  * that nobody can select. Stateless.
  */
 public final class CheckpointCommand {
-    private static final String BAD_DATABASE = "ERR DB index is out of range";
 
     private CheckpointCommand() {}
 
@@ -51,12 +50,9 @@ public final class CheckpointCommand {
     }
 
     private static void step(Call call) {
-        long database = call.integer(2, 0, BAD_DATABASE);
-        if (database > Key.HIDDEN_DATABASE) {
-            throw new CommandException(BAD_DATABASE);
-        }
+        int database = Arguments.between(call, 2, 0, Key.HIDDEN_DATABASE, "ERR DB index is out of range");
         long markHlc = call.integer(3);
-        Key key = call.key((int) database, 1, call.otherKey());
+        Key key = call.key(database, 1, call.otherKey());
         CollectionType type =
                 call.data().readRecord(key, call.record()) ? call.record().collectionType() : null;
         boolean goesOn = type != null

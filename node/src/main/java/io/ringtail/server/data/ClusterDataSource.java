@@ -27,7 +27,6 @@ import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.engine.io.ThreadNice;
 import io.ringtail.engine.record.WriteKind;
 import io.ringtail.engine.sstable.Compression;
-import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.command.service.DataStatistics;
@@ -56,9 +55,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
@@ -343,17 +340,9 @@ public final class ClusterDataSource implements DataSource {
                     answered.completeExceptionally(e);
                 }
             });
-            try {
-                return answered.get(CONTROL_ANSWER_SECONDS, TimeUnit.SECONDS);
-            } catch (TimeoutException e) {
-                throw new CommandException("TIMEOUT the outcome is unknown: the cluster did not answer within "
-                        + CONTROL_ANSWER_SECONDS + " seconds");
-            } catch (ExecutionException e) {
-                throw new CommandException("ERR " + e.getCause());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CommandException("ERR the server is stopping");
-            }
+            String error = "TIMEOUT the outcome is unknown: the cluster did not answer within "
+                    + CONTROL_ANSWER_SECONDS + " seconds";
+            return ClusterView.await(answered, CONTROL_ANSWER_SECONDS, error);
         }
     }
 

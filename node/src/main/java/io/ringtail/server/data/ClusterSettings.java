@@ -10,6 +10,7 @@ import io.ringtail.cluster.topology.KeyspaceSyntax;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Replication;
 import io.ringtail.engine.io.LocalFileSystem;
+import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
 import java.io.IOException;
@@ -119,12 +120,8 @@ final class ClusterSettings {
             if (part.isEmpty()) {
                 continue;
             }
-            int colon = part.lastIndexOf(':');
-            String host = colon < 0 ? "" : part.substring(0, colon);
-            if (host.startsWith("[") && host.endsWith("]")) {
-                host = host.substring(1, host.length() - 1);
-            }
-            String port = part.substring(colon + 1);
+            String host = NodeIds.host(part);
+            String port = part.substring(part.lastIndexOf(':') + 1);
             if (host.isEmpty() || !port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 65535) {
                 throw new IOException("join: '" + part + "' is no HOST:PORT");
             }

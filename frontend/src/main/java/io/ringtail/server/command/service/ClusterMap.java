@@ -1,7 +1,5 @@
 package io.ringtail.server.command.service;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.gossip.MemberState;
 import io.ringtail.cluster.ring.ReplicaSet;
@@ -13,11 +11,12 @@ import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.record.HashSlot;
-import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.server.messaging.Pushes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The cluster as {@code CLUSTER} describes it to clients in cluster mode: each node with its address for such clients,
@@ -39,6 +38,24 @@ public final class ClusterMap {
     public record Range(int firstSlot, int lastSlot, int[] members) {
         int size() {
             return lastSlot - firstSlot + 1;
+        }
+    }
+
+    /** A node as {@code SLOTS} and {@code SHARDS} tell of it. */
+    public record Node(String id, String host, int port, long offset, boolean isDown) {
+        public List<Object> inSlots() {
+            return List.of(host, port, id, List.of());
+        }
+
+        public Fields inShards(String role) {
+            return new Fields()
+                    .add("id", id)
+                    .add("port", port)
+                    .add("ip", host)
+                    .add("endpoint", host)
+                    .add("role", role)
+                    .add("replication-offset", offset)
+                    .add("health", isDown ? "failed" : "online");
         }
     }
 
@@ -66,9 +83,9 @@ public final class ClusterMap {
         this.states = states;
         this.ports = ports;
         masters = SlotMasters.of(ring, states, selfId);
-        slots = render(2, this::writeSlots);
-        shardsOfProtocol2 = render(2, this::writeShards);
-        shardsOfProtocol3 = render(3, this::writeShards);
+        slots = Pushes.encode(2, out -> ReplyValues.write(out, slotsReply()));
+        shardsOfProtocol2 = Pushes.encode(2, out -> ReplyValues.write(out, shardsReply()));
+        shardsOfProtocol3 = Pushes.encode(3, out -> ReplyValues.write(out, shardsReply()));
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < states.length; i++) {
             text.append(line(i));
@@ -78,10 +95,10 @@ public final class ClusterMap {
         int suspected = 0;
         int failed = 0;
         Keyspace keyspace = keyspace(ring);
-        boolean[] owns = new boolean[states.length];
+        BitSet owns = new BitSet();
         for (Range range : ranges(ring)) {
             for (int member : range.members()) {
-                owns[member] = true;
+                owns.set(member);
             }
             if (!suffices(keyspace, range, DOWN)) {
                 failed += range.size();
@@ -92,11 +109,7 @@ public final class ClusterMap {
         slotsFailed = failed;
         slotsSuspected = suspected;
         slotsOk = HashSlot.COUNT - failed - suspected;
-        int count = 0;
-        for (boolean each : owns) {
-            count += each ? 1 : 0;
-        }
-        owners = count;
+        owners = owns.cardinality();
     }
 
     private static Keyspace keyspace(Ring ring) {
@@ -192,49 +205,27 @@ public final class ClusterMap {
         return Arrays.copyOf(replicaSet.preference(), replicaSet.countBefore());
     }
 
-    private interface Part {
-        void writeTo(ReplyWriter out);
-    }
-
-    private static byte[] render(int protocolVersion, Part part) {
-        ReplyWriter out = new ReplyWriter();
-        out.protocolVersion(protocolVersion);
-        part.writeTo(out);
-        ByteBuf wire = out.drain(UnpooledByteBufAllocator.DEFAULT);
-        if (wire == null) {
-            throw new IllegalStateException("nothing was rendered");
-        }
-        byte[] bytes = new byte[wire.readableBytes()];
-        wire.readBytes(bytes);
-        wire.release();
-        return bytes;
-    }
-
     private Member member(int index) {
         return ring.topology().members().get(index);
     }
 
-    private void writeSlots(ReplyWriter out) {
-        out.arrayHeader(masters.ranges().size());
+    private Node node(int index) {
+        Member member = member(index);
+        return new Node(NodeIds.longName(member.id()), member.host(), ports[index], 0, states[index] == DOWN);
+    }
+
+    private List<List<Object>> slotsReply() {
+        List<List<Object>> entries = new ArrayList<>();
         for (SlotStretches.Range range : masters.ranges()) {
-            List<Integer> replicas = replicas(range.master());
-            out.arrayHeader(3 + replicas.size());
-            out.integer(range.firstSlot());
-            out.integer(range.lastSlot());
-            writeAddress(out, range.master());
-            replicas.forEach(replica -> writeAddress(out, replica));
+            List<Object> entry = new ArrayList<>(List.of(range.firstSlot(), range.lastSlot()));
+            entry.add(node(range.master()).inSlots());
+            replicas(range.master()).forEach(replica -> entry.add(node(replica).inSlots()));
+            entries.add(entry);
         }
+        return entries;
     }
 
-    private void writeAddress(ReplyWriter out, int index) {
-        out.arrayHeader(4);
-        out.bulk(member(index).host());
-        out.integer(ports[index]);
-        out.bulk(NodeIds.longName(member(index).id()));
-        out.arrayHeader(0);
-    }
-
-    /** The members that are said to be replicas of one. */
+    /** The members that are said to be replicas of one; the masters are those of {@link SlotMasters#NOBODY}. */
     private List<Integer> replicas(int master) {
         List<Integer> replicas = new ArrayList<>();
         for (int i = 0; i < states.length; i++) {
@@ -246,44 +237,18 @@ public final class ClusterMap {
     }
 
     /** One shard for each master, including masters without slots. */
-    private void writeShards(ReplyWriter out) {
-        int[] shards = IntStream.range(0, states.length).filter(i -> masters.masterOf(i) == SlotMasters.NOBODY).toArray();
-        out.arrayHeader(shards.length);
-        for (int master : shards) {
-            List<SlotStretches.Range> ranges =
-                    masters.ranges().stream().filter(range -> range.master() == master).toList();
-            out.mapHeader(2);
-            out.bulk("slots");
-            out.arrayHeader(2 * ranges.size());
-            for (SlotStretches.Range range : ranges) {
-                out.integer(range.firstSlot());
-                out.integer(range.lastSlot());
-            }
-            List<Integer> replicas = replicas(master);
-            out.bulk("nodes");
-            out.arrayHeader(1 + replicas.size());
-            writeNode(out, master, "master");
-            replicas.forEach(replica -> writeNode(out, replica, "replica"));
-        }
+    private List<Fields> shardsReply() {
+        return replicas(SlotMasters.NOBODY).stream().map(this::shard).toList();
     }
 
-    private void writeNode(ReplyWriter out, int index, String role) {
-        Member member = member(index);
-        out.mapHeader(7);
-        out.bulk("id");
-        out.bulk(NodeIds.longName(member.id()));
-        out.bulk("port");
-        out.integer(ports[index]);
-        out.bulk("ip");
-        out.bulk(member.host());
-        out.bulk("endpoint");
-        out.bulk(member.host());
-        out.bulk("role");
-        out.bulk(role);
-        out.bulk("replication-offset");
-        out.integer(0);
-        out.bulk("health");
-        out.bulk(states[index] == DOWN ? "failed" : "online");
+    private Fields shard(int master) {
+        List<Integer> ends = masters.ranges().stream()
+                .filter(range -> range.master() == master)
+                .flatMap(range -> Stream.of(range.firstSlot(), range.lastSlot()))
+                .toList();
+        List<Fields> members = new ArrayList<>(List.of(node(master).inShards("master")));
+        replicas(master).forEach(replica -> members.add(node(replica).inShards("replica")));
+        return new Fields().add("slots", ends).add("nodes", members);
     }
 
     /** The line of a member in {@code NODES}. */

@@ -4,9 +4,15 @@ import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.gossip.MemberState;
 import io.ringtail.cluster.leader.Availability;
 import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.server.command.CommandException;
 import io.ringtail.server.peer.PeerFaults;
 import io.ringtail.server.peer.PeerMetrics;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +41,11 @@ public interface ClusterView {
     /** What has gone between this node and others. */
     PeerMetrics traffic();
 
+    /** The sum of a figure of the links to other nodes. */
+    default long sumOfLinks(ToLongFunction<PeerMetrics.Link> figure) {
+        return traffic().links().values().stream().mapToLong(figure).sum();
+    }
+
     /** Why the cluster does not let this node in, for good; null when it has, or may yet. */
     @Nullable String refusal();
 
@@ -44,6 +55,20 @@ public interface ClusterView {
      * @throws CommandException when it does not end in time
      */
     <T> T onControlLoop(Question<T> question);
+
+    /** Has a command wait for an answer. Whatever comes in its place is thrown as a {@link CommandException}. */
+    static <T> T await(CompletableFuture<T> answer, long seconds, String timeoutError) {
+        try {
+            return answer.get(seconds, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new CommandException(timeoutError);
+        } catch (ExecutionException e) {
+            throw new CommandException("ERR " + e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandException("ERR the server is stopping");
+        }
+    }
 
     /** Something asked of the control loop. */
     @FunctionalInterface

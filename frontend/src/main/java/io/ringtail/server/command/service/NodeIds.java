@@ -1,6 +1,7 @@
 package io.ringtail.server.command.service;
 
 import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.topology.Member;
 import io.ringtail.server.command.CommandException;
 import java.util.Locale;
 
@@ -8,7 +9,7 @@ import java.util.Locale;
  * How commands write and read the ids of nodes: 12 hexadecimal digits in Ringtail's own commands and in logs; 40 of
  * them in {@code CLUSTER}, as Redis has it. The 40 begin with the 12, because tools show the first 8 digits only, and
  * end with them, because programs take the last 12 for Ringtail's own commands. Either form is read everywhere, and so
- * is one of 28 zeros and the 12, which version 0.1 wrote. Pure.
+ * is one of 28 zeros and the 12, which version 0.1 wrote. The addresses of nodes are written and read here too. Pure.
  */
 public final class NodeIds {
     static final int LONG_SIZE = 40;
@@ -66,5 +67,16 @@ public final class NodeIds {
             throw new CommandException(refusal);
         }
         return node;
+    }
+
+    /** Where clients find a member. */
+    public static String address(Member member) {
+        return (member.host().contains(":") ? "[" + member.host() + "]" : member.host()) + ":" + member.clientPort();
+    }
+
+    /** The host of {@code host:port} or {@code [host]:port}; empty if there is no colon. */
+    public static String host(String address) {
+        String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
+        return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 }

@@ -12,10 +12,13 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
-import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.CommandTraits;
 import io.ringtail.server.command.HelpText;
+import io.ringtail.server.command.service.Arguments;
+import io.ringtail.server.command.service.Fields;
+import io.ringtail.server.command.service.ReplyValues;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.security.Account;
 import io.ringtail.server.security.Denial;
@@ -28,13 +31,13 @@ import io.ringtail.server.session.Topic;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
 /** {@code ACL}. Safe for concurrent use. */
 final class AclCommands {
-    private static final String GROUP = "server";
     private static final int PASSWORD_BITS_MAX = 4096;
 
     private interface Change {
@@ -51,31 +54,25 @@ final class AclCommands {
 
     static void register(CommandTable table, Security security) {
         AclCommands commands = new AclCommands(table, security);
-        Command acl = table.container("acl").docs(GROUP, "6.0.0", "Depends on the subcommand", "About users.", "");
-        add(acl, "cat", -2, commands::cat, "Lists the categories, or the commands of one.", "[category]");
-        add(acl, "deluser", -3, commands::deluser, "Deletes users on all nodes.", "username [username ...]")
+        Subcommands acl = Subcommands.of(table, "acl", "server", "6.0.0", "About users.")
+                .each("O(N), N rules or entries", NOSCRIPT, LOADING, STALE);
+        acl.add("cat", -2, commands::cat, "Lists the categories, or the commands of one.", "[category]");
+        acl.add("deluser", -3, commands::deluser, "Deletes users on all nodes.", "username [username ...]")
                 .flags(ADMIN, WORKER);
-        add(acl, "dryrun", -4, commands::dryrun, "Tells whether a user may run a command.",
+        acl.add("dryrun", -4, commands::dryrun, "7.0.0", "Tells whether a user may run a command.",
                 "username command [arg [arg ...]]").flags(ADMIN);
-        add(acl, "genpass", -2, AclCommands::genpass, "Answers a random password.", "[bits]");
-        add(acl, "getuser", 3, commands::getuser, "Describes a user.", "username").flags(ADMIN);
-        add(acl, "list", 2, commands::list, "Answers the rules of all users.", "").flags(ADMIN);
-        add(acl, "load", 2, commands::load, "Gives all nodes the users of the aclfile.", "").flags(ADMIN, WORKER);
-        add(acl, "log", -2, commands::log, "Lists what this node has refused.", "[count|RESET]").flags(ADMIN);
-        add(acl, "save", 2, commands::save, "Writes the users to the aclfile.", "").flags(ADMIN, WORKER);
-        add(acl, "setuser", -3, commands::setuser, "Creates or changes a user on all nodes.",
+        acl.add("genpass", -2, AclCommands::genpass, "Answers a random password.", "[bits]");
+        acl.add("getuser", 3, commands::getuser, "Describes a user.", "username").flags(ADMIN);
+        acl.add("list", 2, commands::list, "Answers the rules of all users.", "").flags(ADMIN);
+        acl.add("load", 2, commands::load, "Gives all nodes the users of the aclfile.", "").flags(ADMIN, WORKER);
+        acl.add("log", -2, commands::log, "Lists what this node has refused.", "[count|RESET]").flags(ADMIN);
+        acl.add("save", 2, commands::save, "Writes the users to the aclfile.", "").flags(ADMIN, WORKER);
+        acl.add("setuser", -3, commands::setuser, "Creates or changes a user on all nodes.",
                 "username [rule [rule ...]]").flags(ADMIN, WORKER);
-        add(acl, "users", 2, commands::users, "Answers the names of all users.", "").flags(ADMIN);
-        add(acl, "whoami", 2, call -> call.reply().bulk(Topic.bytes(call.session().userName())),
+        acl.add("users", 2, commands::users, "Answers the names of all users.", "").flags(ADMIN);
+        acl.add("whoami", 2, call -> call.reply().bulk(Topic.bytes(call.session().userName())),
                 "Answers the connection's user.", "").flags(CONNECTION);
-        HelpText.addTo(acl);
-    }
-
-    private static Command add(
-            Command acl, String name, int arity, CommandHandler handler, String summary, String syntax) {
-        return acl.subcommand(name, arity, handler)
-                .flags(NOSCRIPT, LOADING, STALE)
-                .docs(GROUP, name.equals("dryrun") ? "7.0.0" : "6.0.0", "O(N), N rules or entries", summary, syntax);
+        HelpText.addTo(acl.container());
     }
 
     private static List<String> words(Call call, int first) {
@@ -83,26 +80,12 @@ final class AclCommands {
     }
 
     private static boolean hasOptional(Call call) {
-        if (call.count() > 3) {
-            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + call.quoted(1)
-                    + "'. Try ACL HELP.");
-        }
+        Arguments.checkAtMost(call, 3);
         return call.count() == 3;
     }
 
     private static void answer(ReplyWriter reply, List<String> texts) {
-        reply.arrayHeader(texts.size());
-        texts.forEach(text -> reply.bulk(Topic.bytes(text)));
-    }
-
-    private static void field(ReplyWriter reply, String name, String text) {
-        reply.bulk(name);
-        reply.bulk(Topic.bytes(text));
-    }
-
-    private static void field(ReplyWriter reply, String name, long number) {
-        reply.bulk(name);
-        reply.integer(number);
+        ReplyValues.write(reply, texts.stream().map(Topic::bytes).toList());
     }
 
     private void changeEverywhere(Change change) {
@@ -156,33 +139,18 @@ final class AclCommands {
             return;
         }
         User user = account.user();
-        reply.mapHeader(3 + fieldCount(user.selectors().getFirst()));
-        reply.bulk("flags");
-        reply.setHeader(user.flags().size());
-        user.flags().forEach(reply::bulk);
-        reply.bulk("passwords");
-        answer(reply, user.hashes());
-        describe(reply, user.selectors().getFirst());
-        reply.bulk("selectors");
-        reply.arrayHeader(user.selectors().size() - 1);
-        for (Selector selector : user.selectors().subList(1, user.selectors().size())) {
-            reply.mapHeader(fieldCount(selector));
-            describe(reply, selector);
-        }
-    }
-
-    private static void describe(ReplyWriter reply, Selector selector) {
-        field(reply, "commands", selector.commandsText());
-        field(reply, "keys", selector.keysText());
-        field(reply, "channels", selector.channelsText());
-        if (!selector.databasesText().isEmpty()) {
-            field(reply, "databases", selector.databasesText().replace("resetdbs", ""));
-        }
+        Fields fields = new Fields().add("flags", new LinkedHashSet<>(user.flags())).add("passwords", user.hashes());
+        List<Fields> others = user.selectors().stream().skip(1).map(each -> describe(each, new Fields())).toList();
+        describe(user.selectors().getFirst(), fields).add("selectors", others).writeTo(reply);
     }
 
     /** Clients of Redis know no field for databases, so only a selector that lacks some has it. */
-    private static int fieldCount(Selector selector) {
-        return selector.databasesText().isEmpty() ? 3 : 4;
+    private static Fields describe(Selector selector, Fields into) {
+        into.add("commands", Topic.bytes(selector.commandsText()))
+                .add("keys", Topic.bytes(selector.keysText()))
+                .add("channels", Topic.bytes(selector.channelsText()));
+        String databases = selector.databasesText();
+        return databases.isEmpty() ? into : into.add("databases", databases.replace("resetdbs", ""));
     }
 
     private void cat(Call call) {
@@ -213,13 +181,13 @@ final class AclCommands {
         if (account == null) {
             throw new CommandException("ERR User '" + call.quoted(2) + "' not found");
         }
-        Request tried = Request.of(IntStream.range(3, call.count()).mapToObj(call::bytes).toArray(byte[][]::new));
+        Request tried = Arguments.request(call, 3);
         Command command = table.resolve(tried);
         if (command == null || (command.subcommandIndex() != null && tried.count() > 1)) {
             throw new CommandException("ERR Command '" + call.quoted(3) + "' not found");
         }
         if (!command.takes(tried.count())) {
-            throw new CommandException("ERR wrong number of arguments for '" + command.fullName() + "' command");
+            throw CommandException.wrongArity(command.fullName());
         }
         Denial denial = account.user().check(command, tried, call.database());
         if (denial == null) {
@@ -237,21 +205,20 @@ final class AclCommands {
             return;
         }
         List<DenialLog.Line> lines = security.log().newest(hasOptional(call) ? call.integer(2) : 10);
-        reply.arrayHeader(lines.size());
-        for (DenialLog.Line line : lines) {
-            reply.mapHeader(10);
-            field(reply, "count", line.count());
-            field(reply, "reason", line.refused().reason());
-            field(reply, "context", line.refused().context());
-            field(reply, "object", line.refused().object());
-            field(reply, "username", line.refused().userName());
-            reply.bulk("age-seconds");
-            reply.doubleValue((System.currentTimeMillis() - line.updatedMillis()) / 1000.0);
-            reply.bulk("client-info");
-            reply.bulk(line.client());
-            field(reply, "entry-id", line.id());
-            field(reply, "timestamp-created", line.createdMillis());
-            field(reply, "timestamp-last-updated", line.updatedMillis());
-        }
+        ReplyValues.write(reply, lines.stream().map(AclCommands::describe).toList());
+    }
+
+    private static Fields describe(DenialLog.Line line) {
+        return new Fields()
+                .add("count", line.count())
+                .add("reason", line.refused().reason())
+                .add("context", line.refused().context())
+                .add("object", Topic.bytes(line.refused().object()))
+                .add("username", Topic.bytes(line.refused().userName()))
+                .add("age-seconds", (System.currentTimeMillis() - line.updatedMillis()) / 1000.0)
+                .add("client-info", line.client())
+                .add("entry-id", line.id())
+                .add("timestamp-created", line.createdMillis())
+                .add("timestamp-last-updated", line.updatedMillis());
     }
 }

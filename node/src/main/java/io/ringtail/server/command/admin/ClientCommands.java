@@ -8,23 +8,24 @@ import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
 import static io.ringtail.server.command.CommandFlag.STALE;
 
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
-import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
+import io.ringtail.server.command.service.Arguments;
+import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Subcommands;
+import io.ringtail.server.security.Accounts;
 import io.ringtail.server.session.ClientLine;
 import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Sessions;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 
 /** {@code CLIENT}: who is connected, and what to do about it. Safe for concurrent use. */
 final class ClientCommands {
-    private static final String GROUP = "connection";
-
     private final Services services;
     private final Sessions sessions;
 
@@ -35,48 +36,39 @@ final class ClientCommands {
 
     static void register(CommandTable table, Services services) {
         ClientCommands commands = new ClientCommands(services);
-        Command client = table.container("client").docs(GROUP, "2.4.0", "Depends on the subcommand", "About clients.", "");
-        add(client, "capa", -3, ClientCommands::capa, "8.0.0", "Tells what the client can do.",
+        Subcommands client = Subcommands.of(table, "client", "connection", "2.4.0", "About clients.")
+                .each("O(1)", NOSCRIPT, LOADING, STALE, CONNECTION);
+        client.add("capa", -3, ClientCommands::capa, "8.0.0", "Tells what the client can do.",
                         "capability [capability ...]")
                 .flags(ALLOW_BUSY);
-        add(client, "getname", 2, ClientCommands::getname, "2.6.9", "Answers the connection's name.", "");
-        add(client, "id", 2, call -> call.reply().integer(call.session().id()), "5.0.0", "Answers the connection's id.", "");
-        add(client, "info", 2, commands::info, "6.2.0", "Describes the connection.", "");
-        add(client, "kill", -3, commands::kill, "2.4.0", "Closes connections.",
+        client.add("getname", 2, ClientCommands::getname, "2.6.9", "Answers the connection's name.", "");
+        client.add("id", 2, call -> call.reply().integer(call.session().id()), "5.0.0", "Answers the connection's id.", "");
+        client.add("info", 2, commands::info, "6.2.0", "Describes the connection.", "");
+        client.add("kill", -3, commands::kill, "2.4.0", "Closes connections.",
                         "<ip:port|<" + ClientFilter.SYNTAX.replace("] [", "]|[") + "> ...>")
                 .flags(ADMIN);
-        add(client, "list", -2, commands::list, "2.4.0", "Describes connections.", ClientFilter.SYNTAX)
+        client.add("list", -2, commands::list, "2.4.0", "Describes connections.", ClientFilter.SYNTAX)
                 .flags(ADMIN);
-        add(client, "no-evict", 3, call -> call.session().noEvict(onOff(call)), "7.0.0", "Accepted: clients are not evicted.", "ON|OFF")
+        client.add("no-evict", 3, call -> call.session().noEvict(onOff(call)), "7.0.0", "Accepted: clients are not evicted.", "ON|OFF")
                 .flags(ADMIN);
-        add(client, "no-touch", 3, call -> call.session().noTouch(onOff(call)), "7.2.0", "Accepted: reads leave no trace.", "ON|OFF");
-        add(client, "pause", -3, commands::pause, "3.0.0", "Holds commands back for a while.", "timeout [WRITE|ALL]")
+        client.add("no-touch", 3, call -> call.session().noTouch(onOff(call)), "7.2.0", "Accepted: reads leave no trace.", "ON|OFF");
+        client.add("pause", -3, commands::pause, "3.0.0", "Holds commands back for a while.", "timeout [WRITE|ALL]")
                 .flags(ADMIN);
-        add(client, "reply", 3, ClientCommands::replyMode, "3.2.0", "Switches replies off and on.", "ON|OFF|SKIP");
-        add(client, "setinfo", 4, ClientCommands::setinfo, "7.2.0", "Tells the client library's name or version.",
+        client.add("reply", 3, ClientCommands::replyMode, "3.2.0", "Switches replies off and on.", "ON|OFF|SKIP");
+        client.add("setinfo", 4, ClientCommands::setinfo, "7.2.0", "Tells the client library's name or version.",
                 "LIB-NAME libname|LIB-VER libver");
-        add(client, "setname", 3, ClientCommands::setname, "2.6.9", "Names the connection.", "connection-name");
-        add(client, "unblock", -3, commands::unblock, "5.0.0", "Ends a client's wait for elements.",
+        client.add("setname", 3, ClientCommands::setname, "2.6.9", "Names the connection.", "connection-name");
+        client.add("unblock", -3, commands::unblock, "5.0.0", "Ends a client's wait for elements.",
                         "client-id [TIMEOUT|ERROR]")
                 .flags(ADMIN);
-        add(client, "unpause", 2, commands::unpause, "6.2.0", "Ends CLIENT PAUSE.", "")
+        client.add("unpause", 2, commands::unpause, "6.2.0", "Ends CLIENT PAUSE.", "")
                 .flags(ADMIN);
         TrackingCommands.addTo(client, services);
-        HelpText.addTo(client);
-    }
-
-    static Command add(
-            Command client, String name, int arity, CommandHandler handler, String since, String summary, String syntax) {
-        return client.subcommand(name, arity, handler)
-                .flags(NOSCRIPT, LOADING, STALE, CONNECTION)
-                .docs(GROUP, since, "O(1)", summary, syntax);
+        HelpText.addTo(client.container());
     }
 
     private static boolean onOff(Call call) {
-        boolean on = call.is(2, "ON");
-        if (!on && !call.is(2, "OFF")) {
-            throw CommandException.SYNTAX;
-        }
+        boolean on = Arguments.isFirstOf(call, 2, "ON", "OFF");
         call.reply().ok();
         return on;
     }
@@ -92,28 +84,21 @@ final class ClientCommands {
     }
 
     private static void getname(Call call) {
-        if (call.session().name().isEmpty()) {
-            call.reply().nullBulk();
-        } else {
-            call.reply().bulk(call.session().name());
-        }
+        String name = call.session().name();
+        ReplyValues.write(call.reply(), name.isEmpty() ? null : name);
     }
 
     private static void setname(Call call) {
-        call.session().name(ConnectionCommands.checkedName(call, 2));
+        call.session().name(ConnectionCommands.word(call, 2, "Client names"));
         call.reply().ok();
     }
 
     private static void setinfo(Call call) {
-        String value = call.text(3);
         boolean isName = call.is(2, "LIB-NAME");
         if (!isName && !call.is(2, "LIB-VER")) {
             throw new CommandException("ERR Unrecognized option '" + call.text(2) + "'");
         }
-        if (!value.chars().allMatch(c -> c >= '!' && c <= '~')) {
-            throw new CommandException(
-                    "ERR " + call.text(2).toLowerCase(java.util.Locale.ROOT) + " cannot contain spaces, newlines or special characters.");
-        }
+        String value = ConnectionCommands.word(call, 3, call.text(2).toLowerCase(Locale.ROOT));
         if (isName) {
             call.session().libraryName(value);
         } else {
@@ -137,9 +122,7 @@ final class ClientCommands {
     }
 
     private void unblock(Call call) {
-        if (call.count() > 4) {
-            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + call.quoted(1) + "'. Try CLIENT HELP.");
-        }
+        Arguments.checkAtMost(call, 4);
         if (call.count() == 4 && !call.is(3, "TIMEOUT") && !call.is(3, "ERROR")) {
             throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         }
@@ -170,7 +153,7 @@ final class ClientCommands {
             String address = call.text(2);
             for (Session session : sessions.all()) {
                 if (session.peer().equals(address)) {
-                    end(call, session);
+                    Accounts.disconnect(session, call.session());
                     call.reply().ok();
                     return;
                 }
@@ -178,23 +161,9 @@ final class ClientCommands {
             throw new CommandException("ERR No such client");
         }
         Predicate<Session> wanted = ClientFilter.forKill(call, services.security().accounts());
-        int killed = 0;
-        for (Session session : sessions.all()) {
-            if (wanted.test(session)) {
-                end(call, session);
-                killed++;
-            }
-        }
-        call.reply().integer(killed);
-    }
-
-    /** A client that ends itself still gets its reply. */
-    private static void end(Call call, Session session) {
-        if (session == call.session()) {
-            session.closeAfterReplies();
-        } else {
-            session.connection().kill();
-        }
+        List<Session> killed = sessions.all().stream().filter(wanted).toList();
+        killed.forEach(session -> Accounts.disconnect(session, call.session()));
+        call.reply().integer(killed.size());
     }
 
     private void pause(Call call) {
@@ -207,15 +176,7 @@ final class ClientCommands {
         } else if (call.count() != 3) {
             throw CommandException.SYNTAX;
         }
-        long millis;
-        try {
-            millis = call.integer(2);
-        } catch (CommandException e) {
-            throw new CommandException("ERR timeout is not an integer or out of range");
-        }
-        if (millis < 0) {
-            throw new CommandException("ERR timeout is negative");
-        }
+        long millis = Arguments.timeoutMillis(call, 2);
         long now = System.currentTimeMillis();
         if (millis > Long.MAX_VALUE - now) {
             throw new CommandException("ERR timeout is out of range");

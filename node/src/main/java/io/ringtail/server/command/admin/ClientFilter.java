@@ -4,6 +4,8 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.Numbers;
+import io.ringtail.server.command.service.Arguments;
+import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.security.Account;
 import io.ringtail.server.security.Accounts;
 import io.ringtail.server.session.ClientLine;
@@ -84,7 +86,7 @@ final class ClientFilter {
                 throw CommandException.SYNTAX;
             }
             switch (name) {
-                case "SKIPME" -> skipsCaller = yesOrNo();
+                case "SKIPME" -> skipsCaller = Arguments.isFirstOf(call, at, "YES", "NO");
                 case "MAXAGE" -> filters.add(since("maxage", Session::createdMillis));
                 case "IDLE" -> filters.add(since("idle", Session::activeMillis));
                 default ->
@@ -108,7 +110,7 @@ final class ClientFilter {
             case "USER" -> ofUser();
             case "ADDR" -> having(Session::peer);
             case "LADDR" -> having(Session::local);
-            case "IP" -> having(ClientFilter::host);
+            case "IP" -> having(session -> NodeIds.host(session.peer()));
             case "NAME" -> having(Session::name);
             case "LIB-NAME" -> having(Session::libraryName);
             case "LIB-VER" -> having(Session::libraryVersion);
@@ -119,15 +121,8 @@ final class ClientFilter {
         };
     }
 
-    private boolean yesOrNo() {
-        if (!call.is(at, "YES") && !call.is(at, "NO")) {
-            throw CommandException.SYNTAX;
-        }
-        return call.is(at, "YES");
-    }
-
     private long integer(String name) {
-        return call.integer(at, Long.MIN_VALUE, "ERR " + name + " is not an integer or out of range");
+        return Arguments.integer(call, at, "ERR " + name + " is not an integer or out of range");
     }
 
     private Predicate<Session> since(String name, ToLongFunction<Session> millis) {
@@ -169,11 +164,6 @@ final class ClientFilter {
     private Predicate<Session> having(Function<Session, String> property) {
         String wanted = call.text(at);
         return session -> !wanted.isEmpty() && property.apply(session).equals(wanted);
-    }
-
-    private static String host(Session session) {
-        String host = session.peer().substring(0, Math.max(0, session.peer().lastIndexOf(':')));
-        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
     private Predicate<Session> withLetters(String name, String known, Function<Session, String> letters) {

@@ -3,24 +3,25 @@ package io.ringtail.server.command.admin;
 import static io.ringtail.server.command.CommandFlag.LOADING;
 import static io.ringtail.server.command.CommandFlag.STALE;
 
-import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
-import io.ringtail.server.command.CommandHandler;
-import io.ringtail.server.command.CommandIndex;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.CommandTraits;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.command.service.Arguments;
+import io.ringtail.server.command.service.Fields;
+import io.ringtail.server.command.service.ReplyValues.Flags;
+import io.ringtail.server.command.service.ReplyValues;
+import io.ringtail.server.command.service.Subcommands;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** {@code COMMAND}: the command table, as clients want to see it. Safe for concurrent use. */
 final class CommandCommands {
@@ -34,31 +35,23 @@ final class CommandCommands {
 
     static void register(CommandTable table) {
         CommandCommands commands = new CommandCommands(table);
-        Command command = table.add("command", -1, commands::all)
+        Command container = table.add("command", -1, commands::all)
                 .flags(LOADING, STALE)
                 .docs(GROUP, "2.8.13", "O(N), N commands", "Describes all commands.", "");
-        add(command, "count", 2, call -> call.reply().integer(table.all().size()), "2.8.13", "Counts commands.", "");
-        add(command, "docs", -2, commands::docs, "7.0.0", "Explains commands and their arguments.", "[command-name [command-name ...]]");
-        add(command, "getkeys", -4, call -> commands.keys(call, false), "2.8.13", "Finds the keys of a command.", "command [arg [arg ...]]");
-        add(command, "getkeysandflags", -4, call -> commands.keys(call, true), "7.0.0", "Finds the keys of a command, and what is done to them.",
+        Subcommands command = new Subcommands(container, container.complexity(), List.of(LOADING, STALE));
+        command.add("count", 2, call -> call.reply().integer(table.all().size()), "2.8.13", "Counts commands.", "");
+        command.add("docs", -2, commands::docs, "7.0.0", "Explains commands and their arguments.", "[command-name [command-name ...]]");
+        command.add("getkeys", -4, call -> commands.keys(call, false), "2.8.13", "Finds the keys of a command.", "command [arg [arg ...]]");
+        command.add("getkeysandflags", -4, call -> commands.keys(call, true), "7.0.0", "Finds the keys of a command, and what is done to them.",
                 "command [arg [arg ...]]");
-        add(command, "info", -2, commands::info, "2.8.13", "Describes commands.", "[command-name [command-name ...]]");
-        add(command, "list", -2, commands::list, "7.0.0", "Lists names of commands.",
+        command.add("info", -2, commands::info, "2.8.13", "Describes commands.", "[command-name [command-name ...]]");
+        command.add("list", -2, commands::list, "7.0.0", "Lists names of commands.",
                 "[FILTERBY <MODULE module-name|ACLCAT category|PATTERN pattern>]");
-        HelpText.addTo(command);
-    }
-
-    private static void add(
-            Command command, String name, int arity, CommandHandler handler, String since, String summary, String syntax) {
-        command.subcommand(name, arity, handler)
-                .flags(LOADING, STALE)
-                .docs(GROUP, since, "O(N), N commands", summary, syntax);
+        HelpText.addTo(container);
     }
 
     private void all(Call call) {
-        Collection<Command> all = table.all();
-        call.reply().arrayHeader(all.size());
-        all.forEach(command -> describe(call.reply(), command));
+        ReplyValues.write(call.reply(), table.all().stream().map(CommandCommands::describe).toList());
     }
 
     private void info(Call call) {
@@ -69,81 +62,55 @@ final class CommandCommands {
         call.reply().arrayHeader(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
             Command command = table.find(call.text(i));
-            if (command == null) {
-                call.reply().nullBulk();
-            } else {
-                describe(call.reply(), command);
-            }
+            ReplyValues.write(call.reply(), command == null ? null : describe(command));
         }
     }
 
-    private static void describe(ReplyWriter reply, Command command) {
-        reply.arrayHeader(10);
-        reply.bulk(command.fullName());
-        reply.integer(command.arity());
+    private static List<Object> describe(Command command) {
         CommandTraits traits = CommandTraits.of(command);
-        names(reply, traits.flags());
-        reply.integer(command.firstKey());
-        reply.integer(command.lastKey());
-        reply.integer(command.keyStep());
-        names(reply, traits.categories());
-        reply.arrayHeader(traits.tips().size());
-        traits.tips().forEach(reply::bulk);
-        reply.arrayHeader(traits.keys().size());
-        traits.keys().forEach(group -> keyGroup(reply, group));
-        reply.arrayHeader(command.subcommands().size());
-        command.subcommands().values().forEach(subcommand -> describe(reply, subcommand));
+        return List.of(
+                command.fullName(),
+                command.arity(),
+                new Flags(traits.flags()),
+                command.firstKey(),
+                command.lastKey(),
+                command.keyStep(),
+                new Flags(traits.categories()),
+                traits.tips(),
+                traits.keys().stream().map(CommandCommands::keyGroup).toList(),
+                command.subcommands().values().stream().map(CommandCommands::describe).toList());
     }
 
-    private static void names(ReplyWriter reply, Collection<String> names) {
-        reply.setHeader(names.size());
-        names.forEach(reply::simpleString);
+    private static Fields keyGroup(CommandTraits.KeyGroup group) {
+        return new Fields()
+                .add("flags", new Flags(group.flags()))
+                .add("begin_search", beginSearch(group))
+                .add("find_keys", findKeys(group));
     }
 
-    private static void keyGroup(ReplyWriter reply, CommandTraits.KeyGroup group) {
-        reply.mapHeader(3);
-        reply.bulk("flags");
-        names(reply, group.flags());
+    private static Fields beginSearch(CommandTraits.KeyGroup group) {
+        return switch (group.word()) {
+            case "?" -> step("unknown", new Fields());
+            case "" -> step("index", new Fields().add("index", group.first()));
+            default -> step("keyword", new Fields().add("keyword", group.word()).add("startfrom", group.first()));
+        };
+    }
+
+    private static Fields findKeys(CommandTraits.KeyGroup group) {
         if (group.word().equals("?")) {
-            for (String step : List.of("begin_search", "find_keys")) {
-                reply.bulk(step);
-                reply.mapHeader(2);
-                field(reply, "type", "unknown");
-                reply.bulk("spec");
-                reply.mapHeader(0);
-            }
-            return;
+            return step("unknown", new Fields());
         }
-        boolean hasWord = !group.word().isEmpty();
-        reply.bulk("begin_search");
-        reply.mapHeader(2);
-        field(reply, "type", hasWord ? "keyword" : "index");
-        reply.bulk("spec");
-        reply.mapHeader(hasWord ? 2 : 1);
-        if (hasWord) {
-            field(reply, "keyword", group.word());
-        }
-        number(reply, hasWord ? "startfrom" : "index", group.first());
-        reply.bulk("find_keys");
-        reply.mapHeader(2);
-        field(reply, "type", group.counted() ? "keynum" : "range");
-        reply.bulk("spec");
-        reply.mapHeader(3);
         if (group.counted()) {
-            number(reply, "keynumidx", 0);
-            number(reply, "firstkey", 1);
-            number(reply, "keystep", group.step());
-        } else {
-            number(reply, "lastkey", group.last());
-            number(reply, "keystep", group.step());
-            // Of the arguments behind STREAMS the first half are keys.
-            number(reply, "limit", group.word().equals("STREAMS") ? 2 : 0);
+            return step("keynum", new Fields().add("keynumidx", 0).add("firstkey", 1).add("keystep", group.step()));
         }
+        // Of the arguments behind STREAMS the first half are keys.
+        int limit = group.word().equals("STREAMS") ? 2 : 0;
+        Fields range = new Fields().add("lastkey", group.last()).add("keystep", group.step()).add("limit", limit);
+        return step("range", range);
     }
 
-    private static void number(ReplyWriter reply, String name, int value) {
-        reply.bulk(name);
-        reply.integer(value);
+    private static Fields step(String type, Fields spec) {
+        return new Fields().add("type", type).add("spec", spec);
     }
 
     private void list(Call call) {
@@ -167,26 +134,19 @@ final class CommandCommands {
             throw CommandException.SYNTAX;
         }
         // Subcommands too, by their full names, as Redis lists them.
-        List<Command> found = table.indexed().stream().filter(wanted).toList();
-        call.reply().arrayHeader(found.size());
-        found.forEach(command -> call.reply().bulk(command.fullName()));
+        ReplyValues.write(call.reply(), table.indexed().stream().filter(wanted).map(Command::fullName).toList());
     }
 
     private void keys(Call call, boolean withFlags) {
-        byte[][] arguments = new byte[call.count() - 2][];
-        for (int i = 2; i < call.count(); i++) {
-            arguments[i - 2] = call.bytes(i);
-        }
-        Request request = Request.of(arguments);
-        Command command = commandOf(request);
-        if (command == null) {
+        Request request = Arguments.request(call, 2);
+        Command command = table.resolve(request);
+        if (command == null || (command.subcommandIndex() != null && request.count() > 1)) {
             throw new CommandException("ERR Invalid command specified");
         }
         if (!KeyPositions.hasKeys(command)) {
             throw new CommandException("ERR The command has no key arguments");
         }
-        int arity = command.arity();
-        if (arity >= 0 ? request.count() != arity : request.count() < -arity) {
+        if (!command.takes(request.count())) {
             throw new CommandException("ERR Invalid number of arguments specified for command");
         }
         List<Integer> keys = new ArrayList<>();
@@ -197,26 +157,12 @@ final class CommandCommands {
         if (lacksCounted && !traits.flags().contains("no_mandatory_keys")) {
             throw new CommandException("ERR Invalid arguments specified for command");
         }
-        ReplyWriter reply = call.reply();
-        reply.arrayHeader(keys.size());
+        call.reply().arrayHeader(keys.size());
         for (int key : keys) {
-            if (withFlags) {
-                reply.arrayHeader(2);
-            }
-            reply.bulk(arguments[key]);
-            if (withFlags) {
-                names(reply, traits.doneTo(command, request, key));
-            }
+            byte[] name = request.bytes(key);
+            Object answer = withFlags ? List.of(name, new Flags(traits.doneTo(command, request, key))) : name;
+            ReplyValues.write(call.reply(), answer);
         }
-    }
-
-    private @Nullable Command commandOf(Request request) {
-        Command command = table.find(request.array(), request.offset(0), request.size(0));
-        CommandIndex subcommands = command == null ? null : command.subcommandIndex();
-        if (subcommands == null || request.count() < 2) {
-            return command;
-        }
-        return subcommands.find(request.array(), request.offset(1), request.size(1));
     }
 
     private void docs(Call call) {
@@ -230,39 +176,46 @@ final class CommandCommands {
                 found.add(command);
             }
         }
-        call.reply().mapHeader(found.size());
-        found.forEach(command -> document(call.reply(), command));
+        documents(found).writeTo(call.reply());
     }
 
-    private static void document(ReplyWriter reply, Command command) {
-        List<CommandArgument> arguments = CommandSyntax.parse(command.syntax());
-        boolean container = !command.subcommands().isEmpty();
-        reply.bulk(command.fullName());
-        reply.mapHeader(4 + (arguments.isEmpty() ? 0 : 1) + (container ? 1 : 0));
-        field(reply, "summary", command.summary());
-        field(reply, "since", command.since());
-        field(reply, "group", command.group());
-        field(reply, "complexity", command.complexity());
+    private static Fields documents(Collection<Command> commands) {
+        Fields byName = new Fields();
+        commands.forEach(command -> byName.add(command.fullName(), document(command)));
+        return byName;
+    }
+
+    private static Fields document(Command command) {
+        Fields fields = new Fields()
+                .add("summary", command.summary())
+                .add("since", command.since())
+                .add("group", command.group())
+                .add("complexity", command.complexity());
+        addArguments(fields, CommandSyntax.parse(command.syntax()));
+        if (!command.subcommands().isEmpty()) {
+            fields.add("subcommands", documents(command.subcommands().values()));
+        }
+        return fields;
+    }
+
+    private static void addArguments(Fields fields, List<CommandArgument> arguments) {
         if (!arguments.isEmpty()) {
-            reply.bulk("arguments");
-            reply.arrayHeader(arguments.size());
-            arguments.forEach(argument -> argument(reply, argument));
-        }
-        if (container) {
-            reply.bulk("subcommands");
-            reply.mapHeader(command.subcommands().size());
-            command.subcommands().values().forEach(subcommand -> document(reply, subcommand));
+            fields.add("arguments", arguments.stream().map(CommandCommands::argument).toList());
         }
     }
 
-    private static void field(ReplyWriter reply, String name, String value) {
-        reply.bulk(name);
-        reply.bulk(value);
-    }
-
-    private static void argument(ReplyWriter reply, CommandArgument argument) {
-        boolean nested = !argument.arguments().isEmpty();
-        boolean key = argument.type().equals("key");
+    private static Fields argument(CommandArgument argument) {
+        Fields fields = new Fields().add("name", argument.name()).add("type", argument.type());
+        // Either what to display or what it consists of.
+        if (argument.arguments().isEmpty()) {
+            fields.add("display_text", argument.name());
+        }
+        if (argument.type().equals("key")) {
+            fields.add("key_spec_index", 0);
+        }
+        if (!argument.token().isEmpty()) {
+            fields.add("token", argument.token());
+        }
         List<String> flags = new ArrayList<>();
         if (argument.optional()) {
             flags.add("optional");
@@ -270,34 +223,11 @@ final class CommandCommands {
         if (argument.multiple()) {
             flags.add("multiple");
         }
-        // Either what to display or what it consists of.
-        int fields = 3
-                + (key ? 1 : 0)
-                + (argument.token().isEmpty() ? 0 : 1)
-                + (flags.isEmpty() ? 0 : 1);
-        reply.mapHeader(fields);
-        field(reply, "name", argument.name());
-        field(reply, "type", argument.type());
-        if (!nested) {
-            field(reply, "display_text", argument.name());
-        }
-        if (key) {
-            reply.bulk("key_spec_index");
-            reply.integer(0);
-        }
-        if (!argument.token().isEmpty()) {
-            field(reply, "token", argument.token());
-        }
         if (!flags.isEmpty()) {
-            reply.bulk("flags");
-            reply.setHeader(flags.size());
-            flags.forEach(reply::simpleString);
+            fields.add("flags", new Flags(flags));
         }
-        if (nested) {
-            reply.bulk("arguments");
-            reply.arrayHeader(argument.arguments().size());
-            argument.arguments().forEach(inner -> argument(reply, inner));
-        }
+        addArguments(fields, argument.arguments());
+        return fields;
     }
 
     /** Whether an argument is the number of the keys behind it. */

@@ -1,14 +1,14 @@
 package io.ringtail.server.command.admin;
 
-import static io.ringtail.server.command.admin.DiagnosticCommands.add;
-
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
+import io.ringtail.server.command.service.Arguments;
+import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.metrics.CommandLog;
@@ -17,7 +17,6 @@ import java.util.List;
 
 /** {@code SLOWLOG}, and {@code COMMANDLOG}, which also has large requests and replies. Safe for concurrent use. */
 final class CommandLogCommands {
-    private static final String GROUP = "server";
     private static final String TYPE = "<SLOW|LARGE-REQUEST|LARGE-REPLY>";
     private static final int USUAL_COUNT = 10;
 
@@ -42,23 +41,19 @@ final class CommandLogCommands {
     }
 
     private void addSlowlog(CommandTable table) {
-        String since = "2.2.12";
-        Command log =
-                table.container("slowlog").docs(GROUP, since, "Depends on the subcommand", "About slow commands.", "");
-        add(log, "get", -2, this::getSlow, since, "Answers the newest slow commands.", "[count]");
-        add(log, "len", 2, call -> call.reply().integer(slow.size()), since, "Counts slow commands kept.", "");
-        add(log, "reset", 2, call -> reset(call, slow), since, "Forgets slow commands.", "");
-        HelpText.addTo(log);
+        Subcommands log = DiagnosticCommands.container(table, "slowlog", "2.2.12", "About slow commands.");
+        log.add("get", -2, this::getSlow, "Answers the newest slow commands.", "[count]");
+        log.add("len", 2, call -> call.reply().integer(slow.size()), "Counts slow commands kept.", "");
+        log.add("reset", 2, call -> reset(call, slow), "Forgets slow commands.", "");
+        HelpText.addTo(log.container());
     }
 
     private void addCommandlog(CommandTable table) {
-        String since = "8.1.0";
-        Command log = table.container("commandlog")
-                .docs(GROUP, since, "Depends on the subcommand", "About slow and large commands.", "");
-        add(log, "get", 4, this::getNamed, since, "Answers the newest commands of a log.", "count " + TYPE);
-        add(log, "len", 3, call -> call.reply().integer(named(call, 2).size()), since, "Counts entries.", TYPE);
-        add(log, "reset", 3, call -> reset(call, named(call, 2)), since, "Empties a log.", TYPE);
-        HelpText.addTo(log);
+        Subcommands log = DiagnosticCommands.container(table, "commandlog", "8.1.0", "About slow and large commands.");
+        log.add("get", 4, this::getNamed, "Answers the newest commands of a log.", "count " + TYPE);
+        log.add("len", 3, call -> call.reply().integer(named(call, 2).size()), "Counts entries.", TYPE);
+        log.add("reset", 3, call -> reset(call, named(call, 2)), "Empties a log.", TYPE);
+        HelpText.addTo(log.container());
     }
 
     private void configure(Configuration now) {
@@ -85,10 +80,7 @@ final class CommandLogCommands {
     }
 
     private void getSlow(Call call) {
-        if (call.count() > 3) {
-            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + call.quoted(1)
-                    + "'. Try SLOWLOG HELP.");
-        }
+        Arguments.checkAtMost(call, 3);
         answer(call.reply(), slow.newest(call.count() == 3 ? count(call) : USUAL_COUNT));
     }
 
@@ -100,14 +92,15 @@ final class CommandLogCommands {
     private static void answer(ReplyWriter reply, List<CommandLog.Entry> entries) {
         reply.arrayHeader(entries.size());
         for (CommandLog.Entry entry : entries) {
-            reply.arrayHeader(6);
-            reply.integer(entry.id());
-            reply.integer(entry.unixSeconds());
-            reply.integer(entry.amount());
-            reply.arrayHeader(entry.arguments().size());
-            entry.arguments().forEach(reply::bulk);
-            reply.bulk(entry.peer());
-            reply.bulk(entry.clientName());
+            ReplyValues.write(
+                    reply,
+                    List.of(
+                            entry.id(),
+                            entry.unixSeconds(),
+                            entry.amount(),
+                            entry.arguments(),
+                            entry.peer(),
+                            entry.clientName()));
         }
     }
 

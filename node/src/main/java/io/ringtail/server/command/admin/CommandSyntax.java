@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /**
  * Reads a command's syntax in the usual notation, {@code key value [NX|XX] [EX seconds|KEEPTTL] [key ...]}, into {@link
@@ -18,6 +20,9 @@ import java.util.Set;
  * Made for one text; pure.
  */
 final class CommandSyntax {
+    /** A bracket, a bar, or what stands between them and blanks. */
+    private static final Pattern WORD = Pattern.compile("[\\[\\]<>|]|[^\\[\\]<>| ]+");
+
     private static final Set<String> KEYS = Set.of("key", "key1", "key2", "newkey", "source", "destination", "destkey");
     private static final Set<String> INTEGERS = Set.of(
             "seconds", "milliseconds", "count", "offset", "index", "start", "end", "decrement", "bit", "timeout",
@@ -28,41 +33,16 @@ final class CommandSyntax {
     private int at;
 
     private CommandSyntax(String syntax) {
-        words = split(syntax);
+        words = WORD.matcher(syntax).results().map(MatchResult::group).toList();
     }
 
     static List<CommandArgument> parse(String syntax) {
         CommandSyntax parser = new CommandSyntax(syntax);
-        List<CommandArgument> arguments = new ArrayList<>();
         List<List<CommandArgument>> alternatives = parser.alternatives();
         if (alternatives.size() == 1) {
             return alternatives.getFirst();
         }
-        arguments.add(parser.oneOf(alternatives));
-        return arguments;
-    }
-
-    private static List<String> split(String syntax) {
-        List<String> words = new ArrayList<>();
-        StringBuilder word = new StringBuilder();
-        for (int i = 0; i < syntax.length(); i++) {
-            char c = syntax.charAt(i);
-            if ("[]<>| ".indexOf(c) >= 0) {
-                if (!word.isEmpty()) {
-                    words.add(word.toString());
-                    word.setLength(0);
-                }
-                if (c != ' ') {
-                    words.add(String.valueOf(c));
-                }
-            } else {
-                word.append(c);
-            }
-        }
-        if (!word.isEmpty()) {
-            words.add(word.toString());
-        }
-        return words;
+        return List.of(parser.oneOf(alternatives));
     }
 
     private boolean more() {

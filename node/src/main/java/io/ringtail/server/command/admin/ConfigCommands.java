@@ -9,12 +9,13 @@ import static io.ringtail.server.command.CommandFlag.WORKER;
 import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.HelpText;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.ByteText;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.ConfigurationException;
@@ -27,7 +28,6 @@ import io.ringtail.server.security.Security;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -35,8 +35,6 @@ import java.util.stream.Stream;
 
 /** {@code CONFIG}. Safe for concurrent use. */
 final class ConfigCommands {
-    private static final String GROUP = "server";
-
     private final Services services;
     private final InertSettings inert = new InertSettings();
     private final EvictionSettings eviction;
@@ -48,49 +46,36 @@ final class ConfigCommands {
 
     static void register(CommandTable table, Services services) {
         ConfigCommands commands = new ConfigCommands(services);
-        Command config = table.container("config").docs(GROUP, "2.0.0", "Depends on the subcommand", "About settings.", "");
-        config.subcommand("get", -3, commands::get)
-                .flags(ADMIN, NOSCRIPT, LOADING, STALE)
-                .docs(GROUP, "2.0.0", "O(N), N settings", "Answers settings by name or pattern.", "parameter [parameter ...]");
-        config.subcommand("set", -4, commands::set)
-                .flags(ADMIN, NOSCRIPT, LOADING, STALE)
-                .docs(GROUP, "2.0.0", "O(N), N settings", "Changes settings, all or none.",
-                        "parameter value [parameter value ...]");
-        config.subcommand("rewrite", 2, commands::rewrite)
-                .flags(ADMIN, NOSCRIPT, LOADING, STALE, WORKER)
-                .docs(GROUP, "2.8.0", "O(1)", "Writes the settings to the configuration file.", "");
-        config.subcommand("resetstat", 2, commands::resetstat)
-                .flags(ADMIN, NOSCRIPT, LOADING, STALE)
-                .docs(GROUP, "2.0.0", "O(1)", "Sets the counters of INFO to zero.", "");
-        HelpText.addTo(config);
+        Subcommands config = Subcommands.of(table, "config", "server", "2.0.0", "About settings.")
+                .each("O(N), N settings", ADMIN, NOSCRIPT, LOADING, STALE);
+        config.add("get", -3, commands::get, "Answers settings by name or pattern.", "parameter [parameter ...]");
+        config.add("set", -4, commands::set, "Changes settings, all or none.", "parameter value [parameter value ...]");
+        Subcommands simple = config.each("O(1)", ADMIN, NOSCRIPT, LOADING, STALE);
+        simple.add("rewrite", 2, commands::rewrite, "2.8.0", "Writes the settings to the configuration file.", "")
+                .flags(WORKER);
+        simple.add("resetstat", 2, commands::resetstat, "Sets the counters of INFO to zero.", "");
+        HelpText.addTo(config.container());
     }
 
     private void get(Call call) {
-        List<Setting> found =
-                Settings.all().stream().filter(setting -> !setting.secret() && asksFor(call, setting.name())).toList();
-        List<Map.Entry<String, Setting>> aliases = Settings.ALIASES.entrySet().stream()
-                .filter(alias -> IntStream.range(2, call.count())
-                        .anyMatch(i -> call.quoted(i).equalsIgnoreCase(alias.getKey())))
-                .toList();
-        List<String> limits = Stream.concat(
+        Fields found = new Fields();
+        Settings.ALIASES.forEach((alias, setting) -> {
+            if (IntStream.range(2, call.count()).anyMatch(i -> call.quoted(i).equalsIgnoreCase(alias))) {
+                found.add(alias, services.configuration().text(setting));
+            }
+        });
+        Stream.concat(
                         IntStream.range(2, call.count()).mapToObj(i -> call.quoted(i).toLowerCase(Locale.ROOT)),
                         inert.names().filter(name -> asksFor(call, name)))
                 .distinct()
                 .filter(name -> inert.get(name) != null)
-                .toList();
-        call.reply().mapHeader(found.size() + limits.size() + aliases.size());
-        for (Map.Entry<String, Setting> alias : aliases) {
-            call.reply().bulk(alias.getKey());
-            call.reply().bulk(services.configuration().text(alias.getValue()));
+                .forEach(name -> found.add(name, inert.get(name)));
+        for (Setting setting : Settings.all()) {
+            if (!setting.secret() && asksFor(call, setting.name())) {
+                found.add(setting.name(), ByteText.bytes(shown(call, setting)));
+            }
         }
-        for (String name : limits) {
-            call.reply().bulk(name);
-            call.reply().bulk(String.valueOf(inert.get(name)));
-        }
-        for (Setting setting : found) {
-            call.reply().bulk(setting.name());
-            call.reply().bulk(ByteText.bytes(shown(call, setting)));
-        }
+        found.writeTo(call.reply());
     }
 
     private String shown(Call call, Setting setting) {
@@ -133,21 +118,15 @@ final class ConfigCommands {
         changes.entrySet().removeIf(change -> isSoAlready(call, change.getKey(), change.getValue()));
         Security security = services.security();
         boolean usesFiles = changes.keySet().stream().anyMatch(Security::governs);
-        if (usesFiles && !call.execution().mayBlock()) {
-            if (call.job().isInTransaction()) {
-                throw new CommandException("ERR secrets and TLS settings cannot be changed in a transaction");
-            }
-            throw Pause.WORKER.restart();
+        if (usesFiles) {
+            requireWorker(call, "secrets and TLS settings");
         }
         try {
             Map<String, String> all = eviction.completed(changes);
             Eviction wanted = eviction.wanted(all);
             boolean changesCluster = all.containsKey(Settings.MAXMEMORY.name()) && !wanted.equals(services.eviction());
-            if (changesCluster && !call.execution().mayBlock()) {
-                if (call.job().isInTransaction()) {
-                    throw new CommandException("ERR eviction cannot be changed in a transaction");
-                }
-                throw Pause.WORKER.restart();
+            if (changesCluster) {
+                requireWorker(call, "eviction");
             }
             inert.change(all, usesFiles ? security::change : services.configuration()::change);
             if (changesCluster) {
@@ -163,6 +142,14 @@ final class ConfigCommands {
             throw new CommandException(String.valueOf(e.getMessage()));
         }
         call.reply().ok();
+    }
+
+    private static void requireWorker(Call call, String changed) {
+        if (!call.execution().mayBlock()) {
+            throw call.job().isInTransaction()
+                    ? new CommandException("ERR " + changed + " cannot be changed in a transaction")
+                    : Pause.WORKER.restart();
+        }
     }
 
     private void rewrite(Call call) {

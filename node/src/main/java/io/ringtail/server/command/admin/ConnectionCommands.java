@@ -9,10 +9,11 @@ import static io.ringtail.server.command.CommandFlag.NO_AUTH;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WHILE_SUBSCRIBED;
 
-import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.service.Arguments;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.security.Account;
@@ -27,8 +28,6 @@ final class ConnectionCommands {
     private static final String GROUP = "connection";
     private static final CommandException WRONG_PASSWORD =
             new CommandException("WRONGPASS invalid username-password pair or user is disabled.");
-    private static final CommandException BAD_NAME =
-            new CommandException("ERR Client names cannot contain spaces, newlines or special characters.");
 
     private final Services services;
 
@@ -71,7 +70,7 @@ final class ConnectionCommands {
 
     private static void ping(Call call) {
         if (call.count() > 2) {
-            throw new CommandException("ERR wrong number of arguments for 'ping' command");
+            throw CommandException.wrongArity("ping");
         }
         Session session = call.job().session();
         if (session != null && session.isSubscribed() && session.protocolVersion() == 2) {
@@ -110,12 +109,7 @@ final class ConnectionCommands {
     private void hello(Call call) {
         int version = call.reply().protocolVersion();
         if (call.count() > 1) {
-            long asked;
-            try {
-                asked = call.integer(1);
-            } catch (CommandException e) {
-                throw new CommandException("ERR Protocol version is not an integer or out of range");
-            }
+            long asked = Arguments.integer(call, 1, "ERR Protocol version is not an integer or out of range");
             if (asked < 2 || asked > 3) {
                 throw new CommandException("NOPROTO unsupported protocol version");
             }
@@ -137,7 +131,7 @@ final class ConnectionCommands {
                 authenticated = true;
                 i += 2;
             } else if (call.is(i, "SETNAME") && i + 1 < call.count()) {
-                name = checkedName(call, i + 1);
+                name = word(call, i + 1, "Client names");
                 i++;
             } else {
                 throw new CommandException("ERR Syntax error in HELLO option '" + call.text(i) + "'");
@@ -155,32 +149,22 @@ final class ConnectionCommands {
         }
         session.protocolVersion(version);
         call.reply().protocolVersion(version);
-        describe(call.reply(), session, version, services.maps().knowsClusters(session));
+        new Fields()
+                .add("server", "redis")
+                .add("version", services.configuration().text(Settings.REDIS_VERSION))
+                .add("proto", version)
+                .add("id", session.id())
+                .add("mode", services.maps().knowsClusters(session) ? "cluster" : "standalone")
+                .add("role", "master")
+                .add("modules", ModuleList.fields())
+                .writeTo(call.reply());
     }
 
-    private void describe(ReplyWriter reply, Session session, int version, boolean knowsClusters) {
-        reply.mapHeader(7);
-        reply.bulk("server");
-        reply.bulk("redis");
-        reply.bulk("version");
-        reply.bulk(services.configuration().text(Settings.REDIS_VERSION));
-        reply.bulk("proto");
-        reply.integer(version);
-        reply.bulk("id");
-        reply.integer(session.id());
-        reply.bulk("mode");
-        reply.bulk(knowsClusters ? "cluster" : "standalone");
-        reply.bulk("role");
-        reply.bulk("master");
-        reply.bulk("modules");
-        ModuleList.answer(reply);
-    }
-
-    /** Argument {@code index} as a client's name, which has no spaces and nothing that is not printable. */
-    static String checkedName(Call call, int index) {
+    /** Argument {@code index} as the name of a client or a library, which has no spaces and nothing that is not printable. */
+    static String word(Call call, int index, String what) {
         String name = call.text(index);
         if (!name.chars().allMatch(c -> c >= '!' && c <= '~')) {
-            throw BAD_NAME;
+            throw new CommandException("ERR " + what + " cannot contain spaces, newlines or special characters.");
         }
         return name;
     }

@@ -11,64 +11,62 @@ import static io.ringtail.server.command.CommandFlag.WORKER;
 import io.ringtail.protocol.Printable;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
-import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.data.InspectionCommands;
 import io.ringtail.server.command.data.ValueDigest;
+import io.ringtail.server.command.service.Fields;
+import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.script.LoggingHost;
 import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
 
 /** {@code DEBUG}, as far as tools that test a Redis server need it. Safe for concurrent use. */
 final class DebugCommands {
-    private static final String GROUP = "server";
     private static final double MAX_SLEEP_SECONDS = 3600;
 
     private DebugCommands() {}
 
     static void register(CommandTable table, Services services) {
-        Command debug = table.container("debug").docs(GROUP, "1.0.0", "Depends on the subcommand", "For testing.", "");
-        add(debug, "sleep", 3, DebugCommands::sleep, "Answers after a while.", "seconds").flags(WORKER);
-        add(debug, "object", 3, InspectionCommands::describe, "Describes a value.", "key")
+        Subcommands debug = Subcommands.of(table, "debug", "server", "1.0.0", "For testing.")
+                .each("Depends on the argument", ADMIN, NOSCRIPT, LOADING, STALE);
+        debug.add("sleep", 3, DebugCommands::sleep, "Answers after a while.", "seconds").flags(WORKER);
+        debug.add("object", 3, InspectionCommands::describe, "Describes a value.", "key")
                 .flags(READONLY)
                 .keys(2, 2, 1);
-        add(debug, "digest-value", -2, ValueDigest::answer, "Answers Redis' checksum of each value.", "[key ...]")
+        debug.add("digest-value", -2, ValueDigest::answer, "Answers Redis' checksum of each value.", "[key ...]")
                 .flags(READONLY)
                 .keys(2, -1, 1);
-        add(debug, "protocol", 3, DebugCommands::protocol, "Answers an example of a reply type.",
+        debug.add("protocol", 3, DebugCommands::protocol, "Answers an example of a reply type.",
                 "STRING|INTEGER|DOUBLE|NULL|ARRAY|SET|MAP|ATTRIB|PUSH|VERBATIM|TRUE|FALSE|BIGNUM");
-        add(debug, "error", 3, DebugCommands::error, "Answers an error.", "message");
-        add(debug, "log", 3, DebugCommands::log, "Writes to the server's log.", "message");
-        add(debug, "stringmatch-len", 4, DebugCommands::stringmatch, "Matches a long text.", "length pattern").flags(WORKER, NO_MULTI);
-        add(debug, "reload", -2, call -> reload(services, call), "Writes what is in memory to tables.", "[option ...]")
+        debug.add("error", 3, DebugCommands::error, "Answers an error.", "message");
+        debug.add("log", 3, DebugCommands::log, "Writes to the server's log.", "message");
+        debug.add("stringmatch-len", 4, DebugCommands::stringmatch, "Matches a long text.", "length pattern")
+                .flags(WORKER, NO_MULTI);
+        debug.add("reload", -2, call -> reload(services, call), "Writes what is in memory to tables.", "[option ...]")
                 .flags(WORKER, NO_MULTI);
         for (String ignored : new String[] {
             "quicklist-packed-threshold", "listpack-entries",
             "pause-cron", "dict-resizing"
         }) {
-            add(debug, ignored, -2, call -> call.reply().ok(), "Accepted and of no effect.", "[argument ...]");
+            debug.add(ignored, -2, call -> call.reply().ok(), "Accepted and of no effect.", "[argument ...]");
         }
-        add(debug, "set-active-expire", 3, call -> {
+        debug.add("set-active-expire", 3, call -> {
             services.messaging().expireActively(call.integer(2) != 0);
             call.reply().ok();
         }, "Holds back the reports of expired keys, or lets them go.", "flag");
-        add(debug, "set-disable-deny-scripts", 3, call -> {
+        debug.add("set-disable-deny-scripts", 3, call -> {
             services.scripts().allowDebug(call.integer(2) != 0);
             call.reply().ok();
         }, "Lets scripts call DEBUG PROTOCOL, SLEEP and OBJECT, and CLIENT LIST.", "flag");
         PeerFaultCommands.addTo(debug, services);
-        HelpText.addTo(debug);
-    }
-
-    private static Command add(Command debug, String name, int arity, CommandHandler handler, String summary, String syntax) {
-        return debug.subcommand(name, arity, handler)
-                .flags(ADMIN, NOSCRIPT, LOADING, STALE)
-                .docs(GROUP, "1.0.0", "Depends on the argument", summary, syntax);
+        HelpText.addTo(debug.container());
     }
 
     /** Only this client waits: a worker sleeps for it. */
@@ -97,21 +95,9 @@ final class DebugCommands {
             case "integer" -> reply.integer(12345);
             case "double" -> reply.doubleValue(3.141);
             case "null" -> reply.nullBulk();
-            case "array" -> {
-                reply.arrayHeader(3);
-                numbers(reply);
-            }
-            case "set" -> {
-                reply.setHeader(3);
-                numbers(reply);
-            }
-            case "map" -> {
-                reply.mapHeader(3);
-                for (int i = 0; i < 3; i++) {
-                    reply.integer(i);
-                    reply.bool(i == 1);
-                }
-            }
+            case "array" -> ReplyValues.write(reply, List.of(0, 1, 2));
+            case "set" -> ReplyValues.write(reply, new LinkedHashSet<>(List.of(0, 1, 2)));
+            case "map" -> new Fields().add(0, false).add(1, true).add(2, false).writeTo(reply);
             case "attrib" -> {
                 if (reply.protocolVersion() > 2) {
                     reply.attributeHeader(1);
@@ -138,12 +124,6 @@ final class DebugCommands {
             case "bignum" -> reply.bigNumber("1234567999999999999999999999999999999");
             default -> throw new CommandException("ERR Wrong protocol type name. Please use one of the following: "
                     + "string|integer|double|null|array|set|map|attrib|push|verbatim|true|false");
-        }
-    }
-
-    private static void numbers(ReplyWriter reply) {
-        for (int i = 0; i < 3; i++) {
-            reply.integer(i);
         }
     }
 

@@ -7,19 +7,19 @@ import static io.ringtail.server.command.CommandFlag.NO_MULTI;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
-import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
-import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.service.DataStatistics;
+import io.ringtail.server.command.service.Fields;
+import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.LatencyHistogram;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -41,56 +41,41 @@ final class DiagnosticCommands {
 
     static void register(CommandTable table, Services services) {
         DiagnosticCommands commands = new DiagnosticCommands(services);
-        Command latency = table.container("latency").docs(GROUP, "2.8.13", "Depends on the subcommand", "About slow events.", "");
-        add(latency, "doctor", 2, commands::latencyDoctor, "2.8.13", "Says in words what was slow.", "");
-        add(latency, "graph", 3, commands::latencyGraph, "2.8.13", "Draws the newest slow events of a kind.", "event");
-        add(latency, "histogram", -2, commands::latencyHistogram, "7.0.0", "Answers how long commands took.", "[command [command ...]]");
-        add(latency, "history", 3, commands::latencyHistory, "2.8.13", "Answers the newest slow events of a kind.", "event");
-        add(latency, "latest", 2, commands::latencyLatest, "2.8.13", "Answers the newest slow event of each kind.", "");
-        add(latency, "reset", -2, commands::latencyReset, "2.8.13", "Forgets slow events.", "[event [event ...]]");
-        HelpText.addTo(latency);
+        Subcommands latency = container(table, "latency", "2.8.13", "About slow events.");
+        latency.add("doctor", 2, commands::latencyDoctor, "Says in words what was slow.", "");
+        latency.add("graph", 3, commands::latencyGraph, "Draws the newest slow events of a kind.", "event");
+        latency.add("histogram", -2, commands::latencyHistogram, "7.0.0", "Answers how long commands took.",
+                "[command [command ...]]");
+        latency.add("history", 3, commands::latencyHistory, "Answers the newest slow events of a kind.", "event");
+        latency.add("latest", 2, commands::latencyLatest, "Answers the newest slow event of each kind.", "");
+        latency.add("reset", -2, commands::latencyReset, "Forgets slow events.", "[event [event ...]]");
+        HelpText.addTo(latency.container());
 
-        Command memory = table.container("memory");
-        add(memory, "doctor", 2, commands::memoryDoctor, "4.0.0", "Says in words how memory is.", "");
-        add(memory, "malloc-stats", 2, commands::memoryMallocStats, "4.0.0", "Describes the Java heap.", "");
-        add(memory, "purge", 2, ServerMemory::collect, "4.0.0", "Collects garbage.", "").flags(WORKER);
-        add(memory, "stats", 2, commands::memoryStats, "4.0.0", "Answers what memory is used for.", "");
+        Subcommands memory = new Subcommands(table.container("memory"), latency.complexity(), latency.flags());
+        memory.add("doctor", 2, commands::memoryDoctor, "4.0.0", "Says in words how memory is.", "");
+        memory.add("malloc-stats", 2, commands::memoryMallocStats, "4.0.0", "Describes the Java heap.", "");
+        memory.add("purge", 2, ServerMemory::collect, "4.0.0", "Collects garbage.", "").flags(WORKER);
+        memory.add("stats", 2, commands::memoryStats, "4.0.0", "Answers what memory is used for.", "");
 
         table.add("monitor", 1, commands::monitor)
                 .flags(ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI)
                 .docs(GROUP, "1.0.0", "O(1)", "Shows every command that is run from now on.", "");
     }
 
-    static Command add(
-            Command container, String name, int arity, CommandHandler handler, String since, String summary, String syntax) {
-        return container
-                .subcommand(name, arity, handler)
-                .flags(ADMIN, LOADING, STALE)
-                .docs(GROUP, since, "O(N), N entries", summary, syntax);
+    static Subcommands container(CommandTable table, String name, String since, String summary) {
+        return Subcommands.of(table, name, GROUP, since, summary).each("O(N), N entries", ADMIN, LOADING, STALE);
     }
 
     private void latencyLatest(Call call) {
-        List<LatencyEvents.Event> events = services.latencyEvents().latest();
-        ReplyWriter reply = call.reply();
-        reply.arrayHeader(events.size());
-        for (LatencyEvents.Event event : events) {
-            reply.arrayHeader(4);
-            reply.bulk(event.name());
-            reply.integer(event.latest().unixSeconds());
-            reply.integer(event.latest().millis());
-            reply.integer(event.maxMillis());
-        }
+        ReplyValues.write(call.reply(), services.latencyEvents().latest().stream()
+                .map(of -> List.of(of.name(), of.latest().unixSeconds(), of.latest().millis(), of.maxMillis()))
+                .toList());
     }
 
     private void latencyHistory(Call call) {
-        List<LatencyEvents.Sample> samples = services.latencyEvents().history(call.text(2));
-        ReplyWriter reply = call.reply();
-        reply.arrayHeader(samples.size());
-        for (LatencyEvents.Sample sample : samples) {
-            reply.arrayHeader(2);
-            reply.integer(sample.unixSeconds());
-            reply.integer(sample.millis());
-        }
+        ReplyValues.write(call.reply(), services.latencyEvents().history(call.text(2)).stream()
+                .map(sample -> List.of(sample.unixSeconds(), sample.millis()))
+                .toList());
     }
 
     private void latencyGraph(Call call) {
@@ -148,21 +133,11 @@ final class DiagnosticCommands {
                 command.subcommands().values().forEach(subcommand -> addHistogram(found, subcommand));
             }
         }
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(found.size());
-        found.forEach((command, histogram) -> {
-            reply.bulk(command.fullName());
-            reply.mapHeader(2);
-            reply.bulk("calls");
-            reply.integer(histogram.count());
-            reply.bulk("histogram_usec");
-            List<long[]> steps = steps(histogram);
-            reply.mapHeader(steps.size());
-            for (long[] step : steps) {
-                reply.integer(step[0]);
-                reply.integer(step[1]);
-            }
-        });
+        Fields byName = new Fields();
+        found.forEach((command, histogram) -> byName.add(
+                command.fullName(),
+                new Fields().add("calls", histogram.count()).add("histogram_usec", steps(histogram))));
+        byName.writeTo(call.reply());
     }
 
     private void addHistogram(Map<Command, LatencyHistogram> found, Command command) {
@@ -176,14 +151,14 @@ final class DiagnosticCommands {
      * Powers of two of microseconds, and how many took no longer; from the first that is not empty to the first that
      * has all.
      */
-    private static List<long[]> steps(LatencyHistogram histogram) {
-        List<long[]> steps = new ArrayList<>();
+    private static Fields steps(LatencyHistogram histogram) {
+        Fields steps = new Fields();
         long total = histogram.count();
         long before = 0;
         for (long micros = 1; micros < 1L << 40 && before < total; micros *= 2) {
             long count = histogram.countUpTo(micros * 1000);
             if (count > before) {
-                steps.add(new long[] {micros, count});
+                steps.add(micros, count);
                 before = count;
             }
         }
@@ -212,25 +187,20 @@ final class DiagnosticCommands {
     private void memoryStats(Call call) {
         DataStatistics data = services.data().statistics();
         ServerMemory now = ServerMemory.now(data);
-        Map<String, Long> numbers = new LinkedHashMap<>();
-        numbers.put("peak.allocated", ServerMemory.peakBytes());
-        numbers.put("total.allocated", now.usedBytes());
-        numbers.put("startup.allocated", ServerMemory.startBytes());
-        numbers.put("clients.normal", clientBytes());
-        numbers.put("memtable.allocated", data.memtableBytes());
-        numbers.put("cache.allocated", data.cacheBytes());
-        numbers.put("index.allocated", data.indexBytes());
-        numbers.put("heap.used", now.heapUsedBytes());
-        numbers.put("heap.max", now.heapMaxBytes());
-        numbers.put("direct.allocated", now.directBytes());
-        numbers.put("dataset.bytes", data.memtableBytes() + data.tableBytes());
-        numbers.put("resident", now.residentBytes());
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(numbers.size());
-        numbers.forEach((name, value) -> {
-            reply.bulk(name);
-            reply.integer(value);
-        });
+        new Fields()
+                .add("peak.allocated", ServerMemory.peakBytes())
+                .add("total.allocated", now.usedBytes())
+                .add("startup.allocated", ServerMemory.startBytes())
+                .add("clients.normal", clientBytes())
+                .add("memtable.allocated", data.memtableBytes())
+                .add("cache.allocated", data.cacheBytes())
+                .add("index.allocated", data.indexBytes())
+                .add("heap.used", now.heapUsedBytes())
+                .add("heap.max", now.heapMaxBytes())
+                .add("direct.allocated", now.directBytes())
+                .add("dataset.bytes", data.memtableBytes() + data.tableBytes())
+                .add("resident", now.residentBytes())
+                .writeTo(call.reply());
     }
 
     private long clientBytes() {

@@ -1,11 +1,8 @@
 package io.ringtail.server.command.admin;
 
-import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.cluster.topology.Keyspace;
-import io.ringtail.cluster.topology.Topology;
 import io.ringtail.server.command.cluster.ClusterChanges;
-import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
@@ -57,16 +54,11 @@ record EvictionSettings(Services services) {
 
     /** Changes the topology. Blocks until a majority of the members has agreed. */
     void apply(Eviction wanted) {
-        ClusterView cluster = NodeIds.cluster(services);
-        ChangeOutcome outcome = cluster.onControlLoop(
-                answer -> cluster.node().membership().propose(now -> with(now, wanted), false, answer));
-        ClusterChanges.throwUnlessDecided(outcome);
-    }
-
-    private static Topology with(Topology now, Eviction wanted) {
-        List<Keyspace> next = new ArrayList<>(now.keyspaces());
-        next.set(0, next.getFirst().withEviction(wanted));
-        return next.equals(now.keyspaces()) ? now : now.next(now.members(), now.owners(), next);
+        ClusterChanges.changeKeyspaces(NodeIds.cluster(services), false, now -> {
+            List<Keyspace> next = new ArrayList<>(now);
+            next.set(0, next.getFirst().withEviction(wanted));
+            return next;
+        });
     }
 
     /** Brings what other nodes and {@code RT.KEYSPACE} have set into the configuration, before that is written. */

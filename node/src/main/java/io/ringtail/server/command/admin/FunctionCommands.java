@@ -5,16 +5,18 @@ import static io.ringtail.server.command.CommandFlag.WORKER;
 import static io.ringtail.server.command.admin.ScriptCommands.add;
 
 import io.ringtail.lua.Library;
-import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.dump.FunctionPayload;
 import io.ringtail.server.command.dump.RdbWriter;
+import io.ringtail.server.command.service.Arguments;
+import io.ringtail.server.command.service.Fields;
+import io.ringtail.server.command.service.ReplyValues;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.script.Libraries;
 import io.ringtail.server.script.ScriptThreads;
@@ -47,8 +49,7 @@ final class FunctionCommands {
 
     static void register(CommandTable table, Scripts scripts) {
         FunctionCommands commands = new FunctionCommands(scripts);
-        Command function = table.container("function")
-                .docs(ScriptCommands.GROUP, "7.0.0", "Depends on the subcommand", "About function libraries.", "");
+        Subcommands function = ScriptCommands.container(table, "function", "7.0.0", "About function libraries.");
         add(function, "delete", 3, commands::delete, "Deletes a library.", "library-name").flags(WORKER);
         add(function, "dump", 2, commands::dump, "Serializes all libraries.", "").flags(WORKER);
         add(function, "flush", -2, commands::flush, "Deletes all libraries.", "[ASYNC|SYNC]").flags(WORKER);
@@ -59,7 +60,7 @@ final class FunctionCommands {
         add(function, "restore", -3, commands::restore, "Adds serialized libraries.", "payload [FLUSH|APPEND|REPLACE]")
                 .flags(WORKER);
         add(function, "stats", 2, commands::stats, "Describes the function that runs.", "").flags(ALLOW_BUSY);
-        HelpText.addTo(function);
+        HelpText.addTo(function.container());
     }
 
     private void change(Call call, Change change) {
@@ -101,19 +102,12 @@ final class FunctionCommands {
     }
 
     private void flush(Call call) {
-        checkCount(call, 3);
+        Arguments.checkAtMost(call, 3);
         if (call.count() == 3 && !call.is(2, "SYNC") && !call.is(2, "ASYNC")) {
             throw new CommandException("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
         }
         addAll(call, List.of(), Libraries.Policy.FLUSH);
         call.reply().ok();
-    }
-
-    private static void checkCount(Call call, int most) {
-        if (call.count() > most) {
-            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + call.quoted(1)
-                    + "'. Try FUNCTION HELP.");
-        }
     }
 
     private void dump(Call call) {
@@ -122,7 +116,7 @@ final class FunctionCommands {
     }
 
     private void restore(Call call) {
-        checkCount(call, 4);
+        Arguments.checkAtMost(call, 4);
         Libraries.Policy policy = Stream.of(Libraries.Policy.APPEND, Libraries.Policy.REPLACE, Libraries.Policy.FLUSH)
                 .filter(each -> call.count() == 3 || call.is(3, each.name()))
                 .findFirst()
@@ -151,66 +145,51 @@ final class FunctionCommands {
                 pattern = new GlobPattern(lowerCase(call.text(i)));
             }
         }
-        List<Library> listed = new ArrayList<>();
+        List<Fields> listed = new ArrayList<>();
         for (Library library : libraries.all()) {
             if (pattern == null || pattern.matches(lowerCase(library.name()), 0, library.name().length())) {
-                listed.add(library);
+                listed.add(describe(library, withCode));
             }
         }
-        call.reply().arrayHeader(listed.size());
-        for (Library library : listed) {
-            describe(call.reply(), library, withCode);
-        }
+        ReplyValues.write(call.reply(), listed);
     }
 
     private static byte[] lowerCase(String text) {
         return text.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
     }
 
-    private static void describe(ReplyWriter reply, Library library, boolean withCode) {
-        reply.mapHeader(withCode ? 4 : 3);
-        Stream.of("library_name", library.name(), "engine", "LUA", "functions").forEach(reply::bulk);
-        reply.arrayHeader(library.functions().size());
-        for (Library.Function function : library.functions()) {
-            reply.mapHeader(3);
-            Stream.of("name", function.name(), "description").forEach(reply::bulk);
-            Optional.ofNullable(function.description()).ifPresentOrElse(reply::bulk, reply::nullBulk);
-            reply.bulk("flags");
-            reply.setHeader(function.flags().size());
-            function.flags().stream().sorted().forEach(flag -> reply.simpleString(flag.text()));
-        }
-        if (withCode) {
-            reply.bulk("library_code");
-            reply.bulk(library.code());
-        }
+    private static Fields describe(Library library, boolean withCode) {
+        Fields fields = new Fields()
+                .add("library_name", library.name())
+                .add("engine", "LUA")
+                .add("functions", library.functions().stream().map(FunctionCommands::describe).toList());
+        return withCode ? fields.add("library_code", library.code()) : fields;
+    }
+
+    private static Fields describe(Library.Function function) {
+        List<String> flags = function.flags().stream().sorted().map(flag -> flag.text()).toList();
+        return new Fields()
+                .add("name", function.name())
+                .add("description", function.description())
+                .add("flags", new ReplyValues.Flags(flags));
     }
 
     private void stats(Call call) {
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(2);
-        reply.bulk("running_script");
-        scripts.threads().oldest()
-                .filter(ScriptThreads.Running::isFunction)
-                .ifPresentOrElse(running -> describeRun(reply, running), reply::nullBulk);
-        reply.bulk("engines");
-        reply.mapHeader(1);
-        reply.bulk("LUA");
-        reply.mapHeader(2);
-        reply.bulk("libraries_count");
-        reply.integer(libraries.all().size());
-        reply.bulk("functions_count");
-        reply.integer(libraries.functionCount());
+        Optional<ScriptThreads.Running> running = scripts.threads().oldest().filter(ScriptThreads.Running::isFunction);
+        Fields counts = new Fields()
+                .add("libraries_count", libraries.all().size())
+                .add("functions_count", libraries.functionCount());
+        new Fields()
+                .add("running_script", running.map(FunctionCommands::describeRun).orElse(null))
+                .add("engines", new Fields().add("LUA", counts))
+                .writeTo(call.reply());
     }
 
-    private static void describeRun(ReplyWriter reply, ScriptThreads.Running running) {
+    private static Fields describeRun(ScriptThreads.Running running) {
         Request request = running.request();
-        reply.mapHeader(3);
-        reply.bulk("name");
-        reply.bulk(request.bytes(1));
-        reply.bulk("command");
-        reply.arrayHeader(request.count());
-        IntStream.range(0, request.count()).forEach(index -> reply.bulk(request.bytes(index)));
-        reply.bulk("duration_ms");
-        reply.integer(running.elapsedMillis());
+        return new Fields()
+                .add("name", request.bytes(1))
+                .add("command", IntStream.range(0, request.count()).mapToObj(request::bytes).toList())
+                .add("duration_ms", running.elapsedMillis());
     }
 }

@@ -1,8 +1,8 @@
 package io.ringtail.server.command.admin;
 
-import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.data.ModuleTypes;
 import io.ringtail.server.command.module.ModuleType;
+import io.ringtail.server.command.service.Fields;
 import java.util.List;
 
 /** What {@code MODULE LIST}, {@code HELLO} and {@code INFO} tell of the modules whose types are built in. Stateless. */
@@ -11,19 +11,16 @@ final class ModuleList {
 
     private ModuleList() {}
 
-    static void answer(ReplyWriter reply) {
-        reply.arrayHeader(MODULES.size());
-        for (ModuleType.Module module : MODULES) {
-            reply.mapHeader(4);
-            reply.bulk("name");
-            reply.bulk(module.title());
-            reply.bulk("ver");
-            reply.integer(ModuleType.Module.VERSION);
-            reply.bulk("path");
-            reply.bulk("");
-            reply.bulk("args");
-            reply.arrayHeader(0);
-        }
+    static List<Fields> fields() {
+        return MODULES.stream().map(ModuleList::describe).toList();
+    }
+
+    private static Fields describe(ModuleType.Module module) {
+        return new Fields()
+                .add("name", module.title())
+                .add("ver", ModuleType.Module.VERSION)
+                .add("path", "")
+                .add("args", List.of());
     }
 
     /** The values of the lines {@code module} of {@code INFO}. */

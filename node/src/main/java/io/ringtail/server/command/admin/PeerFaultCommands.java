@@ -8,11 +8,11 @@ import static io.ringtail.server.command.CommandFlag.STALE;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.peer.PeerFaults;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -32,11 +32,10 @@ final class PeerFaultCommands {
         this.services = services;
     }
 
-    static void addTo(Command debug, Services services) {
-        PeerFaultCommands commands = new PeerFaultCommands(services);
-        debug.subcommand("peer", -3, commands::peer)
-                .flags(ADMIN, NOSCRIPT, LOADING, STALE)
-                .docs("server", "1.0.0", "O(N), N members", "Cuts links to other nodes and heals them, or makes them long.",
+    static void addTo(Subcommands debug, Services services) {
+        debug.each("O(N), N members", ADMIN, NOSCRIPT, LOADING, STALE)
+                .add("peer", -3, new PeerFaultCommands(services)::peer,
+                        "Cuts links to other nodes and heals them, or makes them long.",
                         "LIST|CUT|DROP-TO|DROP-FROM|HEAL|DELAY [node-id|ALL] [milliseconds]");
     }
 

@@ -11,13 +11,15 @@ import static io.ringtail.server.command.CommandFlag.WHILE_SUBSCRIBED;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
-import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.Message;
+import io.ringtail.server.command.service.Arguments;
+import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.messaging.Pushes;
 import io.ringtail.server.session.Session;
@@ -54,14 +56,12 @@ final class PubSubCommands {
                 .flags(PUBSUB, FAST, PUBLISHES)
                 .keys(1, 1, 1)
                 .docs(GROUP, "7.0.0", "O(N), N receivers", "Sends to a shard channel.", "shardchannel message");
-        Command pubsub = table.container("pubsub")
-                .docs(GROUP, "2.8.0", "Depends on the subcommand", "About subscriptions.", "");
+        Subcommands pubsub = Subcommands.of(table, "pubsub", GROUP, "2.8.0", "About subscriptions.");
         commands.addQuestions(pubsub, "", Topic.Kind.CHANNEL, "2.8.0");
         commands.addQuestions(pubsub, "shard", Topic.Kind.SHARD_CHANNEL, "7.0.0");
-        pubsub.subcommand("numpat", 2, commands::numpat)
-                .flags(PUBSUB, STALE)
-                .docs(GROUP, "2.8.0", "O(N), N patterns", "Counts the patterns that have subscribers.", "");
-        HelpText.addTo(pubsub);
+        pubsub.each("O(N), N patterns", PUBSUB, STALE)
+                .add("numpat", 2, commands::numpat, "Counts the patterns that have subscribers.", "");
+        HelpText.addTo(pubsub.container());
     }
 
     private void addSubscribing(CommandTable table, String prefix, Topic.Kind kind, String since, String noun) {
@@ -80,11 +80,11 @@ final class PubSubCommands {
         }
     }
 
-    private void addQuestions(Command pubsub, String prefix, Topic.Kind kind, String since) {
-        pubsub.subcommand(prefix + "channels", -2, call -> channels(call, kind))
+    private void addQuestions(Subcommands pubsub, String prefix, Topic.Kind kind, String since) {
+        pubsub.container().subcommand(prefix + "channels", -2, call -> channels(call, kind))
                 .flags(PUBSUB, STALE)
                 .docs(GROUP, since, "O(N), N channels", "Lists the channels that have subscribers.", "[pattern]");
-        pubsub.subcommand(prefix + "numsub", -2, call -> numsub(call, kind))
+        pubsub.container().subcommand(prefix + "numsub", -2, call -> numsub(call, kind))
                 .flags(PUBSUB, STALE)
                 .docs(GROUP, since, "O(N), N names", "Counts the subscribers of channels.", "[channel [channel ...]]");
     }
@@ -143,11 +143,7 @@ final class PubSubCommands {
     private static void confirm(ReplyWriter out, String command, Session of, Topic.Kind kind, @Nullable String name) {
         out.pushHeader(3);
         out.bulk(command);
-        if (name == null) {
-            out.nullBulk();
-        } else {
-            out.bulk(Topic.bytes(name));
-        }
+        ReplyValues.write(out, name == null ? null : Topic.bytes(name));
         out.integer(kind == Topic.Kind.SHARD_CHANNEL
                 ? of.subscriptionCount(kind)
                 : of.subscriptionCount(Topic.Kind.CHANNEL) + of.subscriptionCount(Topic.Kind.PATTERN));
@@ -165,18 +161,14 @@ final class PubSubCommands {
     }
 
     private void channels(Call call, Topic.Kind kind) {
-        if (call.count() > 3) {
-            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + call.quoted(1)
-                    + "'. Try PUBSUB HELP.");
-        }
+        Arguments.checkAtMost(call, 3);
         GlobPattern pattern =
                 call.count() == 3 ? new GlobPattern(Topic.bytes(topic(call, Topic.Kind.PATTERN, 2).name())) : null;
         List<byte[]> names = messaging.subscribed(kind, asksForAllNodes(call))
                 .map(Topic::bytes)
                 .filter(name -> pattern == null || pattern.matches(name, 0, name.length))
                 .toList();
-        call.reply().arrayHeader(names.size());
-        names.forEach(call.reply()::bulk);
+        ReplyValues.write(call.reply(), names);
     }
 
     private void numsub(Call call, Topic.Kind kind) {

@@ -19,6 +19,7 @@ import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.Numbers;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.script.LoggingHost;
 import io.ringtail.server.script.ScriptThreads;
 import io.ringtail.server.script.Scripts;
@@ -26,7 +27,7 @@ import java.util.function.IntConsumer;
 
 /** {@code SCRIPT}, and the entries of the commands that run scripts. Safe for concurrent use. */
 final class ScriptCommands {
-    static final String GROUP = "scripting";
+    private static final String GROUP = "scripting";
 
     /** Longer scripts are compiled by a worker; in a transaction, which cannot go to one, up to the second size. */
     private static final int ON_LOOP_BYTES = 4 << 10;
@@ -44,15 +45,14 @@ final class ScriptCommands {
         addRunning(table, "evalsha", "2.6.0", "a cached script", "sha1");
         addRunning(table, "fcall", "7.0.0", "a function", "function");
         ScriptCommands commands = new ScriptCommands(scripts);
-        Command script = table.container("script")
-                .docs(GROUP, "2.6.0", "Depends on the subcommand", "About Lua scripts.", "");
+        Subcommands script = container(table, "script", "2.6.0", "About Lua scripts.");
         add(script, "exists", -3, commands::exists, "Says which scripts are cached.", "sha1 [sha1 ...]");
         add(script, "flush", -2, commands::flush, "Empties the cache of every node.", "[ASYNC|SYNC]");
         add(script, "kill", 2, call -> kill(scripts, call, false), "Ends the long scripts of every node.", "")
                 .flags(ALLOW_BUSY, WORKER);
         add(script, "load", 3, commands::load, "Caches a script at every node.", "script");
         add(script, "show", 3, commands::show, "Answers a cached script.", "sha1");
-        HelpText.addTo(script);
+        HelpText.addTo(script.container());
     }
 
     private static void addRunning(CommandTable table, String name, String since, String what, String first) {
@@ -79,7 +79,11 @@ final class ScriptCommands {
         }
     }
 
-    static Command add(Command to, String name, int arity, CommandHandler handler, String summary, String syntax) {
+    static Subcommands container(CommandTable table, String name, String since, String summary) {
+        return Subcommands.of(table, name, GROUP, since, summary).each("O(N), N bytes of code", NOSCRIPT);
+    }
+
+    static Command add(Subcommands to, String name, int arity, CommandHandler handler, String summary, String syntax) {
         CommandHandler answering = call -> {
             try {
                 handler.run(call);
@@ -87,9 +91,7 @@ final class ScriptCommands {
                 throw new CommandException(e.getMessage());
             }
         };
-        return to.subcommand(name, arity, answering)
-                .flags(NOSCRIPT)
-                .docs(GROUP, to.since(), "O(N), N bytes of code", summary, syntax);
+        return to.add(name, arity, answering, summary, syntax);
     }
 
     private void exists(Call call) {

@@ -10,18 +10,20 @@ import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
 import io.ringtail.cluster.fetch.SyncedCopies;
-import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
+import io.ringtail.server.command.service.Arguments;
 import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.session.ReplyMode;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,11 +76,10 @@ final class ServerCommands {
         table.add("lolwut", -1, commands::lolwut)
                 .flags(FAST)
                 .docs(GROUP, "5.0.0", "O(1)", "Draws the animal, and says the version.", "[VERSION version]");
-        Command module = table.container("module").docs(GROUP, "4.0.0", "Depends on the subcommand", "About modules.", "");
-        module.subcommand("list", 2, call -> ModuleList.answer(call.reply()))
-                .flags(ADMIN, NOSCRIPT)
-                .docs(GROUP, "4.0.0", "O(1)", "Lists the modules of Redis whose types are built in.", "");
-        HelpText.addTo(module);
+        Subcommands module = Subcommands.of(table, "module", GROUP, "4.0.0", "About modules.");
+        module.add("list", 2, call -> ReplyValues.write(call.reply(), ModuleList.fields()),
+                "Lists the modules of Redis whose types are built in.", "").flags(ADMIN, NOSCRIPT);
+        HelpText.addTo(module.container());
     }
 
     /** The time that keys expire by. Scripts compute ends of locks from it. */
@@ -165,24 +166,11 @@ final class ServerCommands {
 
     private static void waitForReplicas(Call call) {
         long replicas = call.integer(1);
-        long timeoutMillis = timeout(call, 2);
+        long timeoutMillis = Arguments.timeoutMillis(call, 2);
         // Nothing waits within a transaction or a script.
         long patienceMillis = !call.job().isInTransaction() && !call.inScript() ? timeoutMillis : -1;
         call.reply().integer(
                 call.execution().acknowledgements().awaitReplicas(replicas, patienceMillis, call.job()::resume));
-    }
-
-    private static long timeout(Call call, int index) {
-        long millis;
-        try {
-            millis = call.integer(index);
-        } catch (CommandException e) {
-            throw new CommandException("ERR timeout is not an integer or out of range");
-        }
-        if (millis < 0) {
-            throw new CommandException("ERR timeout is negative");
-        }
-        return millis;
     }
 
     private static void waitForLog(Call call) {
@@ -194,7 +182,7 @@ final class ServerCommands {
         if (replicas < 0) {
             throw new CommandException("ERR value is out of range, must be positive");
         }
-        long timeoutMillis = timeout(call, 3);
+        long timeoutMillis = Arguments.timeoutMillis(call, 3);
         SyncedCopies synced = call.execution()
                 .acknowledgements()
                 .awaitSynced(
@@ -202,17 +190,11 @@ final class ServerCommands {
                         replicas,
                         !call.job().isInTransaction() ? timeoutMillis : -1,
                         call.job()::resume);
-        call.reply().arrayHeader(2);
-        call.reply().integer(synced.here() ? 1 : 0);
-        call.reply().integer(synced.others());
+        ReplyValues.write(call.reply(), List.of(synced.here() ? 1 : 0, synced.others()));
     }
 
     private static void role(Call call) {
-        ReplyWriter reply = call.reply();
-        reply.arrayHeader(3);
-        reply.bulk("master");
-        reply.integer(0);
-        reply.arrayHeader(0);
+        ReplyValues.write(call.reply(), List.of("master", 0, List.of()));
     }
 
     private void lolwut(Call call) {

@@ -1,10 +1,11 @@
 package io.ringtail.server.command.admin;
 
-import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.service.Arguments;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.session.ClientLine;
 import io.ringtail.server.session.Session;
@@ -13,6 +14,7 @@ import io.ringtail.server.session.Tracker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -37,27 +39,25 @@ final class TrackingCommands {
         this.services = services;
     }
 
-    static void addTo(Command client, Services services) {
-        ClientCommands.add(client, "caching", 3, TrackingCommands::caching, "6.0.0",
+    static void addTo(Subcommands client, Services services) {
+        client.add("caching", 3, TrackingCommands::caching, "6.0.0",
                 "Says whether the keys of the next command are tracked.", "YES|NO");
-        ClientCommands.add(client, "getredir", 2,
+        client.add("getredir", 2,
                 call -> call.reply().integer(ClientLine.redirect(call.session())), "6.0.0",
                 "Answers which client gets the invalidations.", "");
-        ClientCommands.add(client, "tracking", -3, new TrackingCommands(services)::tracking, "6.0.0",
+        client.add("tracking", -3, new TrackingCommands(services)::tracking, "6.0.0",
                 "Has the client told when keys change.",
                 "ON|OFF [REDIRECT client-id] [PREFIX prefix [PREFIX prefix ...]] [BCAST] [OPTIN] [OPTOUT] [NOLOOP]");
-        ClientCommands.add(client, "trackinginfo", 2, TrackingCommands::info, "6.2.0", "Describes the tracking.", "");
+        client.add("trackinginfo", 2, TrackingCommands::info, "6.2.0", "Describes the tracking.", "");
     }
 
     private void tracking(Call call) {
         Options options = options(call);
-        if (call.is(2, "ON")) {
+        if (Arguments.isFirstOf(call, 2, "ON", "OFF")) {
             start(call.session(), options);
             services.messaging().replyWhenAnnounced(call);
-        } else if (call.is(2, "OFF")) {
-            services.messaging().tracking().stop(call.session());
         } else {
-            throw CommandException.SYNTAX;
+            services.messaging().tracking().stop(call.session());
         }
         call.reply().ok();
     }
@@ -151,10 +151,7 @@ final class TrackingCommands {
             throw new CommandException("ERR CLIENT CACHING can be called only when the client is in tracking mode with"
                     + " OPTIN or OPTOUT mode enabled");
         }
-        boolean isYes = call.is(2, "YES");
-        if (!isYes && !call.is(2, "NO")) {
-            throw CommandException.SYNTAX;
-        }
+        boolean isYes = Arguments.isFirstOf(call, 2, "YES", "NO");
         Tracker.Mode needed = isYes ? Tracker.Mode.OPTIN : Tracker.Mode.OPTOUT;
         if (tracker.mode != needed) {
             throw new CommandException("ERR CLIENT CACHING " + (isYes ? "YES" : "NO")
@@ -168,16 +165,11 @@ final class TrackingCommands {
         Tracker tracker = call.session().tracker();
         List<String> flags = tracker == null ? List.of("off") : flagWords(tracker);
         Set<String> prefixes = tracker != null && tracker.mode == Tracker.Mode.BCAST ? tracker.prefixes : Set.of();
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(3);
-        reply.bulk("flags");
-        reply.setHeader(flags.size());
-        flags.forEach(reply::bulk);
-        reply.bulk("redirect");
-        reply.integer(ClientLine.redirect(call.session()));
-        reply.bulk("prefixes");
-        reply.arrayHeader(prefixes.size());
-        prefixes.forEach(prefix -> reply.bulk(Topic.bytes(prefix)));
+        new Fields()
+                .add("flags", new LinkedHashSet<>(flags))
+                .add("redirect", ClientLine.redirect(call.session()))
+                .add("prefixes", prefixes.stream().map(Topic::bytes).toList())
+                .writeTo(call.reply());
     }
 
     private static List<String> flagWords(Tracker tracker) {

@@ -1,19 +1,24 @@
 package io.ringtail.server.command.backup;
 
+import static io.ringtail.server.command.CommandFlag.ADMIN;
+import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
+import static io.ringtail.server.command.CommandFlag.NO_MULTI;
+import static io.ringtail.server.command.CommandFlag.WORKER;
+
 import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreBackups.Item;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
-import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
+import io.ringtail.server.command.service.Arguments;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.data.ClusterDataSource;
 import io.ringtail.server.security.Security;
@@ -29,25 +34,23 @@ import java.util.List;
 public final class BackupCommands {
     public static final int CHUNK_BYTES = 1 << 20;
 
-    private static final String GROUP = "ringtail";
-    private static final String SINCE = "0.1.0";
-
     private interface Step {
         void run(Call call, Store store) throws IOException;
     }
 
     private final Services services;
-    private final Command container;
+    private final Subcommands backup;
 
-    private BackupCommands(Services services, Command container) {
+    private BackupCommands(Services services, Subcommands backup) {
         this.services = services;
-        this.container = container;
+        this.backup = backup;
     }
 
     public static void register(CommandTable table, Services services) {
-        Command container = table.container("rt.backup")
-                .docs(GROUP, SINCE, "Depends on the subcommand", "Serves the tool ringtail backup.", "");
-        BackupCommands all = new BackupCommands(services, container);
+        Subcommands backup = Subcommands.of(table, "rt.backup", "ringtail", "0.1.0",
+                        "Serves the tool ringtail backup.")
+                .each("O(N), N files", ADMIN, NOSCRIPT, NO_MULTI, WORKER);
+        BackupCommands all = new BackupCommands(services, backup);
         all.add("state", 2, all::state, "Tells the node's id, its clock and what it has besides keys.", "");
         all.add("begin", 3, all::begin, "Lists the tables, and keeps them.", "number");
         all.add("renew", 2, BackupCommands::renew, "Keeps them for another ten minutes.", "");
@@ -56,7 +59,7 @@ public final class BackupCommands {
         all.add("path", 4, BackupCommands::path, "Tells where a file is.", "TABLE|LOG id");
         all.add("read", 6, BackupCommands::read, "Reads a part of a file.", "TABLE|LOG id offset size");
         all.add("saved", 3, all::saved, "Notes the last moment of a complete backup.", "moment");
-        HelpText.addTo(container);
+        HelpText.addTo(backup.container());
     }
 
     private void add(String name, int arity, Step step, String summary, String syntax) {
@@ -70,9 +73,7 @@ public final class BackupCommands {
                 throw new CommandException("ERR the backup cannot go on: " + e.getMessage());
             }
         };
-        container.subcommand(name, arity, handler)
-                .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.NO_MULTI, CommandFlag.WORKER)
-                .docs(GROUP, SINCE, "O(N), N files", summary, syntax);
+        backup.add(name, arity, handler, summary, syntax);
     }
 
     private static long natural(Call call, int index) {
@@ -130,10 +131,7 @@ public final class BackupCommands {
     }
 
     private static boolean isTable(Call call) {
-        if (!call.is(2, "TABLE") && !call.is(2, "LOG")) {
-            throw CommandException.SYNTAX;
-        }
-        return call.is(2, "TABLE");
+        return Arguments.isFirstOf(call, 2, "TABLE", "LOG");
     }
 
     private static void path(Call call, Store store) {

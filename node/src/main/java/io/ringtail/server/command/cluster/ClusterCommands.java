@@ -15,24 +15,24 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.RecordCursor;
-import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFailure;
-import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
+import io.ringtail.server.command.service.Arguments;
 import io.ringtail.server.command.service.ClusterMap;
 import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.NodeIds;
+import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.peer.PeerMetrics;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use.
  */
 public final class ClusterCommands {
-    private static final String GROUP = "cluster";
     private static final int SLOT_SHIFT = 50;
 
     /** An empty array. */
@@ -57,39 +56,34 @@ public final class ClusterCommands {
 
     public static void register(CommandTable table, Services services) {
         ClusterCommands commands = new ClusterCommands(services);
-        Command cluster = table.container("cluster").docs(GROUP, "3.0.0", "Depends on the subcommand", "About the cluster.", "");
+        Subcommands cluster = Subcommands.of(table, "cluster", "cluster", "3.0.0", "About the cluster.")
+                .each("O(1)", LOADING, STALE);
         for (String byHand : List.of("addslots", "addslotsrange", "delslots", "delslotsrange", "replicate", "setslot")) {
-            add(cluster, byHand, -3, ClusterCommands::slotsByHand, "Is refused: nodes share the slots by themselves.", "argument [argument ...]")
+            cluster.add(byHand, -3, ClusterCommands::slotsByHand, "Is refused: nodes share the slots by themselves.", "argument [argument ...]")
                     .flags(ADMIN, NOSCRIPT);
         }
-        add(cluster, "reset", -2, _ -> {
+        cluster.add("reset", -2, _ -> {
             throw new CommandException("ERR a node is not reset: use RT.LEAVE, and start it with an empty data-dir");
         }, "Is refused: a node leaves with RT.LEAVE.", "[HARD|SOFT]").flags(ADMIN, NOSCRIPT);
-        add(cluster, "count-failure-reports", 3, commands::failureReports, "Counts the nodes that suspect a node.", "node-id");
-        add(cluster, "countkeysinslot", 3, commands::countKeys, "Counts the keys of a slot.", "slot").flags(WORKER);
-        add(cluster, "forget", 3, commands::forget, "Removes a node that owns nothing from the cluster.", "node-id")
+        cluster.add("count-failure-reports", 3, commands::failureReports, "Counts the nodes that suspect a node.", "node-id");
+        cluster.add("countkeysinslot", 3, commands::countKeys, "Counts the keys of a slot.", "slot").flags(WORKER);
+        cluster.add("forget", 3, commands::forget, "Removes a node that owns nothing from the cluster.", "node-id")
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, WORKER);
-        add(cluster, "getkeysinslot", 4, commands::keys, "Answers keys of a slot.", "slot count").flags(WORKER);
-        add(cluster, "info", 2, commands::info, "Describes the cluster.", "");
-        add(cluster, "keyslot", 3, ClusterCommands::keyslot, "Answers a key's slot.", "key");
-        add(cluster, "links", 2, commands::links, "Lists links to other nodes.", "");
-        add(cluster, "meet", -4, commands::meet, "Has this node and another be in one cluster.", "ip port [cluster-bus-port]")
+        cluster.add("getkeysinslot", 4, commands::keys, "Answers keys of a slot.", "slot count").flags(WORKER);
+        cluster.add("info", 2, commands::info, "Describes the cluster.", "");
+        cluster.add("keyslot", 3, ClusterCommands::keyslot, "Answers a key's slot.", "key");
+        cluster.add("links", 2, commands::links, "Lists links to other nodes.", "");
+        cluster.add("meet", -4, commands::meet, "Has this node and another be in one cluster.", "ip port [cluster-bus-port]")
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, WORKER);
-        add(cluster, "myid", 2, call -> call.reply().bulk(services.runId()), "Answers the node's id.", "");
-        add(cluster, "myshardid", 2, call -> call.reply().bulk(services.runId()), "Answers the shard's id.", "");
-        add(cluster, "nodes", 2, commands::nodes, "Lists the nodes.", "");
-        add(cluster, "replicas", 3, commands::replicas, "Lists the nodes that have what a node stands first in.", "node-id");
-        add(cluster, "shards", 2, commands::shards, "Lists the slots by their replicas.", "");
-        add(cluster, "slaves", 3, commands::replicas, "Lists the nodes that have what a node stands first in.", "node-id");
-        SlotStatsCommand.addTo(cluster, services);
-        add(cluster, "slots", 2, commands::slots, "Says which nodes have which slots.", "");
-        HelpText.addTo(cluster);
-    }
-
-    private static Command add(Command cluster, String name, int arity, CommandHandler handler, String summary, String syntax) {
-        return cluster.subcommand(name, arity, handler)
-                .flags(LOADING, STALE)
-                .docs(GROUP, "3.0.0", "O(1)", summary, syntax);
+        cluster.add("myid", 2, call -> call.reply().bulk(services.runId()), "Answers the node's id.", "");
+        cluster.add("myshardid", 2, call -> call.reply().bulk(services.runId()), "Answers the shard's id.", "");
+        cluster.add("nodes", 2, commands::nodes, "Lists the nodes.", "");
+        cluster.add("replicas", 3, commands::replicas, "Lists the nodes that have what a node stands first in.", "node-id");
+        cluster.add("shards", 2, commands::shards, "Lists the slots by their replicas.", "");
+        cluster.add("slaves", 3, commands::replicas, "Lists the nodes that have what a node stands first in.", "node-id");
+        SlotStatsCommand.addTo(cluster.container(), services);
+        cluster.add("slots", 2, commands::slots, "Says which nodes have which slots.", "");
+        HelpText.addTo(cluster.container());
     }
 
     /** The cluster, when there are others or this node is none of its members; null when it is alone. */
@@ -107,25 +101,23 @@ public final class ClusterCommands {
     }
 
     private static int slot(Call call, int index) {
-        long slot;
-        try {
-            slot = call.integer(index);
-        } catch (CommandException e) {
-            throw new CommandException("ERR Invalid or out of range slot");
-        }
+        long slot = Arguments.integer(call, index, "ERR Invalid or out of range slot");
         if (slot < 0 || slot >= HashSlot.COUNT) {
             throw new CommandException("ERR Invalid slot");
         }
         return (int) slot;
     }
 
-    private RecordCursor scan(Call call, int slot) {
+    /** A node that is no member would answer from its own store. */
+    static void checkIsMember(Services services) {
         ClusterView cluster = services.data().cluster();
-        String refusal = cluster == null ? null : cluster.node().refusal();
-        if (refusal != null) {
-            // A node that is no member would answer from its own store.
+        if (cluster != null && cluster.node().refusal() instanceof String refusal) {
             throw new CommandFailure(refusal);
         }
+    }
+
+    private RecordCursor scan(Call call, int slot) {
+        checkIsMember(services);
         long from = (long) slot << SLOT_SHIFT;
         return call.data().scan(call.database(), from, from + (1L << SLOT_SHIFT) - 1);
     }
@@ -152,10 +144,7 @@ public final class ClusterCommands {
                 keys.add(cursor.key().userKey());
             }
         }
-        call.reply().arrayHeader(keys.size());
-        for (byte[] key : keys) {
-            call.reply().bulk(key);
-        }
+        ReplyValues.write(call.reply(), keys);
     }
 
     private void info(Call call) {
@@ -164,12 +153,8 @@ public final class ClusterCommands {
             call.reply().verbatim("txt", info(HashSlot.COUNT, HashSlot.COUNT, 0, 0, 1, 1, 1, 0, 0));
             return;
         }
-        long sent = 0;
-        long received = 0;
-        for (PeerMetrics.Link link : cluster.traffic().links().values()) {
-            sent += link.messagesOut.sum();
-            received += link.messagesIn.sum();
-        }
+        long sent = cluster.sumOfLinks(link -> link.messagesOut.sum());
+        long received = cluster.sumOfLinks(link -> link.messagesIn.sum());
         if (!cluster.node().isMember()) {
             call.reply().verbatim("txt", info(0, 0, 0, 0, 1, 0, 0, sent, received));
             return;
@@ -201,9 +186,7 @@ public final class ClusterCommands {
     }
 
     private String host(Call call) {
-        String local = services.maps().tcpAddressFor(call.session());
-        String host = local.substring(0, local.lastIndexOf(':'));
-        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+        return NodeIds.host(services.maps().tcpAddressFor(call.session()));
     }
 
     /** Where clients that know clusters find this node, which is alone. */
@@ -245,16 +228,11 @@ public final class ClusterCommands {
             answer(call, cluster.node().isMember() ? map(cluster).slots() : NOTHING);
             return;
         }
-        ReplyWriter reply = call.reply();
-        reply.arrayHeader(1);
-        reply.arrayHeader(3);
-        reply.integer(0);
-        reply.integer(HashSlot.COUNT - 1);
-        reply.arrayHeader(4);
-        reply.bulk(host(call));
-        reply.integer(port(call));
-        reply.bulk(services.runId());
-        reply.arrayHeader(0);
+        ReplyValues.write(call.reply(), List.of(List.of(0, HashSlot.COUNT - 1, alone(call, 0).inSlots())));
+    }
+
+    private ClusterMap.Node alone(Call call, long offset) {
+        return new ClusterMap.Node(services.runId(), host(call), port(call), offset, false);
     }
 
     private void shards(Call call) {
@@ -263,30 +241,9 @@ public final class ClusterCommands {
             answer(call, cluster.node().isMember() ? map(cluster).shards(call.reply().protocolVersion()) : NOTHING);
             return;
         }
-        ReplyWriter reply = call.reply();
-        reply.arrayHeader(1);
-        reply.mapHeader(2);
-        reply.bulk("slots");
-        reply.arrayHeader(2);
-        reply.integer(0);
-        reply.integer(HashSlot.COUNT - 1);
-        reply.bulk("nodes");
-        reply.arrayHeader(1);
-        reply.mapHeader(7);
-        reply.bulk("id");
-        reply.bulk(services.runId());
-        reply.bulk("port");
-        reply.integer(port(call));
-        reply.bulk("ip");
-        reply.bulk(host(call));
-        reply.bulk("endpoint");
-        reply.bulk(host(call));
-        reply.bulk("role");
-        reply.bulk("master");
-        reply.bulk("replication-offset");
-        reply.integer(services.data().statistics().bytesWritten());
-        reply.bulk("health");
-        reply.bulk("online");
+        Fields node = alone(call, services.data().statistics().bytesWritten()).inShards("master");
+        Fields shard = new Fields().add("slots", List.of(0, HashSlot.COUNT - 1)).add("nodes", List.of(node));
+        ReplyValues.write(call.reply(), List.of(shard));
     }
 
     private static void answer(Call call, byte[] rendered) {
@@ -320,11 +277,7 @@ public final class ClusterCommands {
             return;
         }
         ClusterMap map = map(cluster);
-        List<String> lines = map.replicasOf(member(map, call));
-        call.reply().arrayHeader(lines.size());
-        for (String line : lines) {
-            call.reply().bulk(line);
-        }
+        ReplyValues.write(call.reply(), map.replicasOf(member(map, call)));
     }
 
     private void failureReports(Call call) {
@@ -349,43 +302,34 @@ public final class ClusterCommands {
 
     /** One for each other member, for the connections of all loops in both directions. */
     private void links(Call call) {
-        ReplyWriter reply = call.reply();
+        List<Fields> found = new ArrayList<>();
         ClusterView cluster = others();
-        if (cluster == null) {
-            reply.arrayHeader(0);
-            return;
+        if (cluster != null) {
+            Map<Long, PeerMetrics.Link> links = cluster.traffic().links();
+            for (Member member : cluster.node().ring().topology().members()) {
+                if (links.get(member.id()) instanceof PeerMetrics.Link link) {
+                    boolean isOpen = link.connects.sum() > link.breaks.sum();
+                    found.add(link("to", member, link, isOpen ? "w" : "", link.bytesOut.sum()));
+                    found.add(link("from", member, link, isOpen ? "r" : "", link.bytesIn.sum()));
+                }
+            }
         }
-        Map<Long, PeerMetrics.Link> links = cluster.traffic().links();
-        List<Member> members = cluster.node().ring().topology().members();
-        List<Member> linked = members.stream().filter(member -> links.containsKey(member.id())).toList();
-        reply.arrayHeader(2 * linked.size());
-        for (Member member : linked) {
-            PeerMetrics.Link link = Objects.requireNonNull(links.get(member.id()));
-            boolean isOpen = link.connects.sum() > link.breaks.sum();
-            link(reply, "to", member, link, isOpen ? "w" : "", link.bytesOut.sum());
-            link(reply, "from", member, link, isOpen ? "r" : "", link.bytesIn.sum());
-        }
+        ReplyValues.write(call.reply(), found);
     }
 
-    private static void link(ReplyWriter reply, String direction, Member member, PeerMetrics.Link link, String events, long bytes) {
-        reply.mapHeader(6);
-        reply.bulk("direction");
-        reply.bulk(direction);
-        reply.bulk("node");
-        reply.bulk(NodeIds.longName(member.id()));
-        reply.bulk("create-time");
-        reply.integer(link.connectedMillis);
-        reply.bulk("events");
-        reply.bulk(events);
-        reply.bulk("send-buffer-allocated");
-        reply.integer(0);
-        reply.bulk("bytes");
-        reply.integer(bytes);
+    private static Fields link(String direction, Member member, PeerMetrics.Link link, String events, long bytes) {
+        return new Fields()
+                .add("direction", direction)
+                .add("node", NodeIds.longName(member.id()))
+                .add("create-time", link.connectedMillis)
+                .add("events", events)
+                .add("send-buffer-allocated", 0)
+                .add("bytes", bytes);
     }
 
     private void meet(Call call) {
         if (call.count() > 5) {
-            throw new CommandException("ERR wrong number of arguments for 'cluster|meet' command");
+            throw CommandException.wrongArity("cluster|meet");
         }
         long port = port(call, 3);
         long nodePort = call.count() == 5 ? port(call, 4) : port > 55535 ? port - 10000 : port + 10000;
@@ -416,12 +360,7 @@ public final class ClusterCommands {
     }
 
     private static long port(Call call, int index) {
-        long port;
-        try {
-            port = call.integer(index);
-        } catch (CommandException e) {
-            throw new CommandException("ERR Invalid base port specified: " + call.quoted(index));
-        }
+        long port = Arguments.integer(call, index, "ERR Invalid base port specified: " + call.quoted(index));
         if (port < 1 || port > 65535) {
             throw new CommandException("ERR Invalid node address specified: " + call.quoted(2) + ":" + call.quoted(index));
         }
@@ -437,8 +376,7 @@ public final class ClusterCommands {
         if (!cluster.node().isMember() || cluster.node().ring().topology().indexOf(id) < 0) {
             throw unknownNode(call);
         }
-        ChangeOutcome outcome = cluster.onControlLoop(answer -> cluster.node().membership().forget(id, answer));
-        ClusterChanges.throwUnlessDecided(outcome);
+        ClusterChanges.decide(cluster, answer -> cluster.node().membership().forget(id, answer));
         call.reply().ok();
     }
 }

@@ -7,7 +7,6 @@ import static io.ringtail.server.command.CommandFlag.NO_MULTI;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
-import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Recount;
@@ -21,6 +20,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import java.util.ArrayList;
@@ -70,11 +70,11 @@ public final class MemberCommands {
     // ---- who is to go
 
     private void leave(Call call) {
-        change(call, departure(call, 1, NodeIds.cluster(services).node().selfId(), 0));
+        change(call, departure(call, 1, NodeIds.cluster(services).node().selfId()));
     }
 
     private void remove(Call call) {
-        change(call, departure(call, 2, NodeIds.parse(call.text(1)), 0));
+        change(call, departure(call, 2, NodeIds.parse(call.text(1))));
     }
 
     private void replace(Call call) {
@@ -82,14 +82,14 @@ public final class MemberCommands {
         change(call, departing(NodeIds.parse(call.text(1)), successor));
     }
 
-    private static UnaryOperator<Transition> departure(Call call, int optionAt, long memberId, long successor) {
+    private static UnaryOperator<Transition> departure(Call call, int optionAt, long memberId) {
         if (call.count() == optionAt + 1 && call.is(optionAt, "CANCEL")) {
             return transition -> transition.withoutDeparture(memberId);
         }
         if (call.count() != optionAt) {
             throw CommandException.SYNTAX;
         }
-        return departing(memberId, successor);
+        return departing(memberId, 0);
     }
 
     private static UnaryOperator<Transition> departing(long memberId, long successor) {
@@ -114,9 +114,7 @@ public final class MemberCommands {
     }
 
     private void propose(Call call, UnaryOperator<Topology> change) {
-        ClusterView cluster = NodeIds.cluster(services);
-        ChangeOutcome outcome = cluster.onControlLoop(answer -> cluster.node().membership().propose(change, false, answer));
-        ClusterChanges.throwUnlessDecided(outcome);
+        ClusterChanges.propose(NodeIds.cluster(services), false, change);
         call.reply().ok();
     }
 
@@ -159,40 +157,34 @@ public final class MemberCommands {
         Map<Long, TransferStatus> statuses = cluster.onControlLoop(answer -> node.rebalancer().survey(answer));
         Topology topology = node.ring().topology();
         Transition transition = topology.transition();
-        List<Member> members = topology.members();
+        List<Fields> nodes = new ArrayList<>();
         int done = 0;
         int wanted = 0;
-        for (Member member : members) {
+        for (Member member : topology.members()) {
             Transfers.Progress progress = progress(node, member, statuses);
             done += progress.done();
             wanted += progress.wanted();
+            nodes.add(new Fields()
+                    .add("id", member.name())
+                    .add("handed-over", progress.done())
+                    .add("to-hand-over", progress.wanted())
+                    .add("held-up-by-clock", progress.heldUp())
+                    .add("records-sent", progress.records())
+                    .add("bytes-sent", progress.bytes())
+                    .add("bytes-per-second", progress.bytesPerSecond()));
         }
-        reply.mapHeader(7);
-        Fields.number(reply, "epoch", topology.epoch());
         boolean isSettled = TransitionGoal.of(topology).moves().isEmpty() && !Recount.isPlanned(topology);
-        Fields.text(reply, "state",
-                transition.isMoving() ? "moving" : transition.paused() ? "paused" : isSettled ? "settled" : "waiting");
-        Fields.number(reply, "partitions-moving", topology.movingPartitions());
-        Fields.number(reply, "partitions-to-move", TransitionGoal.of(topology).allMoves(_ -> true).size());
-        Fields.number(reply, "seconds-left", secondsLeft(node.rebalancer().secondsUnderWay(), done, wanted));
-        reply.bulk("leaving");
-        reply.arrayHeader(transition.departures().size());
-        for (Transition.Departure departure : transition.departures()) {
-            reply.bulk(NodeIds.name(departure.memberId()));
-        }
-        reply.bulk("nodes");
-        reply.arrayHeader(members.size());
-        for (Member member : members) {
-            Transfers.Progress progress = progress(node, member, statuses);
-            reply.mapHeader(7);
-            Fields.text(reply, "id", member.name());
-            Fields.number(reply, "handed-over", progress.done());
-            Fields.number(reply, "to-hand-over", progress.wanted());
-            Fields.number(reply, "held-up-by-clock", progress.heldUp());
-            Fields.number(reply, "records-sent", progress.records());
-            Fields.number(reply, "bytes-sent", progress.bytes());
-            Fields.number(reply, "bytes-per-second", progress.bytesPerSecond());
-        }
+        String state =
+                transition.isMoving() ? "moving" : transition.paused() ? "paused" : isSettled ? "settled" : "waiting";
+        new Fields()
+                .add("epoch", topology.epoch())
+                .add("state", state)
+                .add("partitions-moving", topology.movingPartitions())
+                .add("partitions-to-move", TransitionGoal.of(topology).allMoves(_ -> true).size())
+                .add("seconds-left", secondsLeft(node.rebalancer().secondsUnderWay(), done, wanted))
+                .add("leaving", transition.departures().stream().map(each -> NodeIds.name(each.memberId())).toList())
+                .add("nodes", nodes)
+                .writeTo(reply);
     }
 
     /** By how long what is done took; -1 when nothing can be said yet. */

@@ -13,8 +13,8 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.NodeIds;
+import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
-import java.util.List;
 
 /** {@code RT.RECOVER}, which {@code ringtail recover} sends: a survivor becomes a cluster of its own. */
 final class RecoverCommand {
@@ -56,14 +56,13 @@ final class RecoverCommand {
             if (!isPartial) {
                 recovery.requireAllKeys();
             }
-            ClusterChanges.throwUnlessDecided(NodeIds.cluster(services)
-                    .<ChangeOutcome>onControlLoop(answer -> answer.accept(
+            ClusterChanges.decide(
+                    NodeIds.cluster(services),
+                    answer -> answer.accept(
                             node.ring() == recovery.ring()
                                     ? node.membership().secede()
-                                    : new ChangeOutcome.Refused("the members have just changed, so look again"))));
+                                    : new ChangeOutcome.Refused("the members have just changed, so look again")));
         }
-        List<String> lines = recovery.consequences();
-        call.reply().arrayHeader(lines.size());
-        lines.forEach(call.reply()::bulk);
+        ReplyValues.write(call.reply(), recovery.consequences());
     }
 }

@@ -10,17 +10,17 @@ import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.RepairReport;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Topology;
-import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * {@code RT.REPAIR} and {@code RT.MERKLE}: has this node compare what it holds with the other replicas now, to mend
@@ -71,16 +71,8 @@ public final class RepairCommands {
     }
 
     private static <T> T await(CompletableFuture<T> answer, int minutesMax) {
-        try {
-            return answer.get(minutesMax, TimeUnit.MINUTES);
-        } catch (TimeoutException e) {
-            throw new CommandException("TIMEOUT after " + minutesMax + " minutes; it goes on, INFO has its numbers");
-        } catch (ExecutionException e) {
-            throw new CommandException("ERR " + e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandException("ERR the server is stopping");
-        }
+        String error = "TIMEOUT after " + minutesMax + " minutes; it goes on, INFO has its numbers";
+        return ClusterView.await(answer, TimeUnit.MINUTES.toSeconds(minutesMax), error);
     }
 
     private void repair(Call call) {
@@ -92,16 +84,15 @@ public final class RepairCommands {
         CompletableFuture<RepairReport> ended = new CompletableFuture<>();
         node.antiEntropy().repair(partition, ended::complete);
         RepairReport report = await(ended, REPAIR_MINUTES_MAX);
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(7);
-        Fields.number(reply, "compared", report.rangesCompared());
-        Fields.number(reply, "failed", report.rangesFailed());
-        Fields.number(reply, "leaves-differing", report.leavesDiffering());
-        Fields.number(reply, "records-sent", report.recordsSent());
-        Fields.number(reply, "records-received", report.recordsReceived());
-        Fields.number(reply, "bytes", report.bytes());
-        String failure = report.failure();
-        Fields.text(reply, "failure", failure == null ? "" : failure);
+        new Fields()
+                .add("compared", report.rangesCompared())
+                .add("failed", report.rangesFailed())
+                .add("leaves-differing", report.leavesDiffering())
+                .add("records-sent", report.recordsSent())
+                .add("records-received", report.recordsReceived())
+                .add("bytes", report.bytes())
+                .add("failure", Objects.requireNonNullElse(report.failure(), ""))
+                .writeTo(call.reply());
     }
 
     private void merkle(Call call) {
@@ -110,17 +101,17 @@ public final class RepairCommands {
         CompletableFuture<AntiEntropy.Comparisons> told = new CompletableFuture<>();
         node.antiEntropy().compare(partition, told::complete);
         AntiEntropy.Comparisons comparisons = await(told, COMPARE_MINUTES_MAX);
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(3);
-        Fields.number(reply, "partition", partition);
-        Fields.text(reply, "root", String.format(Locale.ROOT, "%016x", comparisons.root()));
-        reply.bulk("replicas");
-        reply.arrayHeader(comparisons.members().size());
-        for (AntiEntropy.Comparison each : comparisons.members()) {
-            reply.mapHeader(3);
-            Fields.text(reply, "id", NodeIds.name(each.memberId()));
-            Fields.text(reply, "state", each.isKnown() ? each.isEqual() ? "equal" : "differs" : "unknown");
-            Fields.text(reply, "failure", each.failure());
-        }
+        new Fields()
+                .add("partition", partition)
+                .add("root", String.format(Locale.ROOT, "%016x", comparisons.root()))
+                .add("replicas", comparisons.members().stream().map(RepairCommands::describe).toList())
+                .writeTo(call.reply());
+    }
+
+    private static Fields describe(AntiEntropy.Comparison replica) {
+        return new Fields()
+                .add("id", NodeIds.name(replica.memberId()))
+                .add("state", replica.isKnown() ? replica.isEqual() ? "equal" : "differs" : "unknown")
+                .add("failure", replica.failure());
     }
 }

@@ -17,7 +17,6 @@ import io.ringtail.cluster.gossip.NodeLoad;
 import io.ringtail.cluster.gossip.SelfReport;
 import io.ringtail.cluster.hint.HintStore;
 import io.ringtail.cluster.hint.PendingHints;
-import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.ring.ReplicaSet;
@@ -36,7 +35,9 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.ClusterMap;
 import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.NodeIds;
+import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.ByteText;
 import io.ringtail.server.peer.PeerMetrics;
@@ -45,6 +46,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +77,7 @@ public final class RingCommands {
         table.add("rt.ring", 1, commands::ring)
                 .flags(LOADING, STALE)
                 .docs(GROUP, SINCE, "O(N), N partitions", "Lists the slots and the nodes that have them.", "");
-        table.add("rt.nodes", 1, commands::nodes)
+        table.add("rt.nodes", 1, call -> ReplyValues.write(call.reply(), nodes(services)))
                 .flags(LOADING, STALE)
                 .docs(GROUP, SINCE, "O(N), N partitions", "Describes the nodes.", "");
         table.add("rt.topology", 1, commands::topology)
@@ -93,10 +96,6 @@ public final class RingCommands {
                 .flags(NOSCRIPT, NO_MULTI, TRACES)
                 .docs(GROUP, SINCE, "Depends on the command", "Runs a command and tells how the cluster carried it out.",
                         "command [arg ...]");
-    }
-
-    private ClusterNode node() {
-        return NodeIds.cluster(services).node();
     }
 
     // ---- consistency
@@ -146,45 +145,36 @@ public final class RingCommands {
 
     private void tellConsistency(ReplyWriter reply, ClientState context) {
         ClusterView cluster = services.data().cluster();
-        reply.mapHeader(3);
-        reply.bulk("read");
-        reply.bulk(name(context.readLevel()));
-        reply.bulk("write");
-        reply.bulk(name(context.writeLevel()));
-        reply.bulk("keyspaces");
-        writeKeyspaces(reply, cluster == null ? List.of() : cluster.node().ring().topology().keyspaces());
+        new Fields()
+                .add("read", name(context.readLevel()))
+                .add("write", name(context.writeLevel()))
+                .add("keyspaces", describe(cluster == null ? List.of() : cluster.node().ring().topology().keyspaces()))
+                .writeTo(reply);
     }
 
     private static String name(@Nullable ConsistencyLevel level) {
         return level == null ? "DEFAULT" : level.name();
     }
 
-    private static void writeKeyspaces(ReplyWriter reply, List<Keyspace> keyspaces) {
-        reply.arrayHeader(keyspaces.size());
-        for (Keyspace keyspace : keyspaces) {
-            boolean evicts = !keyspace.eviction().equals(Eviction.NONE);
-            reply.mapHeader(evicts ? 8 : 6);
-            reply.bulk("prefix");
-            reply.bulk(keyspace.prefix());
-            reply.bulk("replication-factor");
-            if (keyspace.replication().isPerDatacenter() || keyspace.replication().change() != null) {
-                reply.bulk(keyspace.replication().toString());
-            } else {
-                reply.integer(keyspace.replicationFactor());
-            }
-            reply.bulk("quorum");
-            reply.bulk(keyspace.sloppy() ? "sloppy" : "strict");
-            reply.bulk("read-consistency");
-            reply.bulk(keyspace.readLevel().name());
-            reply.bulk("write-consistency");
-            reply.bulk(keyspace.writeLevel().name());
-            reply.bulk("conflict");
-            reply.bulk(keyspace.conflict().text());
-            if (evicts) {
-                Fields.number(reply, "maxmemory", keyspace.eviction().bytesMax());
-                Fields.text(reply, "maxmemory-policy", keyspace.eviction().policy().text());
-            }
+    private static List<Fields> describe(List<Keyspace> keyspaces) {
+        return keyspaces.stream().map(RingCommands::describe).toList();
+    }
+
+    private static Fields describe(Keyspace keyspace) {
+        boolean isOneNumber = !keyspace.replication().isPerDatacenter() && keyspace.replication().change() == null;
+        Object factor = isOneNumber ? keyspace.replicationFactor() : keyspace.replication().toString();
+        Fields fields = new Fields()
+                .add("prefix", keyspace.prefix())
+                .add("replication-factor", factor)
+                .add("quorum", keyspace.sloppy() ? "sloppy" : "strict")
+                .add("read-consistency", keyspace.readLevel().name())
+                .add("write-consistency", keyspace.writeLevel().name())
+                .add("conflict", keyspace.conflict().text());
+        if (!keyspace.eviction().equals(Eviction.NONE)) {
+            fields.add("maxmemory", keyspace.eviction().bytesMax())
+                    .add("maxmemory-policy", keyspace.eviction().policy().text());
         }
+        return fields;
     }
 
     // ---- the ring
@@ -197,10 +187,6 @@ public final class RingCommands {
         return liveness.isDown(member.id()) ? "down" : liveness.isSuspected(member.id()) ? "suspected" : "up";
     }
 
-    private static String address(Member member) {
-        return (member.host().indexOf(':') < 0 ? member.host() : "[" + member.host() + "]") + ":" + member.clientPort();
-    }
-
     private void owners(Call call) {
         ClusterNode node = NodeIds.member(services);
         Ring ring = node.ring();
@@ -208,60 +194,45 @@ public final class RingCommands {
         Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
         ReplicaSet replicaSet = ring.replicas(keyspace, key.token());
         int[] preference = replicaSet.preference();
-        int replicas = replicaSet.count();
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(6);
-        reply.bulk("slot");
-        reply.integer(key.slot());
-        reply.bulk("partition");
-        reply.integer(ring.topology().partitionOf(key.token()));
-        reply.bulk("keyspace");
-        reply.bulk(keyspace.prefix());
-        reply.bulk("read-replicas-needed");
-        int datacenter = ring.datacenterOf(node.selfId());
-        reply.integer(replicaSet.requirement(keyspace.readLevel(), datacenter).needed());
-        reply.bulk("write-replicas-needed");
-        reply.integer(replicaSet.requirement(keyspace.writeLevel(), datacenter).needed());
-        reply.bulk("nodes");
-        reply.arrayHeader(preference.length);
+        List<Fields> nodes = new ArrayList<>();
         for (int i = 0; i < preference.length; i++) {
             Member member = ring.topology().members().get(preference[i]);
-            reply.mapHeader(5);
-            reply.bulk("id");
-            reply.bulk(member.name());
-            reply.bulk("address");
-            reply.bulk(address(member));
-            Fields.text(reply, "datacenter", member.datacenter());
-            reply.bulk("role");
-            reply.bulk(i < replicas ? "replica" : "fallback");
-            reply.bulk("state");
-            reply.bulk(state(node, member));
+            nodes.add(new Fields()
+                    .add("id", member.name())
+                    .add("address", NodeIds.address(member))
+                    .add("datacenter", member.datacenter())
+                    .add("role", i < replicaSet.count() ? "replica" : "fallback")
+                    .add("state", state(node, member)));
         }
+        int datacenter = ring.datacenterOf(node.selfId());
+        new Fields()
+                .add("slot", key.slot())
+                .add("partition", ring.topology().partitionOf(key.token()))
+                .add("keyspace", keyspace.prefix())
+                .add("read-replicas-needed", replicaSet.requirement(keyspace.readLevel(), datacenter).needed())
+                .add("write-replicas-needed", replicaSet.requirement(keyspace.writeLevel(), datacenter).needed())
+                .add("nodes", nodes)
+                .writeTo(call.reply());
     }
 
     private void ring(Call call) {
         Ring ring = NodeIds.member(services).ring();
         Topology topology = ring.topology();
-        List<ClusterMap.Range> ranges = ClusterMap.ranges(ring);
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(3);
-        reply.bulk("epoch");
-        reply.integer(topology.epoch());
-        reply.bulk("partitions");
-        reply.integer(topology.partitions());
-        reply.bulk("ranges");
-        reply.arrayHeader(ranges.size());
-        for (ClusterMap.Range range : ranges) {
-            reply.arrayHeader(2 + range.members().length);
-            reply.integer(range.firstSlot());
-            reply.integer(range.lastSlot());
-            for (int index : range.members()) {
-                reply.bulk(topology.members().get(index).name());
-            }
+        List<List<Object>> ranges = new ArrayList<>();
+        for (ClusterMap.Range range : ClusterMap.ranges(ring)) {
+            List<Object> entry = new ArrayList<>(List.of(range.firstSlot(), range.lastSlot()));
+            IntStream.of(range.members()).forEach(index -> entry.add(topology.members().get(index).name()));
+            ranges.add(entry);
         }
+        new Fields()
+                .add("epoch", topology.epoch())
+                .add("partitions", topology.partitions())
+                .add("ranges", ranges)
+                .writeTo(call.reply());
     }
 
-    private void nodes(Call call) {
+    /** The reply to {@code RT.NODES}. */
+    public static List<Fields> nodes(Services services) {
         ClusterView cluster = NodeIds.cluster(services);
         ClusterNode node = NodeIds.member(services);
         Ring ring = node.ring();
@@ -273,55 +244,54 @@ public final class RingCommands {
             states.put(state.id(), state);
         }
         Map<Long, PeerMetrics.Link> links = cluster.traffic().links();
-        ReplyWriter reply = call.reply();
-        reply.arrayHeader(members.size());
+        List<Fields> nodes = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
             Member member = members.get(i);
             MemberState state = states.get(member.id());
             PeerMetrics.Link link = links.get(member.id());
-            reply.mapHeader(31);
-            Fields.text(reply, "id", member.name());
-            Fields.text(reply, "address", address(member));
-            Fields.number(reply, "node-port", member.nodePort());
-            Fields.text(reply, "rack", member.rack());
-            Fields.text(reply, "datacenter", member.datacenter());
-            Fields.number(reply, "weight", member.weight());
-            Fields.text(reply, "state", state(node, member));
-            reply.bulk("self");
-            reply.bool(member.id() == node.selfId());
-            Fields.text(reply, "owns-percent", percent(shares.owned()[i], partitions));
-            Fields.text(reply, "holds-percent", percent(shares.held()[i], partitions));
             SelfReport said = state == null ? SelfReport.EMPTY : state.report();
-            Fields.number(reply, "epoch", said.epoch());
-            Fields.number(reply, "clock-ahead-millis", link == null ? 0 : link.clockAheadMillis);
-            Fields.number(reply, "round-trip-micros", link == null ? 0 : link.roundTripNanos / 1000);
-            Fields.number(reply, "read-micros", node.readMicros(member.id()));
-            Fields.number(reply, "write-micros", node.writeMicros(member.id()));
-            Fields.number(reply, "bytes-out", link == null ? 0 : link.bytesOut.sum());
-            Fields.number(reply, "keys", said.keys());
-            Fields.number(reply, "bytes", said.bytes());
-            Fields.number(reply, "hints-waiting", said.hintsWaiting());
-            Fields.number(reply, "operations-per-second", said.operationsPerSecond());
-            reply.bulk("refuses-writes");
-            reply.bool(said.refusesWrites());
-            load(reply, said.load());
-            Fields.number(reply, "protocol-version", spoken(node, member, said, link));
-            Fields.number(reply, "hints-here", node.hints().pending(member.id()).count());
             List<Claim> claims = node.leadership().routes().of(member.id());
-            Fields.number(reply, "leads", claims.size());
-            Fields.number(reply, "leads-since-millis", claims.stream().mapToLong(Claim::sinceMillis).max().orElse(0));
+            Fields fields = new Fields()
+                    .add("id", member.name())
+                    .add("address", NodeIds.address(member))
+                    .add("node-port", member.nodePort())
+                    .add("rack", member.rack())
+                    .add("datacenter", member.datacenter())
+                    .add("weight", member.weight())
+                    .add("state", state(node, member))
+                    .add("self", member.id() == node.selfId())
+                    .add("owns-percent", percent(shares.owned()[i], partitions))
+                    .add("holds-percent", percent(shares.held()[i], partitions))
+                    .add("epoch", said.epoch())
+                    .add("clock-ahead-millis", link == null ? 0 : link.clockAheadMillis)
+                    .add("round-trip-micros", link == null ? 0 : link.roundTripNanos / 1000)
+                    .add("read-micros", node.readMicros(member.id()))
+                    .add("write-micros", node.writeMicros(member.id()))
+                    .add("bytes-out", link == null ? 0 : link.bytesOut.sum())
+                    .add("keys", said.keys())
+                    .add("bytes", said.bytes())
+                    .add("hints-waiting", said.hintsWaiting())
+                    .add("operations-per-second", said.operationsPerSecond())
+                    .add("refuses-writes", said.refusesWrites());
+            addLoad(fields, said.load());
+            fields.add("protocol-version", spoken(node, member, said, link))
+                    .add("hints-here", node.hints().pending(member.id()).count())
+                    .add("leads", claims.size())
+                    .add("leads-since-millis", claims.stream().mapToLong(Claim::sinceMillis).max().orElse(0));
+            nodes.add(fields);
         }
+        return nodes;
     }
 
     /** What older nodes do not tell is -1. */
-    private static void load(ReplyWriter reply, NodeLoad load) {
+    private static void addLoad(Fields fields, NodeLoad load) {
         boolean known = load.isKnown();
-        Fields.text(reply, "cpu-percent", known ? percent((int) load.cpuPermille(), 1000) : "-1");
-        Fields.text(reply, "loop-busy-percent", known ? percent((int) load.busyPermille(), 1000) : "-1");
-        Fields.number(reply, "memory-bytes", known ? load.memoryBytes() : -1);
-        Fields.number(reply, "disk-free-bytes", known ? load.diskFreeBytes() : -1);
-        Fields.number(reply, "disk-total-bytes", known ? load.diskTotalBytes() : -1);
-        Fields.number(reply, "repair-age-seconds", known ? load.repairAgeSeconds() : -1);
+        fields.add("cpu-percent", known ? percent((int) load.cpuPermille(), 1000) : "-1")
+                .add("loop-busy-percent", known ? percent((int) load.busyPermille(), 1000) : "-1")
+                .add("memory-bytes", known ? load.memoryBytes() : -1)
+                .add("disk-free-bytes", known ? load.diskFreeBytes() : -1)
+                .add("disk-total-bytes", known ? load.diskTotalBytes() : -1)
+                .add("repair-age-seconds", known ? load.repairAgeSeconds() : -1);
     }
 
     /**
@@ -345,59 +315,55 @@ public final class RingCommands {
         boolean isMember = node.isMember();
         Topology topology = node.ring().topology();
         List<Member> members = isMember ? topology.members() : List.of();
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(9);
-        Fields.text(reply, "cluster-id", isMember ? String.format(Locale.ROOT, "%016x", topology.clusterId()) : "");
-        Fields.text(reply, "cluster-name", isMember ? topology.clusterName() : "");
-        Fields.number(reply, "epoch", isMember ? topology.epoch() : 0);
-        Fields.number(reply, "partitions", isMember ? topology.partitions() : 0);
-        reply.bulk("member");
-        reply.bool(isMember && topology.indexOf(node.selfId()) >= 0);
-        reply.bulk("frozen");
-        reply.bool(node.isFrozen());
-        String refusal = cluster.refusal();
-        Fields.text(reply, "refusal", refusal == null ? "" : refusal);
-        reply.bulk("members");
-        reply.arrayHeader(members.size());
-        for (Member member : members) {
-            reply.mapHeader(7);
-            Fields.text(reply, "id", member.name());
-            Fields.text(reply, "host", member.host());
-            Fields.number(reply, "client-port", member.clientPort());
-            Fields.number(reply, "node-port", member.nodePort());
-            Fields.number(reply, "weight", member.weight());
-            Fields.text(reply, "rack", member.rack());
-            Fields.text(reply, "datacenter", member.datacenter());
-        }
-        reply.bulk("keyspaces");
-        writeKeyspaces(reply, isMember ? topology.keyspaces() : List.of());
+        new Fields()
+                .add("cluster-id", isMember ? String.format(Locale.ROOT, "%016x", topology.clusterId()) : "")
+                .add("cluster-name", isMember ? topology.clusterName() : "")
+                .add("epoch", isMember ? topology.epoch() : 0)
+                .add("partitions", isMember ? topology.partitions() : 0)
+                .add("member", isMember && topology.indexOf(node.selfId()) >= 0)
+                .add("frozen", node.isFrozen())
+                .add("refusal", Objects.requireNonNullElse(cluster.refusal(), ""))
+                .add("members", members.stream().map(RingCommands::describe).toList())
+                .add("keyspaces", describe(isMember ? topology.keyspaces() : List.of()))
+                .writeTo(call.reply());
+    }
+
+    private static Fields describe(Member member) {
+        return new Fields()
+                .add("id", member.name())
+                .add("host", member.host())
+                .add("client-port", member.clientPort())
+                .add("node-port", member.nodePort())
+                .add("weight", member.weight())
+                .add("rack", member.rack())
+                .add("datacenter", member.datacenter());
     }
 
     private void hints(Call call) {
-        ClusterNode node = node();
+        ClusterNode node = NodeIds.cluster(services).node();
         HintStore hints = node.hints();
-        long[] targets = hints.targets();
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(9);
-        Fields.number(reply, "waiting", hints.count());
-        Fields.number(reply, "bytes", hints.bytes());
-        Fields.number(reply, "added", hints.addedCount());
-        Fields.number(reply, "delivered", node.hintDelivery().deliveredCount());
-        Fields.number(reply, "delivered-bytes", node.hintDelivery().deliveredBytes());
-        Fields.number(reply, "failed-batches", node.hintDelivery().failedBatches());
-        Fields.number(reply, "refused", hints.refusedCount());
-        Fields.number(reply, "dropped", hints.droppedCount());
-        reply.bulk("targets");
-        reply.arrayHeader(targets.length);
+        List<Fields> targets = new ArrayList<>();
         long now = System.currentTimeMillis();
-        for (long target : targets) {
+        for (long target : hints.targets()) {
             PendingHints pending = hints.pending(target);
-            reply.mapHeader(4);
-            Fields.text(reply, "id", NodeIds.name(target));
-            Fields.number(reply, "count", pending.count());
-            Fields.number(reply, "bytes", pending.bytes());
-            Fields.number(reply, "oldest-seconds", pending.oldestMillis() == 0 ? 0 : Math.max(0, now - pending.oldestMillis()) / 1000);
+            long oldestMillis = pending.oldestMillis();
+            targets.add(new Fields()
+                    .add("id", NodeIds.name(target))
+                    .add("count", pending.count())
+                    .add("bytes", pending.bytes())
+                    .add("oldest-seconds", oldestMillis == 0 ? 0 : Math.max(0, now - oldestMillis) / 1000));
         }
+        new Fields()
+                .add("waiting", hints.count())
+                .add("bytes", hints.bytes())
+                .add("added", hints.addedCount())
+                .add("delivered", node.hintDelivery().deliveredCount())
+                .add("delivered-bytes", node.hintDelivery().deliveredBytes())
+                .add("failed-batches", node.hintDelivery().failedBatches())
+                .add("refused", hints.refusedCount())
+                .add("dropped", hints.droppedCount())
+                .add("targets", targets)
+                .writeTo(call.reply());
     }
 
     // ---- keyspaces
@@ -405,7 +371,7 @@ public final class RingCommands {
     private void keyspace(Call call) {
         ClusterView cluster = NodeIds.cluster(services);
         if (call.count() == 1) {
-            writeKeyspaces(call.reply(), NodeIds.member(services).ring().topology().keyspaces());
+            ReplyValues.write(call.reply(), describe(NodeIds.member(services).ring().topology().keyspaces()));
         } else if (call.count() >= 3 && call.is(1, "SET")) {
             StringBuilder text = new StringBuilder();
             boolean forced = call.is(call.count() - 1, "FORCE") && call.count() > 3;
@@ -419,10 +385,12 @@ public final class RingCommands {
                 text.append(' ').append(call.text(i).isEmpty() ? "\"\"" : call.text(i));
             }
             String words = text.toString();
-            change(cluster, call, forced, keyspaces -> withKeyspace(keyspaces, words));
+            ClusterChanges.changeKeyspaces(cluster, forced, keyspaces -> withKeyspace(keyspaces, words));
+            call.reply().ok();
         } else if (call.is(1, "DEL") && (call.count() == 3 || (call.count() == 4 && call.is(3, "FORCE")))) {
             String prefix = prefix(call);
-            change(cluster, call, call.count() == 4, keyspaces -> withoutKeyspace(keyspaces, prefix));
+            ClusterChanges.changeKeyspaces(cluster, call.count() == 4, keyspaces -> withoutKeyspace(keyspaces, prefix));
+            call.reply().ok();
         } else {
             throw CommandException.SYNTAX;
         }
@@ -431,28 +399,6 @@ public final class RingCommands {
     /** As text that keeps its bytes: one that is not UTF-8 is refused as such, and not taken for another. */
     private static String prefix(Call call) {
         return ByteText.of(call.bytes(2));
-    }
-
-    /**
-     * From the keyspaces that are to those that are to be; throws an {@link IllegalArgumentException} when they cannot
-     * be.
-     */
-    private interface Change {
-        List<Keyspace> apply(List<Keyspace> keyspaces);
-    }
-
-    private static void change(ClusterView cluster, Call call, boolean forced, Change change) {
-        ChangeOutcome outcome = cluster.onControlLoop(answer -> cluster.node()
-                .membership()
-                .propose(
-                        now -> {
-                            List<Keyspace> next = change.apply(now.keyspaces());
-                            return next.equals(now.keyspaces()) ? now : now.next(now.members(), now.owners(), next);
-                        },
-                        forced,
-                        answer));
-        ClusterChanges.throwUnlessDecided(outcome);
-        call.reply().ok();
     }
 
     /** What is not said stays as it is; of a new one, as it is for the keys of no other prefix. */

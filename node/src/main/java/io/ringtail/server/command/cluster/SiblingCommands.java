@@ -18,11 +18,13 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.data.ExpireTime;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -215,19 +217,14 @@ public final class SiblingCommands {
     }
 
     private static void tell(ReplyWriter reply, long hlc, long actor, int size, boolean deleted, long endMillis) {
-        reply.mapHeader(6);
-        reply.bulk("dot");
-        reply.bulk(dot(hlc, actor));
-        reply.bulk("time");
-        reply.integer(hlc >>> NODE_SHIFT);
-        reply.bulk("node");
-        reply.bulk(node(actor));
-        reply.bulk("size");
-        reply.integer(size);
-        reply.bulk("deleted");
-        reply.integer(deleted ? 1 : 0);
-        reply.bulk("ends");
-        reply.integer(endMillis);
+        new Fields()
+                .add("dot", dot(hlc, actor))
+                .add("time", hlc >>> NODE_SHIFT)
+                .add("node", NodeIds.name(actor >>> NODE_SHIFT))
+                .add("size", size)
+                .add("deleted", deleted ? 1 : 0)
+                .add("ends", endMillis)
+                .writeTo(reply);
     }
 
     private void clock(Call call) {
@@ -236,29 +233,17 @@ public final class SiblingCommands {
         boolean ignored = call.data().read(key, record);
         Context context = new Context().of(record);
         VersionVector vector = context.vector();
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(3);
-        reply.bulk("context");
-        reply.bulk(tokens().write(key, context));
-        reply.bulk("floor");
-        if (context.hasFloor()) {
-            reply.bulk(dot(context.floorHlc(), context.floorActor()));
-        } else {
-            reply.nullBulk();
-        }
-        reply.bulk("known");
-        reply.arrayHeader(vector.size());
-        for (int i = 0; i < vector.size(); i++) {
-            reply.bulk(dot(vector.hlc(i), vector.actor(i)));
-        }
+        List<String> known =
+                IntStream.range(0, vector.size()).mapToObj(i -> dot(vector.hlc(i), vector.actor(i))).toList();
+        new Fields()
+                .add("context", tokens().write(key, context))
+                .add("floor", context.hasFloor() ? dot(context.floorHlc(), context.floorActor()) : null)
+                .add("known", known)
+                .writeTo(call.reply());
     }
 
     /** As {@code RT.TRACE} writes versions, in one word. */
     private static String dot(long hlc, long actor) {
         return String.format(Locale.ROOT, "%016x@%016x", hlc, actor);
-    }
-
-    private static String node(long actor) {
-        return String.format(Locale.ROOT, "%012x", actor >>> NODE_SHIFT);
     }
 }

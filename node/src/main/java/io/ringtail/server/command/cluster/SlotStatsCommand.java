@@ -10,9 +10,10 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
-import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.SlotArgument;
-import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.Arguments;
+import io.ringtail.server.command.service.Fields;
+import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.metrics.SlotTraffic;
@@ -56,11 +57,7 @@ final class SlotStatsCommand {
 
     private SlotStatsCommand(Call call, Services services) {
         this.call = call;
-        ClusterView cluster = services.data().cluster();
-        if (cluster != null && cluster.node().refusal() instanceof String refusal) {
-            // A node that is no member would answer from its own store.
-            throw new CommandFailure(refusal);
-        }
+        ClusterCommands.checkIsMember(services);
         metrics.put(KEY_COUNT, slot -> keyCounts[slot]);
         SlotTraffic traffic = services.metrics().traffic.slots();
         if (traffic != null) {
@@ -76,8 +73,7 @@ final class SlotStatsCommand {
         } else if (call.is(2, "ORDERBY")) {
             answer(ordered());
         } else {
-            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + call.quoted(1)
-                    + "'. Try CLUSTER HELP.");
+            throw Arguments.wrongUse(call);
         }
     }
 
@@ -123,11 +119,7 @@ final class SlotStatsCommand {
 
     private long limit(int index) {
         String error = "ERR Limit has to lie in between 1 and " + HashSlot.COUNT + " (maximum number of slots).";
-        long limit = call.integer(index, 1, error);
-        if (limit > HashSlot.COUNT) {
-            throw new CommandException(error);
-        }
-        return limit;
+        return Arguments.between(call, index, 1, HashSlot.COUNT, error);
     }
 
     /** Returns those of the slots {@code [first, end)} that the client is told of. */
@@ -148,13 +140,9 @@ final class SlotStatsCommand {
         ReplyWriter reply = call.reply();
         reply.arrayHeader(slots.size());
         for (int slot : slots) {
-            reply.arrayHeader(2);
-            reply.integer(slot);
-            reply.mapHeader(metrics.size());
-            metrics.forEach((name, metric) -> {
-                reply.bulk(name);
-                reply.integer(metric.applyAsLong(slot));
-            });
+            Fields figures = new Fields();
+            metrics.forEach((name, metric) -> figures.add(name, metric.applyAsLong(slot)));
+            ReplyValues.write(reply, List.of(slot, figures));
         }
     }
 }
