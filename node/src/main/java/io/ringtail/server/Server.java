@@ -109,12 +109,6 @@ public final class Server implements AutoCloseable {
     private static void followConfiguration(Configuration configuration, Services services) {
         DataSource data = services.data();
         configuration.whenChanged(
-                Settings.SLOWLOG_LOG_SLOWER_THAN,
-                settings -> services.slowLog().thresholdMicros(settings.number(Settings.SLOWLOG_LOG_SLOWER_THAN)));
-        configuration.whenChanged(
-                Settings.SLOWLOG_MAX_LEN,
-                settings -> services.slowLog().maxSize(settings.integer(Settings.SLOWLOG_MAX_LEN)));
-        configuration.whenChanged(
                 Settings.LATENCY_MONITOR_THRESHOLD,
                 settings -> services.latencyEvents()
                         .thresholdMillis(settings.number(Settings.LATENCY_MONITOR_THRESHOLD)));

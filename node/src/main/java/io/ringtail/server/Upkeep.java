@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  * wires them. Called by the thread that starts the server, in the order of the methods.
  */
 final class Upkeep {
+    /** What exists only if the data are those of a node. */
+    private record OfNode(Reporter reporter, Evictor evictor, OrphanCollector orphans, Checkpointer checkpointer) {}
+
     private final Map<Setting, Integer> ports = new ConcurrentHashMap<>();
-    private volatile @Nullable Reporter reporter;
-    private volatile @Nullable Evictor evictor;
-    private volatile @Nullable OrphanCollector orphans;
-    private volatile @Nullable Checkpointer checkpointer;
+    private volatile @Nullable OfNode ofNode;
     private volatile @Nullable WebServer web;
     private volatile @Nullable Health health;
     private volatile @Nullable Sentinel sentinel;
@@ -44,7 +44,7 @@ final class Upkeep {
         health = new Health(services);
         health().register(services.table());
         ClusterStatus.register(services.table(), services,
-                () -> Objects.requireNonNull(reporter), () -> RingCommands.nodes(services));
+                () -> Objects.requireNonNull(ofNode).reporter, () -> RingCommands.nodes(services));
         EvictCommand.register(services.table(), services);
         CollectCommand.register(services.table());
         CheckpointCommand.register(services.table());
@@ -56,10 +56,11 @@ final class Upkeep {
         if (cluster != null) {
             Survey survey = new Survey(cluster.node());
             health().compareWith(cluster.node(), survey);
-            reporter = new Reporter(services, cluster, survey);
-            evictor = new Evictor(services, cluster.node(), survey, listener.ownCommands());
-            orphans = new OrphanCollector(cluster.node(), listener.ownCommands());
-            checkpointer = new Checkpointer(cluster.node().wantedCheckpoints(), listener.ownCommands());
+            ofNode = new OfNode(
+                    new Reporter(services, cluster, survey),
+                    new Evictor(services, cluster.node(), survey, listener.ownCommands()),
+                    new OrphanCollector(cluster.node(), listener.ownCommands()),
+                    new Checkpointer(cluster.node().wantedCheckpoints(), listener.ownCommands()));
             if (services.configuration().differs(Settings.SENTINEL_PORT)) {
                 Sentinel made = new Sentinel(services, cluster.node(), health(), survey);
                 sentinel = made;
@@ -82,15 +83,11 @@ final class Upkeep {
         if (sentinel != null) {
             sentinel.start(listener.tlsPort());
         }
-        if (reporter != null && evictor != null) {
-            listener.every(1000, reporter::everySecond);
-            listener.every(Evictor.LOOK_MILLIS, evictor::look);
-        }
-        if (orphans != null) {
-            orphans.start();
-        }
-        if (checkpointer != null) {
-            checkpointer.start();
+        if (ofNode != null) {
+            listener.every(1000, ofNode.reporter::everySecond);
+            listener.every(Evictor.LOOK_MILLIS, ofNode.evictor::look);
+            ofNode.orphans.start();
+            ofNode.checkpointer.start();
         }
         if (web != null) {
             web.serve();
@@ -120,15 +117,11 @@ final class Upkeep {
         if (web != null) {
             web.close();
         }
-        if (checkpointer != null) {
-            checkpointer.stop();
-        }
-        if (orphans != null) {
-            orphans.close();
-        }
-        if (reporter != null && evictor != null) {
-            reporter.close();
-            evictor.close();
+        if (ofNode != null) {
+            ofNode.checkpointer.stop();
+            ofNode.orphans.close();
+            ofNode.reporter.close();
+            ofNode.evictor.close();
         }
     }
 }

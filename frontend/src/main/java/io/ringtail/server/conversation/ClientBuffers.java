@@ -10,8 +10,6 @@ import org.slf4j.LoggerFactory;
  * much: the output buffer limit and the client eviction of Redis. Confined to the event loop.
  */
 final class ClientBuffers {
-    /** Bytes of requests behind one that waits, before the connection is no longer read. */
-    static final int BEHIND_BYTES_MAX = 256 << 10;
 
     private static final long IDLE_MILLIS = 2000;
 
@@ -19,6 +17,7 @@ final class ClientBuffers {
 
     /** The conversation. */
     interface Owner {
+        /** False once the connection is going to be closed. */
         boolean isServing();
 
         /** Closes the connection at once. */
@@ -114,7 +113,7 @@ final class ClientBuffers {
         }
         if (input.bufferedBytes() > output.countedBytes()) {
             input.decoder.refuse(error);
-            if (input.bufferedBytes() <= BEHIND_BYTES_MAX) {
+            if (!input.isFarBehind()) {
                 return;
             }
         }

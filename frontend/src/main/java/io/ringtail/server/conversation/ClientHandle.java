@@ -1,24 +1,23 @@
 package io.ringtail.server.conversation;
 
 import io.ringtail.server.job.pipeline.Pipeline;
+import io.ringtail.server.job.pipeline.PipelineClient;
 import io.ringtail.server.session.Connection;
 import io.ringtail.server.session.Session;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
-/** What commands of any thread may do to one client's connection. It takes their calls to the client's event loop. */
+/**
+ * What commands of any thread may do to one client's connection. It takes their calls to the client's event loop. A
+ * session is made of its handle, so the handle makes the session and the other parts of a connection, and frees them.
+ */
 final class ClientHandle implements Connection {
 
     /** Pushed bytes on their way to the event loop. */
     private static final int PUSHED_BYTES_MAX = 64 << 20;
 
     /** The conversation. Confined to the event loop. */
-    interface Target {
-        /** False once the connection is going to be closed. */
-        boolean isServing();
-
+    interface Target extends PipelineClient, ClientBuffers.Owner {
         /** Has what was pushed sent when this turn ends. */
         void joinTurn();
 
@@ -27,29 +26,46 @@ final class ClientHandle implements Connection {
         void dismiss();
     }
 
-    private record Client(Session session, Input input, Pipeline pipeline, Output output, ClientBuffers buffers) {}
+    final Session session;
+    final Input input;
+    final Pipeline pipeline;
+    final Output output;
+    final ClientBuffers buffers;
 
     private final LoopShare loop;
     private final Wire wire;
     private final Target target;
     private final AtomicInteger pushedBytes = new AtomicInteger();
     private final Runnable sendPushed = this::sendPushed;
-    private @Nullable Client client;
     private boolean sendsPushedSoon;
 
     ClientHandle(LoopShare loop, Wire wire, Target target) {
         this.loop = loop;
         this.wire = wire;
         this.target = target;
+        long id = loop.services().sessions().nextId();
+        session = new Session(id, this, wire.peer(), wire.local(), System.currentTimeMillis());
+        session.loopIndex(loop.post().index());
+        input = new Input(loop, session);
+        pipeline = loop.pipelines().open(target, session);
+        pipeline.poolReplies(wire.allocator());
+        output = new Output(loop, wire, session, pipeline);
+        buffers = new ClientBuffers(loop, session, input, pipeline, output, target);
     }
 
-    /** Before any other thread knows the session, which is made of this handle. */
-    void open(Session session, Input input, Pipeline pipeline, Output output, ClientBuffers buffers) {
-        client = new Client(session, input, pipeline, output, buffers);
+    /** Makes the client known to the server. On the event loop, as is {@link #closed}. */
+    void opened() {
+        loop.services().sessions().add(session);
+        loop.turns().everySecond(this, buffers::everySecond);
     }
 
-    private Client client() {
-        return Objects.requireNonNull(client);
+    void closed() {
+        buffers.release();
+        pipeline.close();
+        output.drop();
+        loop.services().sessions().remove(session);
+        loop.turns().forget(this);
+        input.decoder.release();
     }
 
     private void onLoop(Runnable step) {
@@ -86,17 +102,17 @@ final class ClientHandle implements Connection {
 
     @Override
     public void giveWay(String error) {
-        onLoop(() -> client().buffers.giveWay(error));
+        onLoop(() -> buffers.giveWay(error));
     }
 
     @Override
     public void unblock(boolean withError) {
-        onLoop(() -> client().pipeline.unblock(withError));
+        onLoop(() -> pipeline.unblock(withError));
     }
 
     @Override
     public void resume() {
-        loop.turns().execute(client().pipeline::retry);
+        loop.turns().execute(pipeline::retry);
     }
 
     // ---- pushed messages
@@ -117,7 +133,6 @@ final class ClientHandle implements Connection {
 
     @Override
     public boolean takesPushes() {
-        Output output = client().output;
         return target.isServing() && output.pushedBytes() <= output.limitBytes();
     }
 
@@ -125,7 +140,6 @@ final class ClientHandle implements Connection {
         if (!takesPushes()) {
             return;
         }
-        Output output = client().output;
         output.push(encoded);
         if (output.pushedBytes() > loop.turns().pushScratch.length) {
             target.joinTurn();
@@ -137,7 +151,7 @@ final class ClientHandle implements Connection {
 
     private void sendPushed() {
         sendsPushedSoon = false;
-        if (client().output.pushedBytes() > 0) {
+        if (output.pushedBytes() > 0) {
             target.joinTurn();
         }
     }
@@ -146,28 +160,28 @@ final class ClientHandle implements Connection {
     public void answerByPush(byte[] encoded) {
         pushHere(encoded);
         target.answeredByPush();
-        client().pipeline.replies().answeredByPush();
+        pipeline.replies().answeredByPush();
     }
 
     // ---- sizes, as of a moment ago
 
     @Override
     public long outputBytes() {
-        return client().output.countedBytes();
+        return output.countedBytes();
     }
 
     @Override
     public int queryBytes() {
-        return client().input.decoder.queryBytes();
+        return input.decoder.queryBytes();
     }
 
     @Override
     public int queryCapacityBytes() {
-        return client().input.decoder.capacityBytes();
+        return input.decoder.capacityBytes();
     }
 
     @Override
     public long heldBytes() {
-        return outputBytes() + client().input.bufferedBytes() + client().session.transactionBytes();
+        return outputBytes() + input.bufferedBytes() + session.transactionBytes();
     }
 }

@@ -9,7 +9,6 @@ import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.job.pipeline.HeldTurn;
 import io.ringtail.server.job.pipeline.Pipeline;
-import io.ringtail.server.job.pipeline.PipelineClient;
 import io.ringtail.server.job.pipeline.TurnMember;
 import io.ringtail.server.session.Session;
 import java.io.IOException;
@@ -29,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  *       read on, because it may not have written all of them ({@link Wire#mayRead}).
  * </ol>
  */
-public final class Conversation
-        implements PipelineClient, TurnMember, Arrivals.Arrival, ClientHandle.Target, ClientBuffers.Owner {
+public final class Conversation implements TurnMember, Arrivals.Arrival, ClientHandle.Target {
     /** Replies of one connection in one turn; requests beyond wait for the next turn. */
     private static final int TURN_REPLY_BYTES = 1 << 20;
 
@@ -47,6 +45,7 @@ public final class Conversation
 
     private final LoopShare loop;
     private final Wire wire;
+    private final ClientHandle handle;
     private final Session session;
     private final Input input;
     private final Pipeline pipeline;
@@ -70,17 +69,13 @@ public final class Conversation
     public Conversation(EventLoopContext context, Wire wire, boolean authenticated) {
         this.loop = context.share();
         this.wire = wire;
-        ClientHandle handle = new ClientHandle(loop, wire, this);
-        long id = loop.services().sessions().nextId();
-        session = new Session(id, handle, wire.peer(), wire.local(), System.currentTimeMillis());
+        handle = new ClientHandle(loop, wire, this);
+        session = handle.session;
+        input = handle.input;
+        pipeline = handle.pipeline;
+        output = handle.output;
+        buffers = handle.buffers;
         session.authenticated(authenticated);
-        session.loopIndex(loop.post().index());
-        input = new Input(loop, session);
-        pipeline = loop.pipelines().open(this, session);
-        pipeline.poolReplies(wire.allocator());
-        output = new Output(loop, wire, session, pipeline);
-        buffers = new ClientBuffers(loop, session, input, pipeline, output, this);
-        handle.open(session, input, pipeline, output, buffers);
     }
 
     public Session session() {
@@ -89,19 +84,13 @@ public final class Conversation
 
     /** The client is there. */
     public void opened() {
-        loop.services().sessions().add(session);
-        loop.turns().everySecond(this, buffers::everySecond);
+        handle.opened();
     }
 
     /** The client is gone. */
     public void closed() {
         stage = Stage.CLOSED;
-        buffers.release();
-        pipeline.close();
-        output.drop();
-        loop.services().sessions().remove(session);
-        loop.turns().forget(this);
-        input.decoder.release();
+        handle.closed();
     }
 
     @Override
@@ -129,7 +118,6 @@ public final class Conversation
             }
             loop.turns().beginTurn();
             session.activeAt(loop.turns().turnMillis());
-            loop.dispatcher().statistics().metrics().received(in.readableBytes());
             input.feed(in);
         } catch (OutOfMemoryError e) {
             ConnectionLog.noMemory(session);
@@ -169,7 +157,7 @@ public final class Conversation
 
     private void serveReceived() {
         if (!takesRequests() || isInBacklog) {
-            if (isFarBehind()) {
+            if (input.isFarBehind()) {
                 wire.reads(false);
             }
         } else if (mayAnswer()) {
@@ -181,10 +169,6 @@ public final class Conversation
             hasMoreToServe = true;
             watchReading();
         }
-    }
-
-    private boolean isFarBehind() {
-        return input.bufferedBytes() > ClientBuffers.BEHIND_BYTES_MAX;
     }
 
     /** Runs requests until there are no more, or one has to wait, or the connection has had its share of the turn. */
@@ -454,7 +438,7 @@ public final class Conversation
     private void readAgain() {
         if (takesRequests()
                 && !isStalled
-                && !(hasMoreToServe && isFarBehind() && mayAnswer())
+                && !(hasMoreToServe && input.isFarBehind() && mayAnswer())
                 && !input.awaitsMemory()
                 && !pipeline.holdsMany()
                 && !hasInputEnded

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /** The bytes that one client has sent and that have not been run, and their memory. Confined to the event loop. */
 final class Input implements BufferMemory {
 
+    /** Bytes of requests behind one that waits, before the connection is no longer read. */
+    private static final int BEHIND_BYTES_MAX = 256 << 10;
+
     /** Requests that need more than this wait when there is no memory. */
     private static final int WAITING_BYTES = 256 << 10;
 
@@ -34,6 +37,7 @@ final class Input implements BufferMemory {
     }
 
     void feed(ByteBuf in) {
+        loop.dispatcher().statistics().metrics().received(in.readableBytes());
         decoder.feed(in);
     }
 
@@ -58,6 +62,10 @@ final class Input implements BufferMemory {
 
     int bufferedBytes() {
         return decoder.bufferedBytes();
+    }
+
+    boolean isFarBehind() {
+        return bufferedBytes() > BEHIND_BYTES_MAX;
     }
 
     boolean awaitsMemory() {

@@ -19,10 +19,7 @@ public final class Limits {
     private volatile OfSubscribers ofSubscribers = new OfSubscribers(Long.MAX_VALUE, 0, 0);
     private volatile ProtocolLimits protocol = ProtocolLimits.DEFAULT;
     private volatile long outputBytes;
-    private volatile int maxClients;
     private volatile long idleMillis;
-    private volatile int keepAliveSeconds;
-    private volatile boolean protectedMode;
     private final int valueBytesMax;
 
     /** @param valueBytesMax of the largest value that can be read again */
@@ -33,11 +30,7 @@ public final class Limits {
         configuration.whenChanged(
                 Settings.CLIENT_OUTPUT_BUFFER_LIMIT, settings -> outputBytes = settings.outputLimitBytes("normal"));
         configuration.whenChanged(Settings.CLIENT_OUTPUT_BUFFER_LIMIT, this::readSubscribers);
-        configuration.whenChanged(Settings.MAXCLIENTS, settings -> maxClients = settings.integer(Settings.MAXCLIENTS));
         configuration.whenChanged(Settings.TIMEOUT, settings -> idleMillis = settings.number(Settings.TIMEOUT) * 1000);
-        configuration.whenChanged(
-                Settings.TCP_KEEPALIVE, settings -> keepAliveSeconds = settings.integer(Settings.TCP_KEEPALIVE));
-        configuration.whenChanged(Settings.PROTECTED_MODE, this::readProtection);
     }
 
     private void readProtocol(Configuration settings) {
@@ -58,10 +51,6 @@ public final class Limits {
                 Long.parseLong(words.get(at + 3)) * 1000);
     }
 
-    private void readProtection(Configuration settings) {
-        protectedMode = settings.isYes(Settings.PROTECTED_MODE);
-    }
-
     /** What an authenticated client's requests may bring. */
     ProtocolLimits protocol() {
         return protocol;
@@ -76,21 +65,8 @@ public final class Limits {
         return ofSubscribers;
     }
 
-    public int maxClients() {
-        return maxClients;
-    }
-
     /** How long a client may say nothing; 0: for ever. */
     long idleMillis() {
         return idleMillis;
-    }
-
-    public int keepAliveSeconds() {
-        return keepAliveSeconds;
-    }
-
-    /** Whether only clients on this machine are served while no password is needed. */
-    public boolean protectedMode() {
-        return protectedMode;
     }
 }

@@ -19,16 +19,11 @@ public interface Wire {
 
     ByteBufAllocator allocator();
 
-    /** Takes over a buffer, to be sent with the next {@link #flush}. */
+    /** Takes over a buffer, to be sent with that of the next {@link #send}. */
     void write(ByteBuf replies);
 
-    void flush();
-
-    /** {@link #write} and {@link #flush}. */
-    default void send(ByteBuf replies) {
-        write(replies);
-        flush();
-    }
+    /** Takes over a buffer, and sends it behind what has been written. */
+    void send(ByteBuf replies);
 
     /** Bytes that are written and not sent. */
     long pendingBytes();

@@ -1,5 +1,7 @@
 package io.ringtail.server.metrics;
 
+import java.util.Arrays;
+
 /**
  * Durations, counted in buckets a sixteenth of a power of two wide: at most 6 % off, 8 KiB, no allocation to record.
  *
@@ -50,15 +52,11 @@ public final class LatencyHistogram {
     }
 
     public void clear() {
-        java.util.Arrays.fill(counts, 0);
+        Arrays.fill(counts, 0);
     }
 
     public long count() {
-        long sum = 0;
-        for (long count : counts) {
-            sum += count;
-        }
-        return sum;
+        return Arrays.stream(counts).sum();
     }
 
     /** The duration that {@code percent} of all did not exceed; 0 when there are none. */

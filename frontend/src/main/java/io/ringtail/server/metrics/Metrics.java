@@ -1,6 +1,7 @@
 package io.ringtail.server.metrics;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -13,6 +14,25 @@ import org.jspecify.annotations.Nullable;
  * enough to be counted in one place. Safe for concurrent use.
  */
 public final class Metrics {
+    /**
+     * As of the last {@link #tick}. The means that forget are those of {@link DecayingRate}.
+     *
+     * @param decayingCommandsPerSecond as a mean that forgets
+     * @param cpuPermille of what all processors of the machine could do, the process' own share, as a mean that forgets
+     * @param busyPermille of the time, how much the busiest event loop was at work, as a mean that forgets
+     */
+    public record Rates(
+            long commandsPerSecond,
+            double decayingCommandsPerSecond,
+            int cpuPermille,
+            int busyPermille,
+            double receivedKibPerSecond,
+            double sentKibPerSecond) {
+        public static final Rates NONE = new Rates(0, 0, 0, 0, 0, 0);
+    }
+
+    private record Totals(long nanos, long commands, long receivedBytes, long sentBytes) {}
+
     private final List<ThreadMetrics> threads = new CopyOnWriteArrayList<>();
     private final long startNanos = System.nanoTime();
 
@@ -38,17 +58,8 @@ public final class Metrics {
     private final List<DecayingRate> busyRates = new ArrayList<>();
     private final DecayingRate commandRate = new DecayingRate(0, startNanos);
     private final DecayingRate cpuRate = new DecayingRate(NodeUse.cpuNanos(), startNanos);
-    private volatile double decayingCommandsPerSecond;
-    private volatile int cpuPermille;
-    private volatile int busyPermille;
-
-    private long rateNanos = System.nanoTime();
-    private long rateCommands;
-    private long rateReceived;
-    private long rateSent;
-    private volatile long commandsPerSecond;
-    private volatile double receivedKibPerSecond;
-    private volatile double sentKibPerSecond;
+    private Totals last = new Totals(startNanos, 0, 0, 0);
+    private volatile Rates rates = Rates.NONE;
 
     /** Makes the counters of one more thread. */
     public ThreadMetrics newThread(int commandCount) {
@@ -72,27 +83,31 @@ public final class Metrics {
     }
 
     public long calls(int command) {
-        return sum(thread -> thread.calls(command));
+        return sum(thread -> thread.calls[command]);
+    }
+
+    public long totalCalls() {
+        return sum(thread -> Arrays.stream(thread.calls).sum());
     }
 
     public long nanos(int command) {
-        return sum(thread -> thread.nanos(command));
+        return sum(thread -> thread.nanos[command]);
     }
 
     public long rejected(int command) {
-        return sum(thread -> thread.rejectedCount(command));
+        return sum(thread -> thread.rejected[command]);
     }
 
     public long failed(int command) {
-        return sum(thread -> thread.failedCount(command));
+        return sum(thread -> thread.failed[command]);
     }
 
     public long receivedBytes() {
-        return sum(ThreadMetrics::receivedBytes);
+        return sum(thread -> thread.receivedBytes);
     }
 
     public long sentBytes() {
-        return sum(ThreadMetrics::sentBytes);
+        return sum(thread -> thread.sentBytes);
     }
 
     /** All durations of one command. */
@@ -104,7 +119,7 @@ public final class Metrics {
 
     public void addDurations(int command, LatencyHistogram all) {
         for (ThreadMetrics thread : threads) {
-            LatencyHistogram one = thread.histogram(command);
+            LatencyHistogram one = thread.histograms[command];
             if (one != null && !thread.isReset()) {
                 all.add(one);
             }
@@ -120,58 +135,30 @@ public final class Metrics {
     }
 
     /** Works out the rates since the last time; called about once a second. */
-    public synchronized void tick(long commands) {
-        long now = System.nanoTime();
-        double seconds = (now - rateNanos) / 1e9;
+    public synchronized void tick() {
+        Totals now = new Totals(System.nanoTime(), totalCalls(), receivedBytes(), sentBytes());
+        double seconds = (now.nanos - last.nanos) / 1e9;
         if (seconds < 0.01) {
             return;
         }
-        long received = receivedBytes();
-        long sent = sentBytes();
-        commandsPerSecond = Math.max(0, Math.round((commands - rateCommands) / seconds));
-        receivedKibPerSecond = Math.max(0, (received - rateReceived) / seconds / 1024);
-        sentKibPerSecond = Math.max(0, (sent - rateSent) / seconds / 1024);
-        decayingCommandsPerSecond = commandRate.update(commands, now);
-        cpuPermille = (int) Math.round(cpuRate.update(NodeUse.cpuNanos(), now) / 1e6 / Runtime.getRuntime().availableProcessors());
         double busiest = 0;
         for (int i = 0; i < busyRates.size(); i++) {
-            busiest = Math.max(busiest, busyRates.get(i).update(busy.get(i).getPlain(), now));
+            busiest = Math.max(busiest, busyRates.get(i).update(busy.get(i).getPlain(), now.nanos));
         }
-        busyPermille = (int) Math.min(1000, Math.round(busiest / 1e6));
-        hotKeys.tick(seconds, commandsPerSecond);
-        rateNanos = now;
-        rateCommands = commands;
-        rateReceived = received;
-        rateSent = sent;
+        double cpuNanos = cpuRate.update(NodeUse.cpuNanos(), now.nanos);
+        rates = new Rates(
+                Math.max(0, Math.round((now.commands - last.commands) / seconds)),
+                commandRate.update(now.commands, now.nanos),
+                (int) Math.round(cpuNanos / 1e6 / Runtime.getRuntime().availableProcessors()),
+                (int) Math.min(1000, Math.round(busiest / 1e6)),
+                Math.max(0, (now.receivedBytes - last.receivedBytes) / seconds / 1024),
+                Math.max(0, (now.sentBytes - last.sentBytes) / seconds / 1024));
+        hotKeys.tick(seconds, rates.commandsPerSecond);
+        last = now;
     }
 
-    public long commandsPerSecond() {
-        return commandsPerSecond;
-    }
-
-    /** Commands a second, as a mean that forgets: see {@link DecayingRate}. */
-    public double decayingCommandsPerSecond() {
-        return decayingCommandsPerSecond;
-    }
-
-    /**
-     * Of what all processors of the machine could do, the process' own share in thousandths, as a mean that forgets.
-     */
-    public int cpuPermille() {
-        return cpuPermille;
-    }
-
-    /** Of the time, how much the busiest event loop was at work, in thousandths, as a mean that forgets. */
-    public int busyPermille() {
-        return busyPermille;
-    }
-
-    public double receivedKibPerSecond() {
-        return receivedKibPerSecond;
-    }
-
-    public double sentKibPerSecond() {
-        return sentKibPerSecond;
+    public Rates rates() {
+        return rates;
     }
 
     /** {@code CONFIG RESETSTAT}. */

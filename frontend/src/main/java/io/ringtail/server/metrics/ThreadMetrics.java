@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * are known by their index in the command table.
  */
 public final class ThreadMetrics {
-    private final long[] calls;
-    private final long[] nanos;
-    private final long[] rejected;
-    private final long[] failed;
-    private final @Nullable LatencyHistogram[] histograms;
-    private long receivedBytes;
-    private long sentBytes;
+    final long[] calls;
+    final long[] nanos;
+    final long[] rejected;
+    final long[] failed;
+    final @Nullable LatencyHistogram[] histograms;
+    long receivedBytes;
+    long sentBytes;
     private volatile boolean resetAsked;
 
     public ThreadMetrics(int commandCount) {
@@ -78,33 +78,5 @@ public final class ThreadMetrics {
 
     boolean isReset() {
         return resetAsked;
-    }
-
-    long calls(int command) {
-        return calls[command];
-    }
-
-    long nanos(int command) {
-        return nanos[command];
-    }
-
-    long rejectedCount(int command) {
-        return rejected[command];
-    }
-
-    long failedCount(int command) {
-        return failed[command];
-    }
-
-    @Nullable LatencyHistogram histogram(int command) {
-        return histograms[command];
-    }
-
-    long receivedBytes() {
-        return receivedBytes;
-    }
-
-    long sentBytes() {
-        return sentBytes;
     }
 }

@@ -17,7 +17,6 @@ import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.util.concurrent.EventExecutor;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
@@ -68,7 +67,6 @@ public final class Listener {
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     private final Services services;
-    private final Limits limits;
     private final WorkerPool workers;
     private final EventLoopGroup loops;
     private final Map<EventExecutor, EventLoopContext> contexts = new IdentityHashMap<>();
@@ -81,7 +79,7 @@ public final class Listener {
     public Listener(Services services) {
         Configuration configuration = services.configuration();
         this.services = services;
-        this.limits = new Limits(configuration, services.data().memory().valueBytesMax());
+        Limits limits = new Limits(configuration, services.data().memory().valueBytesMax());
         this.workers = WorkerPool.ofThreads(services, configuration.integer(Settings.WORKER_THREADS));
         AtomicInteger number = new AtomicInteger();
         ThreadFactory threads = task -> new io.netty.util.concurrent.FastThreadLocalThread(
@@ -249,12 +247,8 @@ public final class Listener {
     }
 
     private void measureRates() {
-        long commands = 0;
-        for (Command command : services.table().indexed()) {
-            commands += services.metrics().calls(command.index());
-        }
-        services.metrics().tick(commands);
-        if (services.metrics().commandsPerSecond() >= BUSY_COMMANDS_PER_SECOND) {
+        services.metrics().tick();
+        if (services.metrics().rates().commandsPerSecond() >= BUSY_COMMANDS_PER_SECOND) {
             services.data().noteUse();
         }
     }
@@ -268,11 +262,12 @@ public final class Listener {
         }
         Accounts accounts = services.security().accounts();
         boolean isOpen = accounts.isOpen();
-        if (limits.protectedMode() && isOpen && isTcp && !Addresses.isLoopback(channel.remoteAddress())) {
+        if (isTcp && isOpen && services.configuration().isYes(Settings.PROTECTED_MODE)
+                && !Addresses.isLoopback(channel.remoteAddress())) {
             refuse(channel, PROTECTED);
             return;
         }
-        if (!sessions.tryEnter(limits.maxClients())) {
+        if (!sessions.tryEnter(services.configuration().integer(Settings.MAXCLIENTS))) {
             refuse(channel, TOO_MANY);
             return;
         }
@@ -322,7 +317,7 @@ public final class Listener {
     }
 
     private void keepAlive(Channel channel) {
-        int seconds = limits.keepAliveSeconds();
+        int seconds = services.configuration().integer(Settings.TCP_KEEPALIVE);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, seconds > 0);
         if (seconds > 0 && sockets == Sockets.EPOLL) {
             channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, seconds);

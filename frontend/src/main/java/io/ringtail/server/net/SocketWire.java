@@ -146,15 +146,11 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
             }
         }
         if (replies.isReadable() || pendingBytes() > 0) {
-            Wire.super.send(replies);
+            write(replies);
+            channel.flush();
         } else {
             replies.release();
         }
-    }
-
-    @Override
-    public void flush() {
-        channel.flush();
     }
 
     @Override

@@ -1,9 +1,7 @@
 package io.ringtail.server.security;
 
 import io.ringtail.cluster.message.MalformedMessageException;
-import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
-import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.protocol.Request;
@@ -72,8 +70,7 @@ public final class Security {
         log = new DenialLog(configuration);
         tls = new Tls(configuration);
         nodePasswords = new NodePasswords(configuration, table, accounts, tls);
-        users = new Users(configuration, table, accounts, file, this::announce, nodePasswords);
-        users.shareDatabaseRulesIf(this::allKnowDatabases);
+        users = new Users(configuration, table, accounts, file, this::announce, nodePasswords, this::allKnowDatabases);
     }
 
     /** Called once for each event loop, before the node starts. */
@@ -197,10 +194,6 @@ public final class Security {
     }
 
     /** The same for a client that has no session. */
-    public @Nullable String refusal(Account account, Request request, String client) {
-        return refusal(account, 0, request, client);
-    }
-
     public @Nullable String refusal(Account account, int database, Request request, String client) {
         Denial denial = account.user().check(table.require(request), request, database);
         if (denial == null) {
@@ -293,18 +286,5 @@ public final class Security {
         if (exchange != null) {
             exchange.awaitHeard();
         }
-    }
-
-    /** The content of the file of users, for a backup. No client is told {@code cluster-secret}. */
-    public static byte[] withoutClusterSecret(byte[] file) {
-        MessageWriter out = new MessageWriter().beginBare();
-        for (MessageReader in = new MessageReader().wrap(file, 0, file.length); in.remaining() > 0; ) {
-            int layer = in.readByte();
-            Credential entry = Credential.read(in);
-            if (!entry.name().equals(Credential.CLUSTER_SECRET)) {
-                entry.write(out.writeByte(layer));
-            }
-        }
-        return out.toByteArray();
     }
 }

@@ -44,23 +44,20 @@ public final class Users {
     private final ConfiguredUsers configured;
     private final Consumer<String> announce;
     private final NodePasswords nodePasswords;
+    /** An older member could not read such a rule, and would then learn of no user any more. */
+    private final BooleanSupplier mayShareDatabaseRules;
     private volatile Credentials credentials = Credentials.NONE;
-    private BooleanSupplier mayShareDatabaseRules = () -> true;
 
     Users(Configuration configuration, CommandTable table, Accounts accounts, SmallFile file,
-            Consumer<String> announce, NodePasswords nodePasswords) {
+            Consumer<String> announce, NodePasswords nodePasswords, BooleanSupplier mayShareDatabaseRules) {
         this.configuration = configuration;
         this.table = table;
         this.accounts = accounts;
         this.file = file;
         this.announce = announce;
         this.nodePasswords = nodePasswords;
+        this.mayShareDatabaseRules = mayShareDatabaseRules;
         configured = new ConfiguredUsers(configuration, table);
-    }
-
-    /** An older member could not read such a rule, and would then learn of no user any more. */
-    synchronized void shareDatabaseRulesIf(BooleanSupplier condition) {
-        mayShareDatabaseRules = condition;
     }
 
     private void checkMayShare(List<Credential> changes) {

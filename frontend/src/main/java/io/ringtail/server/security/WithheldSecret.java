@@ -1,7 +1,7 @@
 package io.ringtail.server.security;
 
+import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
-import java.util.Arrays;
 
 /**
  * Says in the users of a backup that the cluster had a {@code cluster-secret}, without telling the secret. The mark is
@@ -10,14 +10,20 @@ import java.util.Arrays;
 public final class WithheldSecret {
     private WithheldSecret() {}
 
-    /** @param users the content of a file of users, without the cluster secret */
-    public static byte[] mark(byte[] users) {
+    /** The content of the file of users, for a backup. No client is told {@code cluster-secret}. */
+    public static byte[] withhold(byte[] file, boolean hasSecret) {
         MessageWriter out = new MessageWriter().beginBare();
-        new Credential(Credential.CLUSTER_SECRET, 0, "").write(out.writeBoolean(false));
-        byte[] entry = out.toByteArray();
-        byte[] marked = Arrays.copyOf(users, users.length + entry.length);
-        System.arraycopy(entry, 0, marked, users.length, entry.length);
-        return marked;
+        for (MessageReader in = new MessageReader().wrap(file, 0, file.length); in.remaining() > 0; ) {
+            int layer = in.readByte();
+            Credential entry = Credential.read(in);
+            if (!entry.name().equals(Credential.CLUSTER_SECRET)) {
+                entry.write(out.writeByte(layer));
+            }
+        }
+        if (hasSecret) {
+            new Credential(Credential.CLUSTER_SECRET, 0, "").write(out.writeBoolean(false));
+        }
+        return out.toByteArray();
     }
 
     public static boolean isMarked(byte[] users) {

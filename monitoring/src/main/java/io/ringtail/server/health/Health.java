@@ -164,7 +164,7 @@ public final class Health {
         if (stage == Stage.OPENING || isSuccessor(node) || !reachesMost(node) || !reachesAllThatAreUp(node)) {
             return false;
         }
-        Set<Long> refusing = OtherMembers.refusingWrites(node);
+        Set<Long> refusing = ClusterView.refusingWrites(node);
         return cluster.availability().gaps().stream()
                 .map(gap -> gap.lack().cause())
                 .anyMatch(cause -> cause == Availability.Cause.REPLICAS

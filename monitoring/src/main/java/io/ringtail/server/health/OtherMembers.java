@@ -2,9 +2,9 @@ package io.ringtail.server.health;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.ringtail.cluster.gossip.MemberState;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.Survey;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,20 +50,12 @@ final class OtherMembers {
                     .thenAccept(byMember -> answers = new Answers(byMember, nowNanos));
         }
         Map<Long, byte[]> valid = nowNanos - last.askedNanos < VALID_NANOS ? last.byMember : Map.of();
-        Set<Long> refusing = refusingWrites(node);
+        Set<Long> refusing = ClusterView.refusingWrites(node);
         return node.ring().topology().members().stream()
                 .map(Member::id)
                 .filter(id -> id != node.selfId() && Health.reaches(node, id))
                 .map(id -> condition(valid.get(id), refusing.contains(id)))
                 .toList();
-    }
-
-    /** The members that say by gossip that their disks take no writes. */
-    static Set<Long> refusingWrites(ClusterNode node) {
-        return node.liveness().states().stream()
-                .filter(state -> state.report().refusesWrites())
-                .map(MemberState::id)
-                .collect(Collectors.toSet());
     }
 
     private static Condition condition(byte @Nullable [] answer, boolean refusesWrites) {

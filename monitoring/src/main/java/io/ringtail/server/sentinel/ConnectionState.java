@@ -2,7 +2,10 @@ package io.ringtail.server.sentinel;
 
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.service.Fields;
+import io.ringtail.server.command.service.ReplyValues;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -65,11 +68,7 @@ final class ConnectionState {
         switch (lower(words.getFirst())) {
             case "getname" -> {
                 SentinelClient.checkCount(words, 1);
-                if (name.isEmpty()) {
-                    reply.nullBulk();
-                } else {
-                    reply.bulk(name);
-                }
+                ReplyValues.write(reply, name.isEmpty() ? null : name);
             }
             case "getredir" -> {
                 SentinelClient.checkCount(words, 1);
@@ -77,7 +76,11 @@ final class ConnectionState {
             }
             case "trackinginfo" -> {
                 SentinelClient.checkCount(words, 1);
-                trackingInfo(reply);
+                new Fields()
+                        .add("flags", new LinkedHashSet<>(tracking.flags))
+                        .add("redirect", tracking.redirect)
+                        .add("prefixes", tracking.prefixes)
+                        .writeTo(reply);
             }
             case "help" -> {
                 reply.arrayHeader(HELP.size());
@@ -143,18 +146,6 @@ final class ConnectionState {
         }
         boolean isOn = choice(words.subList(0, 2), Set.of("on", "off")).equals("on");
         return isOn ? new Tracking(flags, redirect, prefixes) : Tracking.OFF;
-    }
-
-    private void trackingInfo(ReplyWriter reply) {
-        reply.mapHeader(3);
-        reply.bulk("flags");
-        reply.setHeader(tracking.flags.size());
-        tracking.flags.forEach(reply::bulk);
-        reply.bulk("redirect");
-        reply.integer(tracking.redirect);
-        reply.bulk("prefixes");
-        reply.arrayHeader(tracking.prefixes.size());
-        tracking.prefixes.forEach(reply::bulk);
     }
 
     private static String choice(List<String> words, Set<String> allowed) {

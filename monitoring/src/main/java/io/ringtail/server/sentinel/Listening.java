@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.GlobPattern;
+import io.ringtail.server.command.service.ReplyValues;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -53,11 +54,7 @@ final class Listening {
     private void confirm(String command, @Nullable String name, ReplyWriter reply) {
         reply.pushHeader(3);
         reply.bulk(command);
-        if (name == null) {
-            reply.nullBulk();
-        } else {
-            reply.bulk(name);
-        }
+        ReplyValues.write(reply, name);
         reply.integer(count());
     }
 

@@ -2,12 +2,16 @@ package io.ringtail.server.sentinel;
 
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.NodeIds;
+import io.ringtail.server.command.service.ReplyValues;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * {@code SENTINEL}, {@code ROLE} and {@code INFO}, in the words of Redis' Sentinel. No replicas are listed: every node
@@ -21,26 +25,21 @@ final class MasterCommands {
             "GET-MASTER-ADDR-BY-NAME, MASTER, REPLICAS, SENTINELS, CKQUORUM, FAILOVER <name>",
             "MASTERS, MYID, HELP");
 
-    /** What they tell of. */
-    interface Source {
-        Choice choice();
-
-        long switches();
-
-        void failOver(Instance master);
-    }
-
     private final long selfId;
-    private final Source source;
+    private final Supplier<Choice> current;
+    private final LongSupplier switches;
+    private final Consumer<Instance> failOver;
 
-    MasterCommands(long selfId, Source source) {
+    MasterCommands(long selfId, Supplier<Choice> current, LongSupplier switches, Consumer<Instance> failOver) {
         this.selfId = selfId;
-        this.source = source;
+        this.current = current;
+        this.switches = switches;
+        this.failOver = failOver;
     }
 
     /** @param words behind {@code SENTINEL}; at least one */
     void sentinel(List<String> words, boolean isEncrypted, ReplyWriter reply) {
-        Choice choice = source.choice();
+        Choice choice = current.get();
         String subcommand = words.getFirst().toLowerCase(Locale.ROOT);
         switch (subcommand) {
             case "get-master-addr-by-name" -> {
@@ -48,22 +47,23 @@ final class MasterCommands {
                 if (master == null) {
                     reply.nullArray();
                 } else {
-                    texts(List.of(master.member().host(), master.dataPort(isEncrypted)), reply);
+                    ReplyValues.write(reply, List.of(master.member().host(), master.dataPort(isEncrypted)));
                 }
             }
-            case "master", "primary" -> master(name(words), isEncrypted, reply);
-            case "masters", "primaries" -> {
-                reply.arrayHeader(choice.names().size());
-                choice.names().forEach(name -> master(name, isEncrypted, reply));
-            }
+            case "master", "primary" -> master(name(words), isEncrypted).writeTo(reply);
+            case "masters", "primaries" ->
+                ReplyValues.write(
+                        reply,
+                        choice.names().stream()
+                                .map(name -> master(name, isEncrypted))
+                                .toList());
             case "replicas", "slaves" -> {
                 Instance ignored = known(name(words));
                 reply.arrayHeader(0);
             }
             case "sentinels" -> {
                 Instance ignored = known(name(words));
-                reply.arrayHeader(others().size());
-                others().forEach(other -> sentinel(other, reply));
+                ReplyValues.write(reply, others().stream().map(this::sentinel).toList());
             }
             case "ckquorum" -> {
                 Instance ignored = known(name(words));
@@ -75,12 +75,12 @@ final class MasterCommands {
                 if (choice.serving().size() < 2) {
                     throw new CommandException("NOGOODSLAVE No suitable replica to promote");
                 }
-                source.failOver(master);
+                failOver.accept(master);
                 reply.ok();
             }
             case "myid" -> reply.bulk(NodeIds.longName(selfId));
             case "pending-scripts" -> reply.arrayHeader(0);
-            case "help" -> texts(HELP, reply);
+            case "help" -> ReplyValues.write(reply, HELP);
             case "monitor", "remove", "set", "reset", "flushconfig", "config" ->
                 throw new CommandException(
                         "ERR this Sentinel watches its own cluster, and has the settings of its node");
@@ -92,13 +92,13 @@ final class MasterCommands {
 
     private static String name(List<String> words) {
         if (words.size() != 2) {
-            throw SentinelClient.wrongArity("sentinel|" + words.getFirst().toLowerCase(Locale.ROOT));
+            throw CommandException.wrongArity("sentinel|" + words.getFirst().toLowerCase(Locale.ROOT));
         }
         return words.get(1);
     }
 
     private Instance known(String name) {
-        Instance master = source.choice().master(name);
+        Instance master = current.get().master(name);
         if (master == null) {
             throw UNKNOWN_NAME;
         }
@@ -106,95 +106,59 @@ final class MasterCommands {
     }
 
     private List<Instance> others() {
-        return source.choice().sentinels().stream()
+        return current.get().sentinels().stream()
                 .filter(each -> each.member().id() != selfId)
                 .toList();
     }
 
-    private void master(String name, boolean isEncrypted, ReplyWriter reply) {
+    private Fields master(String name, boolean isEncrypted) {
         Instance master = known(name);
         long servedMillis =
                 Math.max(0, System.currentTimeMillis() - master.state().servingSinceMillis());
-        record(
-                name,
-                master,
-                master.dataPort(isEncrypted),
-                "master",
-                reply,
-                "info-refresh",
-                0,
-                "role-reported",
-                "master",
-                "role-reported-time",
-                servedMillis,
-                "config-epoch",
-                source.switches(),
-                "num-slaves",
-                0,
-                "num-other-sentinels",
-                others().size(),
-                "quorum",
-                1,
-                "failover-timeout",
-                0,
-                "parallel-syncs",
-                1);
+        return record(name, master, master.dataPort(isEncrypted), "master")
+                .add("info-refresh", "0")
+                .add("role-reported", "master")
+                .add("role-reported-time", Long.toString(servedMillis))
+                .add("config-epoch", Long.toString(switches.getAsLong()))
+                .add("num-slaves", "0")
+                .add("num-other-sentinels", Integer.toString(others().size()))
+                .add("quorum", "1")
+                .add("failover-timeout", "0")
+                .add("parallel-syncs", "1");
     }
 
-    private void sentinel(Instance other, ReplyWriter reply) {
-        record(
-                other.runId(),
-                other,
-                Integer.toString(other.state().port()),
-                source.choice().serves(other.member().id()) ? "sentinel" : "s_down,sentinel,disconnected",
-                reply,
-                "last-hello-message",
-                0,
-                "voted-leader",
-                "?",
-                "voted-leader-epoch",
-                0);
+    private Fields sentinel(Instance other) {
+        String flags = current.get().serves(other.member().id()) ? "sentinel" : "s_down,sentinel,disconnected";
+        return record(other.runId(), other, Integer.toString(other.state().port()), flags)
+                .add("last-hello-message", "0")
+                .add("voted-leader", "?")
+                .add("voted-leader-epoch", "0");
     }
 
-    private void record(String name, Instance of, String port, String flags, ReplyWriter reply, Object... more) {
-        Object[] common = {
-            "name",
-            name,
-            "ip",
-            of.member().host(),
-            "port",
-            port,
-            "runid",
-            of.runId(),
-            "flags",
-            flags,
-            "link-pending-commands",
-            0,
-            "link-refcount",
-            1,
-            "last-ping-sent",
-            0,
-            "last-ok-ping-reply",
-            0,
-            "last-ping-reply",
-            0,
-            "down-after-milliseconds",
-            source.choice().downAfterMillis()
-        };
-        reply.mapHeader((common.length + more.length) / 2);
-        Stream.concat(Stream.of(common), Stream.of(more)).forEach(word -> reply.bulk(word.toString()));
+    /** A Sentinel of Redis sends numbers as texts too. */
+    private Fields record(String name, Instance of, String port, String flags) {
+        return new Fields()
+                .add("name", name)
+                .add("ip", of.member().host())
+                .add("port", port)
+                .add("runid", of.runId())
+                .add("flags", flags)
+                .add("link-pending-commands", "0")
+                .add("link-refcount", "1")
+                .add("last-ping-sent", "0")
+                .add("last-ok-ping-reply", "0")
+                .add("last-ping-reply", "0")
+                .add("down-after-milliseconds", Long.toString(current.get().downAfterMillis()));
     }
 
     void role(ReplyWriter reply) {
-        reply.arrayHeader(2);
-        reply.bulk("sentinel");
-        texts(source.choice().names(), reply);
+        ReplyValues.write(reply, List.of("sentinel", current.get().names()));
     }
 
     /** @param sections in lower case; empty for all */
     void info(List<String> sections, String version, int port, boolean isEncrypted, ReplyWriter reply) {
         boolean isAll = sections.isEmpty() || !Collections.disjoint(sections, List.of("all", "default", "everything"));
-        Choice choice = source.choice();
+        Choice choice = current.get();
         List<String> lines = new ArrayList<>();
         if (isAll || sections.contains("server")) {
             lines.addAll(List.of(
@@ -220,10 +184,5 @@ final class MasterCommands {
             lines.add("");
         }
         reply.verbatim("txt", String.join("\r\n", lines));
-    }
-
-    private static void texts(List<String> texts, ReplyWriter reply) {
-        reply.arrayHeader(texts.size());
-        texts.forEach(reply::bulk);
     }
 }

@@ -134,32 +134,19 @@ public final class Sentinel implements AutoCloseable {
             channel.pipeline()
                     .addLast(configuration.isTlsOnly() ? tls.forClient(channel.alloc()) : new OptionalTls(tls));
         }
-        SentinelClient client = new SentinelClient(
-                channel, services, new MasterCommands(node.selfId(), new Facts()), new OtherClients(clients));
+        MasterCommands masters = new MasterCommands(node.selfId(), () -> choice, () -> switches, this::failOver);
+        SentinelClient client = new SentinelClient(channel, services, masters, new OtherClients(clients));
         clients.add(client);
         channel.closeFuture().addListener(_ -> clients.remove(client));
         channel.pipeline().addLast(client);
     }
 
-    private final class Facts implements MasterCommands.Source {
-        @Override
-        public Choice choice() {
-            return choice;
-        }
-
-        @Override
-        public long switches() {
-            return switches;
-        }
-
-        @Override
-        public void failOver(Instance master) {
-            if (master.member().id() == node.selfId()) {
-                stepBack();
-            } else {
-                var unused = survey.ask(
-                        Survey.Subject.STEP_BACK, idBytes(master.member().id()));
-            }
+    private void failOver(Instance master) {
+        if (master.member().id() == node.selfId()) {
+            stepBack();
+        } else {
+            var unused =
+                    survey.ask(Survey.Subject.STEP_BACK, idBytes(master.member().id()));
         }
     }
 

@@ -16,6 +16,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestDecoder;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.job.wiring.OwnCommands;
@@ -170,7 +171,7 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
 
     private static List<String> some(String command, List<String> arguments) {
         if (arguments.isEmpty()) {
-            throw wrongArity(command);
+            throw CommandException.wrongArity(command);
         }
         return arguments;
     }
@@ -178,7 +179,7 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
     /** Returns the words behind {@code CLIENT} if they are so many. */
     static List<String> checkCount(List<String> words, int count) {
         if (words.size() != count) {
-            throw wrongArity("client|" + words.getFirst().toLowerCase(Locale.ROOT));
+            throw CommandException.wrongArity("client|" + words.getFirst().toLowerCase(Locale.ROOT));
         }
         return words;
     }
@@ -187,12 +188,8 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
         try {
             return Long.parseLong(word);
         } catch (NumberFormatException e) {
-            throw new CommandException("ERR value is not an integer or out of range");
+            throw CommandException.NOT_AN_INTEGER;
         }
-    }
-
-    static CommandException wrongArity(String command) {
-        return new CommandException("ERR wrong number of arguments for '" + command + "' command");
     }
 
     static String shown(String word) {
@@ -205,7 +202,7 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
 
     private void ping(List<String> arguments, boolean onlyListens) {
         if (arguments.size() > 1) {
-            throw wrongArity("ping");
+            throw CommandException.wrongArity("ping");
         } else if (onlyListens) {
             reply.arrayHeader(2);
             reply.bulk("pong");
@@ -243,7 +240,7 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
             throw new CommandException("NOAUTH Authentication required.");
         }
         Account user = Objects.requireNonNullElse(account, security.accounts().defaultAccount());
-        String refusal = security.refusal(user, needed, line());
+        String refusal = security.refusal(user, 0, needed, line());
         if (refusal != null) {
             throw new CommandException(refusal);
         }
@@ -265,13 +262,14 @@ final class SentinelClient extends ChannelInboundHandlerAdapter {
             }
         }
         reply.protocolVersion(Integer.parseInt(version));
-        reply.mapHeader(6);
-        List.of("server", "redis", "version", version(), "proto").forEach(reply::bulk);
-        reply.integer(reply.protocolVersion());
-        reply.bulk("id");
-        reply.integer(id);
-        List.of("mode", "sentinel", "modules").forEach(reply::bulk);
-        reply.arrayHeader(0);
+        new Fields()
+                .add("server", "redis")
+                .add("version", version())
+                .add("proto", reply.protocolVersion())
+                .add("id", id)
+                .add("mode", "sentinel")
+                .add("modules", List.of())
+                .writeTo(reply);
     }
 
     private void client(List<String> words) {

@@ -8,7 +8,6 @@ import io.ringtail.engine.record.HashSlot;
 import io.ringtail.server.command.service.OwnShare;
 import io.ringtail.server.loop.Chore;
 import io.ringtail.server.metrics.HotKeys;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -120,8 +119,7 @@ final class BigKeys implements AutoCloseable {
             counts.add(key, bytes);
             boolean isFull = largest.size() == Status.LISTED;
             if (!isFull || bytes > largest.element().bytes()) {
-                int size = Math.min(key.userKeySize(), HotKeys.NAME_BYTES_MAX);
-                String name = Shown.name(Arrays.copyOf(key.userKey(), size), size < key.userKeySize());
+                String name = Shown.beginning(key.userKey(), HotKeys.NAME_BYTES_MAX);
                 CollectionType type = record.collectionType();
                 largest.add(new Status.BigKey(key.database(), name, type == null ? "string" : type.title(), bytes));
                 if (isFull) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** The last two minutes of a node by the second, and its last hour by the minute. Guarded by its {@link Pulse}. */
+/** The last two minutes of a node by the second, and its last hour by the minute. Guarded by itself. */
 final class History {
     private static final int SECONDS_MAX = 120;
     private static final int MINUTES_MAX = 60;
@@ -16,7 +16,7 @@ final class History {
     /** The seconds of the last entry of {@code minutes}. */
     private final List<Status.Second> lastMinute = new ArrayList<>();
 
-    void add(Status.Second second) {
+    synchronized void add(Status.Second second) {
         seconds.add(second);
         if (seconds.size() > SECONDS_MAX) {
             seconds.remove();
@@ -49,12 +49,12 @@ final class History {
     }
 
     /** Oldest first. */
-    List<Status.Second> seconds() {
+    synchronized List<Status.Second> seconds() {
         return List.copyOf(seconds);
     }
 
     /** Oldest first. The last minute may be unfinished. */
-    List<Status.Second> minutes() {
+    synchronized List<Status.Second> minutes() {
         return List.copyOf(minutes);
     }
 }

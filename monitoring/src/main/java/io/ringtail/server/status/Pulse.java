@@ -7,7 +7,6 @@ import io.ringtail.server.metrics.LatencyHistogram;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.peer.PeerMetrics;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 
@@ -24,7 +23,7 @@ final class Pulse {
 
     private final Services services;
     private final ClusterView cluster;
-    private final History history = new History();
+    final History history = new History();
     private final Map<Long, Peer> peers = new HashMap<>();
     private LatencyHistogram lastDurations = new LatencyHistogram();
     private long lastErrors;
@@ -41,7 +40,7 @@ final class Pulse {
         LatencyHistogram recent = durations.since(lastDurations);
         long errors = metrics.errors.total();
         history.add(new Status.Second(
-                metrics.commandsPerSecond(),
+                metrics.rates().commandsPerSecond(),
                 Math.max(0, errors - lastErrors),
                 Math.ceilDiv(recent.percentileNanos(50), 1000),
                 Math.ceilDiv(recent.percentileNanos(99), 1000),
@@ -72,14 +71,6 @@ final class Pulse {
             peer.writeMicros[waitIndex] = mean == peer.lastWriteMicros ? 0 : mean;
             peer.lastWriteMicros = mean;
         });
-    }
-
-    synchronized List<Status.Second> seconds() {
-        return history.seconds();
-    }
-
-    synchronized List<Status.Second> minutes() {
-        return history.minutes();
     }
 
     synchronized Map<String, NodeReport.Wait> waits() {

@@ -72,7 +72,7 @@ public final class Reporter implements AutoCloseable {
                 .toList();
         return new NodeReport(
                 topology.epoch(),
-                pulse.seconds(),
+                pulse.history.seconds(),
                 pulse.waits(),
                 hotKeys,
                 bigKeys.largest(),
@@ -84,7 +84,7 @@ public final class Reporter implements AutoCloseable {
                 headway.millis(),
                 node.transfers().progress().bytesPerSecond(),
                 cluster.availability().gaps(),
-                new NodeReport.Run(Release.VERSION, pulse.minutes(), lookout.events()),
+                new NodeReport.Run(Release.VERSION, pulse.history.minutes(), lookout.events()),
                 SlowKinds.of(services.slowLog(), services.table()),
                 bigKeys.sample());
     }

@@ -30,6 +30,11 @@ public final class Shown {
         return bytes.length == 0 ? "\"\"" : text + (isCut ? "..." : "");
     }
 
+    /** The first bytes as a {@link #name}. Three dots follow if there are more. */
+    public static String beginning(byte[] bytes, int bytesMax) {
+        return name(Arrays.copyOf(bytes, Math.min(bytes.length, bytesMax)), bytes.length > bytesMax);
+    }
+
     /** Text that was cut inside a character is text up to that character. Other bytes stay as they are. */
     private static byte[] withoutCutCharacter(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -41,8 +46,7 @@ public final class Shown {
 
     /** An argument in the slow log, which puts a remark behind the bytes that it keeps of a long one. */
     static String loggedArgument(byte[] logged) {
-        boolean isCut = logged.length > SlowLog.MAX_ARGUMENT_BYTES;
-        return name(isCut ? Arrays.copyOf(logged, SlowLog.MAX_ARGUMENT_BYTES) : logged, isCut);
+        return beginning(logged, SlowLog.MAX_ARGUMENT_BYTES);
     }
 
     static String count(double count) {

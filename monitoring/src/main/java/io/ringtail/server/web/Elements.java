@@ -5,6 +5,7 @@ import static io.ringtail.server.web.UserReads.elements;
 
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.session.Topic;
+import io.ringtail.server.status.Shown;
 import io.ringtail.server.web.UserReads.Read;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * {@link #READ_BYTES_MAX} bytes have come. Only the last reply can exceed that bound.
  */
 enum Elements {
-    HASH,
-    SET,
-    LIST,
-    SORTED_SET,
-    STREAM;
+    HASH(Read.HLEN, "Field", "Value"),
+    SET(Read.SCARD, "Member"),
+    LIST(Read.LLEN, "Element"),
+    SORTED_SET(Read.ZCARD, "Member", "Score"),
+    STREAM(Read.XLEN, "ID", "Field", "Value");
 
     static final int READ_BYTES_MAX = 1 << 20;
     private static final int ROWS_MAX = 50;
@@ -31,24 +32,14 @@ enum Elements {
     /** The rows of one command, and where the next command begins; null at the end. */
     private record Step(List<List<byte[]>> rows, @Nullable String next) {}
 
-    Read length() {
-        return switch (this) {
-            case HASH -> Read.HLEN;
-            case SET -> Read.SCARD;
-            case LIST -> Read.LLEN;
-            case SORTED_SET -> Read.ZCARD;
-            case STREAM -> Read.XLEN;
-        };
-    }
+    final Read length;
 
-    List<String> columns() {
-        return switch (this) {
-            case HASH -> List.of("Field", "Value");
-            case SET -> List.of("Member");
-            case LIST -> List.of("Element");
-            case SORTED_SET -> List.of("Member", "Score");
-            case STREAM -> List.of("ID", "Field", "Value");
-        };
+    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    final List<String> columns;
+
+    Elements(Read length, String... columns) {
+        this.length = length;
+        this.columns = List.of(columns);
     }
 
     /** Escaped cells. A stream has a row for each field of an entry. */
@@ -68,7 +59,7 @@ enum Elements {
         return rows.stream()
                 .limit(ROWS_MAX)
                 .map(row -> row.stream()
-                        .map(cell -> KeyNames.shown(cell, CELL_BYTES_MAX))
+                        .map(cell -> Shown.beginning(cell, CELL_BYTES_MAX))
                         .toList())
                 .toList();
     }
@@ -91,11 +82,11 @@ enum Elements {
 
     private Step scanned(Reply reply) {
         String cursor = Topic.text(bytes(elements(reply).getFirst()));
-        return new Step(rows(elements(reply).getLast(), columns().size()), cursor.equals("0") ? null : cursor);
+        return new Step(rows(elements(reply).getLast(), columns.size()), cursor.equals("0") ? null : cursor);
     }
 
     private Step ranked(Reply reply, String from, int count) {
-        List<List<byte[]>> rows = rows(reply, columns().size());
+        List<List<byte[]>> rows = rows(reply, columns.size());
         return new Step(rows, rows.size() < count ? null : plus(from, count));
     }
 

@@ -1,6 +1,7 @@
 package io.ringtail.server.web;
 
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.status.Shown;
 import io.ringtail.server.web.UserReads.Read;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -30,7 +31,7 @@ record KeyFacts(
         CompletableFuture<byte[]> ttl = reads.maybeBegin(Read.PTTL, key);
         CompletableFuture<byte[]> usage = reads.maybeBegin(Read.MEMORY_USAGE, key);
         return () -> new KeyFacts(
-                KeyNames.shown(key, NAME_BYTES_MAX),
+                Shown.beginning(key, NAME_BYTES_MAX),
                 KeyNames.id(key),
                 reads.await(type) instanceof Reply.SimpleString name ? name.text() : null,
                 UserReads.number(reads.await(ttl)),

@@ -2,9 +2,7 @@ package io.ringtail.server.web;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.ringtail.server.session.Topic;
-import io.ringtail.server.status.Shown;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,11 +18,6 @@ final class KeyNames {
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|.)", Pattern.DOTALL);
 
     private KeyNames() {}
-
-    /** The first bytes as escaped text. Three dots follow if there are more. */
-    static String shown(byte[] bytes, int bytesMax) {
-        return Shown.name(Arrays.copyOf(bytes, Math.min(bytes.length, bytesMax)), bytes.length > bytesMax);
-    }
 
     /** What the page sends to open a key; null if the name is too long for that. */
     static @Nullable String id(byte[] key) {

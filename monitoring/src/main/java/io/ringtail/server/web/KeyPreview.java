@@ -2,6 +2,7 @@ package io.ringtail.server.web;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.status.Shown;
 import io.ringtail.server.web.UserReads.Read;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -63,18 +64,18 @@ record KeyPreview(
     }
 
     private static KeyPreview collection(UserReads reads, byte[] name, KeyFacts key, Elements elements) {
-        Long length = UserReads.number(reads.await(reads.maybeBegin(elements.length(), name)));
+        Long length = UserReads.number(reads.await(reads.maybeBegin(elements.length, name)));
         Long bytes = key.bytes();
         if (bytes != null && length != null && bytes / Math.max(1, length) > Elements.READ_BYTES_MAX) {
             return without(key, length, "The elements are too large to show.");
         }
         boolean isSmall = bytes != null && bytes <= Elements.READ_BYTES_MAX;
-        return new KeyPreview(key, length, null, elements.columns(), elements.first(reads, name, isSmall), null);
+        return new KeyPreview(key, length, null, elements.columns, elements.first(reads, name, isSmall), null);
     }
 
     private static KeyPreview text(KeyFacts key, @Nullable Long length, Reply value) {
         return value instanceof Reply.Bulk bulk
-                ? new KeyPreview(key, length, KeyNames.shown(bulk.bytes(), TEXT_BYTES_MAX), List.of(), List.of(), null)
+                ? new KeyPreview(key, length, Shown.beginning(bulk.bytes(), TEXT_BYTES_MAX), List.of(), List.of(), null)
                 : without(key, null, "The key has just been deleted.");
     }
 

@@ -178,7 +178,7 @@ public final class ClusterDataSource implements DataSource {
                         network,
                         new SplittableRandom(),
                         new MembershipEvents(
-                                store.nodeId(), network, firstChange, versionFile, this::refusedByCluster,
+                                store.nodeId(), network, firstChange, versionFile, reason -> refusedByCluster = reason,
                                 ConfiguredEviction.of(configuration)),
                         events,
                         this::report));
@@ -243,17 +243,17 @@ public final class ClusterDataSource implements DataSource {
         DataLoop data = node.dataLoop(links.loop(), links, beginTurn);
         links.listener(data);
         links.turnStarter(beginTurn);
-        ClusterLoopData loopData = new ClusterLoopData(data, links);
-        hintEvents.whenDurable(position -> EventLoopLoop.execute(loop, () -> hintsDurable(loopData, position)));
-        return loopData;
+        hintEvents.whenDurable(position -> EventLoopLoop.execute(loop, () -> hintsDurable(data, links, position)));
+        return new ClusterLoopData(data, links);
     }
 
-    private void hintsDurable(ClusterLoopData loopData, long position) {
+    private void hintsDurable(DataLoop data, LoopLinks links, long position) {
         if (position == DURABLE_NO_MORE) {
-            loopData.hintsDurableNoMore(String.valueOf(hints.store().refusal()));
+            data.hintsDurableNoMore(String.valueOf(hints.store().refusal()));
         } else {
-            loopData.hintsDurable(position);
+            data.hintsDurable(position);
         }
+        links.flush();
     }
 
     @Override
@@ -290,7 +290,7 @@ public final class ClusterDataSource implements DataSource {
             LOG.warn("this node has lost power, or its data directory is a copy: it counts toward no majority until it"
                     + " has compared its data with all other replicas");
         }
-        load.start(control);
+        load.look(control);
         othersServe = FirstLinks.await(node);
         if (othersServe && configuration.integer(Settings.WARM_UP_MAX) > 0) {
             // Nobody waits for this node while it warms up; its neighbours are not to feel it.
@@ -353,7 +353,7 @@ public final class ClusterDataSource implements DataSource {
 
     /** What this node says of itself to others, a few times a second. */
     private SelfReport report() {
-        return load.of(node, store.statistics(), hints::count, store.refusal() != null);
+        return load.of(node, store.statistics(), hints.count(), store.refusal() != null);
     }
 
     @Override
@@ -364,10 +364,6 @@ public final class ClusterDataSource implements DataSource {
     @Override
     public void metrics(Metrics counted) {
         load.metrics(counted);
-    }
-
-    private void refusedByCluster(String reason) {
-        refusedByCluster = reason;
     }
 
     @Override

@@ -58,16 +58,6 @@ final class ClusterLoopData implements LoopData {
         links.flush();
     }
 
-    void hintsDurable(long position) {
-        data.hintsDurable(position);
-        links.flush();
-    }
-
-    void hintsDurableNoMore(String failure) {
-        data.hintsDurableNoMore(failure);
-        links.flush();
-    }
-
     @Override
     public void close() {
         data.close();

@@ -11,7 +11,6 @@ import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.NodeUse;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,16 +38,12 @@ final class LoadReport {
         metrics = counted;
     }
 
-    /** Begins to ask the system; from any thread. */
-    void start(ControlLoop control) {
-        look(control);
-    }
-
     void stop() {
         stopped = true;
     }
 
-    private void look(ControlLoop control) {
+    /** Asks the system now, and again until {@link #stop}; from any thread. */
+    void look(ControlLoop control) {
         if (!stopped) {
             control.loop().schedule(() -> look(control), LOOK_MILLIS);
             // Where too many wait already, what was found last goes on standing.
@@ -60,13 +55,13 @@ final class LoadReport {
     }
 
     /** As of now. @param hints that are kept for others */
-    SelfReport of(ClusterNode node, StoreStatistics store, LongSupplier hints, boolean refusesWrites) {
+    SelfReport of(ClusterNode node, StoreStatistics store, long hints, boolean refusesWrites) {
         long changes = node.local().readHits() + node.local().readMisses() + node.keySizes().changeCount();
         return new SelfReport(
                 node.isMember() ? node.ring().epoch() : 0,
                 store.memtableEntries() + store.tableEntries(),
                 store.tableBytes() + store.logBytes(),
-                hints.getAsLong(),
+                hints,
                 Math.round(operations.update(changes, System.nanoTime())),
                 refusesWrites,
                 load(node));
@@ -74,11 +69,12 @@ final class LoadReport {
 
     private NodeLoad load(ClusterNode node) {
         Metrics counted = metrics;
+        Metrics.Rates rates = counted == null ? Metrics.Rates.NONE : counted.rates();
         NodeUse.Disk now = disk;
         return new NodeLoad(
                 ProtocolVersion.NEWEST,
-                counted == null ? 0 : counted.cpuPermille(),
-                counted == null ? 0 : counted.busyPermille(),
+                rates.cpuPermille(),
+                rates.busyPermille(),
                 residentBytes,
                 now.freeBytes(),
                 now.totalBytes(),

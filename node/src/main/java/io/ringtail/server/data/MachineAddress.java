@@ -9,6 +9,7 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -78,13 +79,11 @@ final class MachineAddress {
      * of IPv4; the loopback one when there is none. Pure.
      */
     static String best(List<Candidate> candidates) {
-        Candidate best = null;
-        for (Candidate each : candidates) {
-            if (each.isReachable() && (best == null || each.rank() < best.rank())) {
-                best = each;
-            }
-        }
-        return best == null ? LOOPBACK : text(best.address());
+        return candidates.stream()
+                .filter(Candidate::isReachable)
+                .min(Comparator.comparingInt(Candidate::rank))
+                .map(best -> text(best.address()))
+                .orElse(LOOPBACK);
     }
 
     /**

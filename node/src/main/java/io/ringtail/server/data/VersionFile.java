@@ -41,13 +41,11 @@ final class VersionFile {
     }
 
     void keep(long cluster, int reached) throws IOException {
-        if (reached != versionOf(cluster)) {
-            file.write(ByteBuffer.allocate(SIZE)
-                    .putLong(cluster)
-                    .putShort((short) reached)
-                    .array());
-            clusterId = cluster;
-            version = reached;
-        }
+        file.write(ByteBuffer.allocate(SIZE)
+                .putLong(cluster)
+                .putShort((short) reached)
+                .array());
+        clusterId = cluster;
+        version = reached;
     }
 }

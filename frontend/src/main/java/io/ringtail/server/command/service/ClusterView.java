@@ -27,12 +27,17 @@ public interface ClusterView {
     default Availability availability() {
         ClusterNode node = node();
         Liveness liveness = node.liveness();
-        Set<Long> refusing = liveness.states().stream()
+        Set<Long> refusing = refusingWrites(node);
+        return Availability.of(
+                node.leadership(), node.refusal() == null, id -> !liveness.isDown(id), refusing::contains);
+    }
+
+    /** The members that say by gossip that their disks take no writes. */
+    static Set<Long> refusingWrites(ClusterNode node) {
+        return node.liveness().states().stream()
                 .filter(state -> state.report().refusesWrites())
                 .map(MemberState::id)
                 .collect(Collectors.toSet());
-        return Availability.of(
-                node.leadership(), node.refusal() == null, id -> !liveness.isDown(id), refusing::contains);
     }
 
     /** Which links are cut on purpose. */

@@ -12,6 +12,7 @@ import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.metrics.CommandLog;
+import io.ringtail.server.metrics.SlowLog;
 import io.ringtail.server.metrics.Traffic;
 import java.util.List;
 
@@ -20,7 +21,7 @@ final class CommandLogCommands {
     private static final String TYPE = "<SLOW|LARGE-REQUEST|LARGE-REPLY>";
     private static final int USUAL_COUNT = 10;
 
-    private final CommandLog slow;
+    private final SlowLog slow;
     private final Traffic traffic;
 
     private CommandLogCommands(Services services) {
@@ -33,6 +34,8 @@ final class CommandLogCommands {
         commands.addSlowlog(table);
         commands.addCommandlog(table);
         List.of(
+                        Settings.SLOWLOG_LOG_SLOWER_THAN,
+                        Settings.SLOWLOG_MAX_LEN,
                         Settings.COMMANDLOG_REQUEST_LARGER_THAN,
                         Settings.COMMANDLOG_REPLY_LARGER_THAN,
                         Settings.COMMANDLOG_LARGE_REQUEST_MAX_LEN,
@@ -57,6 +60,8 @@ final class CommandLogCommands {
     }
 
     private void configure(Configuration now) {
+        slow.thresholdMicros(now.number(Settings.SLOWLOG_LOG_SLOWER_THAN));
+        slow.maxSize(now.integer(Settings.SLOWLOG_MAX_LEN));
         traffic.largeFrom(
                 now.number(Settings.COMMANDLOG_REQUEST_LARGER_THAN), now.number(Settings.COMMANDLOG_REPLY_LARGER_THAN));
         traffic.largeRequests.maxSize(now.integer(Settings.COMMANDLOG_LARGE_REQUEST_MAX_LEN));

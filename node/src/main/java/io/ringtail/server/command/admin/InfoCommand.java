@@ -10,7 +10,6 @@ import io.ringtail.cluster.leader.Availability;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
-import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.TokenRanges;
 import io.ringtail.cluster.topology.Member;
@@ -37,7 +36,6 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,6 +43,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * {@code INFO}: one method a section, each line a number that was counted or measured. What Redis has and Ringtail has
@@ -52,39 +51,34 @@ import java.util.stream.Collectors;
  */
 final class InfoCommand {
     /** What a section writes its lines with. */
-    private static final class Lines {
-        final StringBuilder text;
-
-        Lines(StringBuilder text) {
-            this.text = text;
-        }
-
+    private record Lines(StringBuilder text) {
         Lines add(String name, Object value) {
             text.append(name).append(':').append(value).append("\r\n");
             return this;
         }
     }
 
+    private static final Set<String> ONLY_ON_REQUEST = Set.of("Commandstats", "Latencystats");
+
     private final Services services;
     private final Map<String, BiConsumer<Lines, Call>> sections = new LinkedHashMap<>();
-    private final Set<String> defaults = new LinkedHashSet<>();
     private final AnsweredKeyCount answeredKeys = new AnsweredKeyCount();
 
     private InfoCommand(Services services) {
         this.services = services;
-        section("Server", true, this::server);
-        section("Clients", true, this::clients);
-        section("Memory", true, this::memory);
-        section("Persistence", true, this::persistence);
-        section("Stats", true, this::stats);
-        section("Replication", true, this::replication);
-        section("CPU", true, this::cpu);
-        section("Modules", true, (lines, _) -> ModuleList.descriptions().forEach(text -> lines.add("module", text)));
-        section("Commandstats", false, this::commandStats);
-        section("Errorstats", true, this::errorStats);
-        section("Latencystats", false, this::latencyStats);
-        section("Cluster", true, this::cluster);
-        section("Keyspace", true, this::keyspace);
+        sections.put("Server", this::server);
+        sections.put("Clients", this::clients);
+        sections.put("Memory", this::memory);
+        sections.put("Persistence", this::persistence);
+        sections.put("Stats", this::stats);
+        sections.put("Replication", this::replication);
+        sections.put("CPU", this::cpu);
+        sections.put("Modules", (lines, _) -> ModuleList.descriptions().forEach(text -> lines.add("module", text)));
+        sections.put("Commandstats", this::commandStats);
+        sections.put("Errorstats", this::errorStats);
+        sections.put("Latencystats", this::latencyStats);
+        sections.put("Cluster", this::cluster);
+        sections.put("Keyspace", this::keyspace);
     }
 
     static void register(CommandTable table, Services services) {
@@ -94,31 +88,16 @@ final class InfoCommand {
                 .docs("server", "1.0.0", "O(1)", "Describes the server in sections.", "[section [section ...]]");
     }
 
-    private void section(String name, boolean byDefault, BiConsumer<Lines, Call> writer) {
-        sections.put(name, writer);
-        if (byDefault) {
-            defaults.add(name);
-        }
-    }
-
     private void info(Call call) {
-        Set<String> wanted = new LinkedHashSet<>();
-        for (int i = 1; i < call.count(); i++) {
-            String asked = call.text(i).toLowerCase(Locale.ROOT);
-            if (asked.equals("all") || asked.equals("everything")) {
-                wanted.addAll(sections.keySet());
-            } else if (asked.equals("default")) {
-                wanted.addAll(defaults);
-            } else {
-                sections.keySet().stream().filter(name -> name.toLowerCase(Locale.ROOT).equals(asked)).forEach(wanted::add);
-            }
-        }
-        if (call.count() == 1) {
-            wanted.addAll(defaults);
-        }
+        Set<String> asked = IntStream.range(1, call.count())
+                .mapToObj(i -> call.text(i).toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
+        boolean wantsAll = asked.contains("all") || asked.contains("everything");
+        boolean wantsUsual = asked.isEmpty() || asked.contains("default");
         StringBuilder text = new StringBuilder(4096);
         sections.forEach((name, writer) -> {
-            if (wanted.contains(name)) {
+            boolean isNamed = asked.contains(name.toLowerCase(Locale.ROOT));
+            if (wantsAll || isNamed || (wantsUsual && !ONLY_ON_REQUEST.contains(name))) {
                 text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(name).append("\r\n");
                 writer.accept(new Lines(text), call);
             }
@@ -184,7 +163,7 @@ final class InfoCommand {
     /** The sum of a figure of the links to other nodes. */
     private long ofLinks(ToLongFunction<PeerMetrics.Link> figure) {
         ClusterView view = services.data().cluster();
-        return view == null ? 0 : view.traffic().links().values().stream().mapToLong(figure).sum();
+        return view == null ? 0 : view.sumOfLinks(figure);
     }
 
     private void memory(Lines lines, Call call) {
@@ -299,16 +278,17 @@ final class InfoCommand {
         Metrics metrics = services.metrics();
         DataStatistics data = services.data().statistics();
         Messaging messaging = services.messaging();
+        Metrics.Rates rates = metrics.rates();
         lines.add("total_connections_received", metrics.connectionsReceived.sum())
-                .add("total_commands_processed", totalCalls())
-                .add("instantaneous_ops_per_sec", metrics.commandsPerSecond())
-                .add("commands_per_second", String.format(Locale.ROOT, "%.1f", metrics.decayingCommandsPerSecond()))
+                .add("total_commands_processed", metrics.totalCalls())
+                .add("instantaneous_ops_per_sec", rates.commandsPerSecond())
+                .add("commands_per_second", String.format(Locale.ROOT, "%.1f", rates.decayingCommandsPerSecond()))
                 .add("total_net_input_bytes", metrics.receivedBytes())
                 .add("total_net_output_bytes", metrics.sentBytes())
                 .add("total_net_repl_input_bytes", ofLinks(link -> link.bytesIn.sum()))
                 .add("total_net_repl_output_bytes", ofLinks(link -> link.bytesOut.sum()))
-                .add("instantaneous_input_kbps", String.format(Locale.ROOT, "%.2f", metrics.receivedKibPerSecond()))
-                .add("instantaneous_output_kbps", String.format(Locale.ROOT, "%.2f", metrics.sentKibPerSecond()))
+                .add("instantaneous_input_kbps", String.format(Locale.ROOT, "%.2f", rates.receivedKibPerSecond()))
+                .add("instantaneous_output_kbps", String.format(Locale.ROOT, "%.2f", rates.sentKibPerSecond()))
                 .add("rejected_connections", metrics.connectionsRejected.sum())
                 .add("evicted_keys", metrics.evictedKeys.sum())
                 .add("evicted_clients", metrics.evictedClients.sum())
@@ -341,14 +321,6 @@ final class InfoCommand {
                 .add("slowlog_entries", services.slowLog().size());
     }
 
-    private long totalCalls() {
-        long calls = 0;
-        for (Command command : services.table().indexed()) {
-            calls += services.metrics().calls(command.index());
-        }
-        return calls;
-    }
-
     /** No node is another's master or replica; tools that look for a role find the one that takes writes. */
     private void replication(Lines lines, Call call) {
         lines.add("role", "master")
@@ -367,42 +339,9 @@ final class InfoCommand {
         ClusterNode node = view.node();
         Topology topology = node.ring().topology();
         boolean isMember = node.isMember();
-        long pendingReads = 0;
-        long pendingWrites = 0;
-        long pendingWriteBytes = 0;
-        long hedged = 0;
-        long repaired = 0;
-        long confirmed = 0;
-        long doubted = 0;
-        long revised = 0;
-        long relayed = 0;
-        long relaysFailed = 0;
-        for (DataLoop loop : node.dataLoops()) {
-            Quorums quorums = loop.quorums();
-            pendingReads += quorums.pendingReads();
-            pendingWrites += quorums.pendingWrites() + loop.leaders().pendingEntries();
-            pendingWriteBytes += quorums.pendingWriteBytes() + loop.leaders().pendingBytes();
-            hedged += quorums.readsHedged();
-            repaired += quorums.readsRepaired();
-            confirmed += quorums.readsConfirmed();
-            doubted += quorums.readsDoubted();
-            revised += quorums.writesRevised();
-            relayed += quorums.writesRelayed();
-            relaysFailed += quorums.relaysFailed();
-        }
         Availability availability = view.availability();
         RepairCounters repairs = node.antiEntropy().counters();
-        long bytesIn = 0;
-        long bytesOut = 0;
-        long messagesIn = 0;
-        long messagesOut = 0;
         Map<Long, PeerMetrics.Link> links = view.traffic().links();
-        for (PeerMetrics.Link link : links.values()) {
-            bytesIn += link.bytesIn.sum();
-            bytesOut += link.bytesOut.sum();
-            messagesIn += link.messagesIn.sum();
-            messagesOut += link.messagesOut.sum();
-        }
         lines.add("cluster_member", isMember ? 1 : 0)
                 .add("cluster_name", isMember ? topology.clusterName() : "")
                 .add("cluster_epoch", isMember ? topology.epoch() : 0)
@@ -443,25 +382,27 @@ final class InfoCommand {
                 .add("repair_last_cycle_time", repairs.lastCycleMillis() / 1000)
                 .add("deletions_closed_time", HybridLogicalClock.millis(node.settlement().said().closed()) / 1000)
                 .add("deletions_settled_time", HybridLogicalClock.millis(node.settlement().settledEverywhere()) / 1000)
-                .add("pending_reads", pendingReads)
-                .add("pending_writes", pendingWrites)
-                .add("pending_write_bytes", pendingWriteBytes)
+                .add("pending_reads", ofLoops(node, loop -> loop.quorums().pendingReads()))
+                .add("pending_writes",
+                        ofLoops(node, loop -> loop.quorums().pendingWrites() + loop.leaders().pendingEntries()))
+                .add("pending_write_bytes",
+                        ofLoops(node, loop -> loop.quorums().pendingWriteBytes() + loop.leaders().pendingBytes()))
                 .add("locked_slots", node.lockedSlots())
-                .add("reads_confirmed", confirmed)
-                .add("reads_doubted", doubted)
-                .add("reads_hedged", hedged)
-                .add("reads_repaired", repaired)
-                .add("writes_revised", revised)
+                .add("reads_confirmed", ofLoops(node, loop -> loop.quorums().readsConfirmed()))
+                .add("reads_doubted", ofLoops(node, loop -> loop.quorums().readsDoubted()))
+                .add("reads_hedged", ofLoops(node, loop -> loop.quorums().readsHedged()))
+                .add("reads_repaired", ofLoops(node, loop -> loop.quorums().readsRepaired()))
+                .add("writes_revised", ofLoops(node, loop -> loop.quorums().writesRevised()))
                 .add("reads_failed", services.metrics().errors.failedReads())
                 .add("writes_failed", services.metrics().errors.failedWrites())
-                .add("writes_relayed", relayed)
-                .add("relays_failed", relaysFailed)
+                .add("writes_relayed", ofLoops(node, loop -> loop.quorums().writesRelayed()))
+                .add("relays_failed", ofLoops(node, loop -> loop.quorums().relaysFailed()))
                 .add("siblings_refused", node.local().siblingsRefused())
                 .add("contexts_pruned", node.local().contextsPruned())
-                .add("peer_messages_in", messagesIn)
-                .add("peer_messages_out", messagesOut)
-                .add("peer_bytes_in", bytesIn)
-                .add("peer_bytes_out", bytesOut)
+                .add("peer_messages_in", ofLinks(link -> link.messagesIn.sum()))
+                .add("peer_messages_out", ofLinks(link -> link.messagesOut.sum()))
+                .add("peer_bytes_in", ofLinks(link -> link.bytesIn.sum()))
+                .add("peer_bytes_out", ofLinks(link -> link.bytesOut.sum()))
 .add("peer_socket_writes", ofLinks(link -> link.writes.sum()))
                 .add("peer_bytes_out_other_datacenters", isMember ? bytesToOtherDatacenters(node, links) : 0);
         if (isMember) {
@@ -473,6 +414,10 @@ final class InfoCommand {
                 }
             }
         }
+    }
+
+    private static long ofLoops(ClusterNode node, ToLongFunction<DataLoop> figure) {
+        return node.dataLoops().stream().mapToLong(figure).sum();
     }
 
     private static long bytesTo(Member member, Map<Long, PeerMetrics.Link> links) {
@@ -502,8 +447,8 @@ final class InfoCommand {
                 .add("used_cpu_user", String.format(Locale.ROOT, "%.6f", time.userNanos() / 1e9))
                 .add("used_cpu_sys_children", "0.000000")
                 .add("used_cpu_user_children", "0.000000")
-                .add("cpu_percent", percent(services.metrics().cpuPermille()))
-                .add("event_loop_busy_percent", percent(services.metrics().busyPermille()))
+                .add("cpu_percent", percent(services.metrics().rates().cpuPermille()))
+                .add("event_loop_busy_percent", percent(services.metrics().rates().busyPermille()))
                 .add("threads", ManagementFactory.getThreadMXBean().getThreadCount());
     }
 

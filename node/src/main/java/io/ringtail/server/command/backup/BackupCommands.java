@@ -21,7 +21,6 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.data.ClusterDataSource;
-import io.ringtail.server.security.Security;
 import io.ringtail.server.security.WithheldSecret;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -84,10 +83,8 @@ public final class BackupCommands {
         ClusterNode node = NodeIds.member(services);
         long millis = Math.max(node.clock().nowMillis(), HybridLogicalClock.millis(store.maxHlc()));
         MessageWriter out = new MessageWriter().beginBare().writeLong(store.nodeId());
-        byte[] users = Security.withoutClusterSecret(services.data().users().read());
-        if (services.configuration().differs(Settings.CLUSTER_SECRET)) {
-            users = WithheldSecret.mark(users);
-        }
+        boolean hasSecret = services.configuration().differs(Settings.CLUSTER_SECRET);
+        byte[] users = WithheldSecret.withhold(services.data().users().read(), hasSecret);
         new Backup.State(millis, node.ring().topology(), services.data().functions().read(), users).write(out);
         call.reply().bulk(out.toByteArray());
     }
