@@ -24,7 +24,7 @@ final class ClientBuffers {
         void end();
     }
 
-    private final LoopShare loop;
+    private final EventLoopContext loop;
     private final Session session;
     private final Input input;
     private final Pipeline pipeline;
@@ -36,7 +36,7 @@ final class ClientBuffers {
 
     private boolean isReleased;
 
-    ClientBuffers(LoopShare loop, Session session, Input input, Pipeline pipeline, Output output, Owner owner) {
+    ClientBuffers(EventLoopContext loop, Session session, Input input, Pipeline pipeline, Output output, Owner owner) {
         this.loop = loop;
         this.session = session;
         this.input = input;
@@ -70,14 +70,14 @@ final class ClientBuffers {
     private void idle(long idleMillis) {
         input.decoder.trim();
         pipeline.trim();
-        long limit = loop.limits().idleMillis();
+        long limit = loop.limits.idleMillis();
         if (limit > 0 && idleMillis > limit && !session.isMonitor() && !session.isSubscribed()) {
             owner.end();
         }
     }
 
     private void closeOverLimit() {
-        loop.services().metrics().outputLimitDisconnections.increment();
+        loop.services.metrics().outputLimitDisconnections.increment();
         WARNINGS.warn(
                 "closed {}: it left {} bytes of replies unread, client-output-buffer-limit allows {}",
                 session.peer(),
@@ -96,13 +96,13 @@ final class ClientBuffers {
         if (grown == 0) {
             return;
         }
-        loop.memory().add(grown);
+        loop.memory.add(grown);
         countedBytes = bytes;
         if (grown > 0
-                && !loop.clientMemory().budget().hasRoomFor(0)
-                && !loop.clientMemory()
-                        .hasLargestGiveWay(session, session.connection().heldBytes())) {
-            giveWay(loop.clientMemory().budget().refusal(0));
+                && !loop.clientMemory.budget().hasRoomFor(0)
+                && !loop.clientMemory.hasLargestGiveWay(
+                        session, session.connection().heldBytes())) {
+            giveWay(loop.clientMemory.budget().refusal(0));
         }
     }
 
@@ -117,21 +117,21 @@ final class ClientBuffers {
                 return;
             }
         }
-        loop.services().metrics().evictedClients.increment();
+        loop.services.metrics().evictedClients.increment();
         WARNINGS.warn(
                 "closed {}, for which {} bytes were held, {} of them replies that it has not read: of all clients, who"
                         + " may occupy {} bytes together, it had the largest part",
                 session.peer(),
                 session.connection().heldBytes(),
                 output.countedBytes(),
-                loop.clientMemory().budget().limitBytes());
+                loop.clientMemory.budget().limitBytes());
         owner.end();
     }
 
     /** The client is gone, and nothing is counted for it any more. */
     void release() {
         isReleased = true;
-        loop.memory().add(-countedBytes);
+        loop.memory.add(-countedBytes);
         countedBytes = 0;
     }
 }

@@ -32,22 +32,22 @@ final class ClientHandle implements Connection {
     final Output output;
     final ClientBuffers buffers;
 
-    private final LoopShare loop;
+    private final EventLoopContext loop;
     private final Wire wire;
     private final Target target;
     private final AtomicInteger pushedBytes = new AtomicInteger();
     private final Runnable sendPushed = this::sendPushed;
     private boolean sendsPushedSoon;
 
-    ClientHandle(LoopShare loop, Wire wire, Target target) {
+    ClientHandle(EventLoopContext loop, Wire wire, Target target) {
         this.loop = loop;
         this.wire = wire;
         this.target = target;
-        long id = loop.services().sessions().nextId();
+        long id = loop.services.sessions().nextId();
         session = new Session(id, this, wire.peer(), wire.local(), System.currentTimeMillis());
-        session.loopIndex(loop.post().index());
+        session.loopIndex(loop.turns.post.index());
         input = new Input(loop, session);
-        pipeline = loop.pipelines().open(target, session);
+        pipeline = loop.pipelines.open(target, session);
         pipeline.poolReplies(wire.allocator());
         output = new Output(loop, wire, session, pipeline);
         buffers = new ClientBuffers(loop, session, input, pipeline, output, target);
@@ -55,24 +55,24 @@ final class ClientHandle implements Connection {
 
     /** Makes the client known to the server. On the event loop, as is {@link #closed}. */
     void opened() {
-        loop.services().sessions().add(session);
-        loop.turns().everySecond(this, buffers::everySecond);
+        loop.services.sessions().add(session);
+        loop.turns.everySecond(this, buffers::everySecond);
     }
 
     void closed() {
         buffers.release();
         pipeline.close();
         output.drop();
-        loop.services().sessions().remove(session);
-        loop.turns().forget(this);
+        loop.services.sessions().remove(session);
+        loop.turns.forget(this);
         input.decoder.release();
     }
 
     private void onLoop(Runnable step) {
-        if (loop.eventLoop().inEventLoop()) {
+        if (loop.inEventLoop()) {
             step.run();
         } else {
-            loop.turns().execute(step);
+            loop.turns.execute(step);
         }
     }
 
@@ -88,12 +88,12 @@ final class ClientHandle implements Connection {
 
     @Override
     public void dismiss() {
-        loop.turns().execute(target::dismiss);
+        loop.turns.execute(target::dismiss);
     }
 
     @Override
     public void killIf(BooleanSupplier condition) {
-        loop.turns().execute(() -> {
+        loop.turns.execute(() -> {
             if (condition.getAsBoolean()) {
                 wire.close();
             }
@@ -112,19 +112,19 @@ final class ClientHandle implements Connection {
 
     @Override
     public void resume() {
-        loop.turns().execute(pipeline::retry);
+        loop.turns.execute(pipeline::retry);
     }
 
     // ---- pushed messages
 
     @Override
     public void push(byte[] encoded) {
-        if (loop.eventLoop().inEventLoop()) {
+        if (loop.inEventLoop()) {
             pushHere(encoded);
         } else if (pushedBytes.addAndGet(encoded.length) > PUSHED_BYTES_MAX) {
             wire.close();
         } else {
-            loop.post().inbox.add(() -> {
+            loop.turns.post.inbox.add(() -> {
                 pushedBytes.addAndGet(-encoded.length);
                 pushHere(encoded);
             });
@@ -141,11 +141,11 @@ final class ClientHandle implements Connection {
             return;
         }
         output.push(encoded);
-        if (output.pushedBytes() > loop.turns().pushScratch.length) {
+        if (output.pushedBytes() > loop.turns.pushScratch.length) {
             target.joinTurn();
         } else if (!sendsPushedSoon) {
             sendsPushedSoon = true;
-            loop.turns().sendPushedSoon(sendPushed);
+            loop.turns.sendPushedSoon(sendPushed);
         }
     }
 

@@ -19,10 +19,10 @@ final class ConnectionLog {
         WARNINGS.warn("closed {}: there is no memory for what it sends", session.peer());
     }
 
-    static void protocolError(LoopShare loop, Session session, ProtocolException error) {
-        loop.services().metrics().protocolErrors.increment();
+    static void protocolError(EventLoopContext loop, Session session, ProtocolException error) {
+        loop.services.metrics().protocolErrors.increment();
         if (error.isQueryBufferFull()) {
-            loop.services().metrics().queryLimitDisconnections.increment();
+            loop.services.metrics().queryLimitDisconnections.increment();
         }
         WARNINGS.warn("protocol error from {}: {}", session.peer(), String.valueOf(error.getMessage()));
     }

@@ -43,7 +43,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         CLOSED
     }
 
-    private final LoopShare loop;
+    private final EventLoopContext loop;
     private final Wire wire;
     private final ClientHandle handle;
     private final Session session;
@@ -67,7 +67,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     private boolean hasPushedAnswer;
 
     public Conversation(EventLoopContext context, Wire wire, boolean authenticated) {
-        this.loop = context.share();
+        this.loop = context;
         this.wire = wire;
         handle = new ClientHandle(loop, wire, this);
         session = handle.session;
@@ -96,7 +96,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     @Override
     public void released() {
         session.endTransaction();
-        loop.services().messaging().forget(session);
+        loop.services.messaging().forget(session);
     }
 
     private boolean takesRequests() {
@@ -116,8 +116,8 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
             if (stage != Stage.SERVING) {
                 return;
             }
-            loop.turns().beginTurn();
-            session.activeAt(loop.turns().turnMillis());
+            loop.turns.beginTurn();
+            session.activeAt(loop.turns.turnMillis());
             input.feed(in);
         } catch (OutOfMemoryError e) {
             ConnectionLog.noMemory(session);
@@ -127,12 +127,12 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         }
         buffers.count();
         if (takesRequests() && input.bufferedBytes() <= Arrivals.BYTES_MAX) {
-            loop.arrivals().add(this);
+            loop.turns.arrivals.add(this);
         } else {
-            loop.arrivals().serveAll();
+            loop.turns.arrivals.serveAll();
             serveReceived();
-            if (loop.turns().isOver()) {
-                loop.turns().maybeEndEarly();
+            if (loop.turns.isOver()) {
+                loop.turns.maybeEndEarly();
             }
         }
     }
@@ -174,35 +174,35 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     /** Runs requests until there are no more, or one has to wait, or the connection has had its share of the turn. */
     private void serve() {
         joinTurn();
-        loop.post().inbox.drain();
+        loop.turns.post.inbox.drain();
         input.readLimits();
         output.holdPushesFirst();
         hasMoreToServe = false;
-        loop.dispatcher().startClock();
-        loop.dispatcher().section().open();
+        loop.dispatcher.startClock();
+        loop.dispatcher.section().open();
         try {
             hasMoreToServe = runRequests();
         } catch (ProtocolException e) {
             refuseInput(e);
         } finally {
-            loop.dispatcher().section().close();
+            loop.dispatcher.section().close();
         }
     }
 
     /** Returns whether requests may be left that could run at once. */
     private boolean runRequests() throws ProtocolException {
-        long beginNanos = loop.dispatcher().clockNanos();
+        long beginNanos = loop.dispatcher.clockNanos();
         Request request;
         while (takesRequests() && !hasPushedAnswer && (request = input.next()) != null) {
             run(request);
             if (takesRequests()) {
                 // The first request runs at once. If more have come with it, their keys are fetched together.
-                loop.dispatcher().ahead().advance(input.decoder, session.database());
+                loop.dispatcher.ahead().advance(input.decoder, session.database());
             }
             if (pipeline.turnBytes() >= TURN_REPLY_BYTES
                     || output.isOverLimit()
-                    || loop.dispatcher().hasRunScriptsLong()
-                    || (loop.turns().hasHadShare(beginNanos) && input.bufferedBytes() > 0 && !isBroken)) {
+                    || loop.dispatcher.hasRunScriptsLong()
+                    || (loop.turns.hasHadShare(beginNanos) && input.bufferedBytes() > 0 && !isBroken)) {
                 return true;
             }
         }
@@ -230,7 +230,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
             wire.reads(false);
         } else if (state == JobState.ANSWERED) {
             stage = stage == Stage.SERVING && session.isClosing() ? Stage.ENDING : stage;
-            loop.blockedClients().makeOffers();
+            loop.blockedClients.makeOffers();
         }
     }
 
@@ -251,7 +251,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
 
     @Override
     public void fetchAhead(Job job, IntPredicate isWritten) {
-        loop.dispatcher().ahead().fetchWith(job, input.decoder, isWritten);
+        loop.dispatcher.ahead().fetchWith(job, input.decoder, isWritten);
     }
 
     @Override
@@ -266,7 +266,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     @Override
     public void unblocked() {
         // It was not idle while it waited.
-        session.activeAt(loop.turns().turnMillis());
+        session.activeAt(loop.turns.turnMillis());
     }
 
     private void refuseInput(ProtocolException error) {
@@ -282,7 +282,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
 
     /** The client says no more but may still read: what it has asked for is answered, then the connection ends. */
     public void inputEnded() {
-        loop.arrivals().serveAll();
+        loop.turns.arrivals.serveAll();
         hasInputEnded = true;
         // It may be gone, and must take no element with it.
         pipeline.unblock(false);
@@ -295,7 +295,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
 
     /** The socket cannot be read any more. What the client has sent before is run. */
     public void inputFailed(Throwable cause) {
-        loop.arrivals().serveAll();
+        loop.turns.arrivals.serveAll();
         failed(cause);
     }
 
@@ -305,7 +305,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     public void joinTurn() {
         if (!isAtTurnEnd) {
             isAtTurnEnd = true;
-            loop.turns().atTurnEnd(this);
+            loop.turns.atTurnEnd(this);
         }
     }
 
@@ -346,7 +346,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         } else {
             if (hasMoreToServe && !isInBacklog && mayAnswer()) {
                 isInBacklog = true;
-                loop.turns().backlog.add(serveFromBacklog);
+                loop.turns.backlog.add(serveFromBacklog);
             }
             if (pipeline.holdsMany()) {
                 wire.reads(false);
@@ -354,7 +354,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
             watchReading();
         }
         buffers.count();
-        if (loop.clientMemory().budget().isTight()) {
+        if (loop.clientMemory.budget().isTight()) {
             input.decoder.trim();
         }
     }
@@ -363,7 +363,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     public void repliesChanged() {
         if (!sendsAtTurnEnd) {
             sendsAtTurnEnd = true;
-            loop.turns().atTurnEndSendReady(this);
+            loop.turns.atTurnEndSendReady(this);
         }
     }
 
@@ -403,7 +403,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
 
     private void serveMore() {
         if (takesRequests()) {
-            loop.turns().beginTurn();
+            loop.turns.beginTurn();
             serve();
         }
     }
@@ -488,7 +488,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         if (cause instanceof IOException && !isBroken && hasMoreToServe && wire.isOpen() && mayAnswer()) {
             // A client may send a pipeline and go away. This task comes before the one that tells of the closing.
             isBroken = true;
-            loop.turns().execute(this::serveMore);
+            loop.turns.execute(this::serveMore);
         }
         // Before logging, so that no client waits for one that fails to write its log.
         wire.close();

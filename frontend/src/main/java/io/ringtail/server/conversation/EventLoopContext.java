@@ -14,71 +14,70 @@ import io.ringtail.server.loop.BusyPoll;
 import io.ringtail.server.loop.SharedReceiveBuffer;
 import io.ringtail.server.waiting.BlockedClients;
 
-/** Makes what the connections of one event loop share. It only wires. Confined to the loop, except {@link #durable}. */
+/** What the connections of one event loop share. It only wires. Confined to the loop, except {@link #durable}. */
 public final class EventLoopContext {
 
     public final EventLoop loop;
     public final Services services;
     public final SharedReceiveBuffer receiveBuffer = new SharedReceiveBuffer();
 
-    private final LoopShare share;
+    final Limits limits;
+    final ClientMemory clientMemory;
+    /** What the loop's connections hold. */
+    final MemoryShare memory;
+
+    final LoopTurns turns;
+    final Dispatcher dispatcher;
+    final Pipelines pipelines;
+    final BlockedClients blockedClients;
 
     public EventLoopContext(
             EventLoop loop, Services services, WorkerPool workers, Limits limits, ClientMemory clientMemory) {
         this.loop = loop;
         this.services = services;
-        LoopTurns turns = new LoopTurns(loop, services);
+        this.limits = limits;
+        this.clientMemory = clientMemory;
+        turns = new LoopTurns(loop, services);
         LoopData data = turns.data;
         Execution execution = data.execution();
         services.scripts().openLoop(data.links());
         services.security().openLoop(data.links());
-        BlockedClients blockedClients = new BlockedClients(services.waiting(), loop, execution, data.links());
-        Dispatcher dispatcher = turns.dispatcher;
-        Pipelines pipelines = new Pipelines(
+        blockedClients = new BlockedClients(services.waiting(), loop, execution, data.links());
+        dispatcher = turns.dispatcher;
+        pipelines = new Pipelines(
                 new Pipelines.Context(
                         services, turns, loop, execution, data.links(), blockedClients, workers, clientMemory),
                 dispatcher);
-        MemoryShare memory = new MemoryShare(clientMemory.budget());
-        share = new LoopShare(
-                loop,
-                services,
-                limits,
-                clientMemory,
-                memory,
-                turns,
-                dispatcher,
-                pipelines,
-                turns.arrivals,
-                blockedClients,
-                turns.post);
+        memory = new MemoryShare(clientMemory.budget());
     }
 
-    LoopShare share() {
-        return share;
+    /** Any thread may ask. */
+    boolean inEventLoop() {
+        return loop.inEventLoop();
     }
 
     public OwnCommands ownCommands() {
-        return new OwnCommands(share.pipelines());
+        return new OwnCommands(pipelines);
     }
 
     /** To be called before the loop serves. */
     public void polls(BusyPoll ofLoop) {
-        share.turns().polls(ofLoop);
+        turns.polls(ofLoop);
     }
 
     /** See {@link LoopTurns#durable}. */
     public void durable(long position) {
-        share.turns().durable(position);
+        turns.durable(position);
     }
 
     public void everySecond() {
-        share.blockedClients().everySecond();
-        share.turns().everySecond();
+        blockedClients.everySecond();
+        turns.everySecond();
     }
 
     /** Sends or drops what waits and gives back what the loop holds; on the loop, after its last connection closed. */
     public void close() {
-        share.turns().close();
+        turns.close();
         receiveBuffer.free();
     }
 }

@@ -25,19 +25,19 @@ final class Input implements BufferMemory {
 
     final RequestDecoder decoder = new RequestDecoder(ProtocolLimits.UNAUTHENTICATED, this);
 
-    private final LoopShare loop;
+    private final EventLoopContext loop;
     private final Session session;
     private final Request request = new Request();
     private boolean hasAuthenticatedLimits;
     private boolean awaitsMemory;
 
-    Input(LoopShare loop, Session session) {
+    Input(EventLoopContext loop, Session session) {
         this.loop = loop;
         this.session = session;
     }
 
     void feed(ByteBuf in) {
-        loop.dispatcher().statistics().metrics().received(in.readableBytes());
+        loop.dispatcher.statistics().metrics().received(in.readableBytes());
         decoder.feed(in);
     }
 
@@ -52,7 +52,7 @@ final class Input implements BufferMemory {
 
     void readLimits() {
         hasAuthenticatedLimits = session.isAuthenticated();
-        decoder.limits(hasAuthenticatedLimits ? loop.limits().protocol() : ProtocolLimits.UNAUTHENTICATED);
+        decoder.limits(hasAuthenticatedLimits ? loop.limits.protocol() : ProtocolLimits.UNAUTHENTICATED);
     }
 
     /** A request in memory of its own. */
@@ -94,7 +94,7 @@ final class Input implements BufferMemory {
      * or compacted have their moments there.
      */
     private boolean findsMemory(int growth) {
-        if (!loop.clientMemory().budget().hasRoomFor(growth)) {
+        if (!loop.clientMemory.budget().hasRoomFor(growth)) {
             return false;
         }
         try {
@@ -115,22 +115,22 @@ final class Input implements BufferMemory {
                 lookForMemory(growth, deadlineNanos, isClosed, then);
                 return;
             }
-            if (!isFound && loop.clientMemory().budget().hasRoomFor(growth)) {
+            if (!isFound && loop.clientMemory.budget().hasRoomFor(growth)) {
                 decoder.refuse("OOM there is no memory for a request of this size now");
             }
             awaitsMemory = false;
             then.run();
         };
-        loop.turns().schedule(look, MEMORY_LOOK_MILLIS);
+        loop.turns.schedule(look, MEMORY_LOOK_MILLIS);
     }
 
     @Override
     public @Nullable String refusal(long bytes) {
-        return loop.clientMemory().refusal(session, session.connection().heldBytes(), bytes);
+        return loop.clientMemory.refusal(session, session.connection().heldBytes(), bytes);
     }
 
     @Override
     public void add(long bytes) {
-        loop.memory().add(bytes);
+        loop.memory.add(bytes);
     }
 }

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Output {
 
-    private final LoopShare loop;
+    private final EventLoopContext loop;
     private final Wire wire;
     private final Session session;
     private final Pipeline pipeline;
     private final PushedMessages pushed = new PushedMessages();
     private volatile long countedBytes;
 
-    Output(LoopShare loop, Wire wire, Session session, Pipeline pipeline) {
+    Output(EventLoopContext loop, Wire wire, Session session, Pipeline pipeline) {
         this.loop = loop;
         this.wire = wire;
         this.session = session;
@@ -30,11 +30,11 @@ final class Output {
 
     long limitBytes() {
         if (session.isSubscribed()) {
-            return loop.limits().ofSubscribers().hardBytes();
+            return loop.limits.ofSubscribers().hardBytes();
         }
         return session.isAuthenticated()
-                ? loop.limits().outputBytes()
-                : Math.min(Limits.UNAUTHENTICATED_OUTPUT_BYTES, loop.limits().outputBytes());
+                ? loop.limits.outputBytes()
+                : Math.min(Limits.UNAUTHENTICATED_OUTPUT_BYTES, loop.limits.outputBytes());
     }
 
     /** Without the replies of this turn. */
@@ -98,7 +98,7 @@ final class Output {
     }
 
     private ByteBuf counted(ByteBuf sent) {
-        loop.dispatcher().statistics().metrics().sent(sent.readableBytes());
+        loop.dispatcher.statistics().metrics().sent(sent.readableBytes());
         return sent;
     }
 
@@ -113,7 +113,7 @@ final class Output {
     }
 
     private ByteBuf takePushed() {
-        return pushed.take(wire.allocator(), loop.turns().pushScratch);
+        return pushed.take(wire.allocator(), loop.turns.pushScratch);
     }
 
     private boolean holdsPushesBack() {
@@ -131,7 +131,7 @@ final class Output {
     }
 
     boolean isSlowSubscriber(long nowMillis) {
-        return session.isSubscribed() && pushed.isSlowFor(loop.limits().ofSubscribers(), countedBytes, nowMillis);
+        return session.isSubscribed() && pushed.isSlowFor(loop.limits.ofSubscribers(), countedBytes, nowMillis);
     }
 
     void drop() {

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Metrics {
     /**
-     * As of the last {@link #tick}. The means that forget are those of {@link DecayingRate}.
+     * As of the last {@link #tick}.
      *
-     * @param decayingCommandsPerSecond as a mean that forgets
+     * @param decayingCommandsPerSecond as a mean that forgets: see {@link DecayingRate}
      * @param cpuPermille of what all processors of the machine could do, the process' own share, as a mean that forgets
      * @param busyPermille of the time, how much the busiest event loop was at work, as a mean that forgets
      */

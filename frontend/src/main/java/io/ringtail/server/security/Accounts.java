@@ -65,7 +65,6 @@ public final class Accounts {
         }
     }
 
-    /** The caller still gets its reply. */
     void disconnect(Account account, @Nullable Session caller) {
         sessionsOf(account).forEach(session -> disconnect(session, caller));
     }

@@ -44,7 +44,7 @@ public final class Users {
     private final ConfiguredUsers configured;
     private final Consumer<String> announce;
     private final NodePasswords nodePasswords;
-    /** An older member could not read such a rule, and would then learn of no user any more. */
+    /** An older member could not read a rule about databases, and would then learn of no user any more. */
     private final BooleanSupplier mayShareDatabaseRules;
     private volatile Credentials credentials = Credentials.NONE;
 

@@ -178,8 +178,8 @@ public final class ClusterDataSource implements DataSource {
                         network,
                         new SplittableRandom(),
                         new MembershipEvents(
-                                store.nodeId(), network, firstChange, versionFile, reason -> refusedByCluster = reason,
-                                ConfiguredEviction.of(configuration)),
+                                store.nodeId(), network, process, firstChange, versionFile,
+                                reason -> refusedByCluster = reason, ConfiguredEviction.of(configuration)),
                         events,
                         this::report));
         network.versions(node.clusterVersion()::reached, node::heardOfVersion);

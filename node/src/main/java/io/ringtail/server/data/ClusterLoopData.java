@@ -27,16 +27,6 @@ final class ClusterLoopData implements LoopData {
     }
 
     @Override
-    public boolean hasFewRequests() {
-        return data.hasFewRequests();
-    }
-
-    @Override
-    public void makeMessages() {
-        data.makeMessages();
-    }
-
-    @Override
     public void endTurn(long position, @Nullable String failure) {
         data.endTurn(position, failure);
     }

@@ -24,6 +24,7 @@ final class MembershipEvents implements MembershipListener {
 
     private final long selfId;
     private final PeerNetwork network;
+    private final HostProcess process;
     private final FirstChange firstChange;
     private final VersionFile versionFile;
     private final Consumer<String> refused;
@@ -33,6 +34,7 @@ final class MembershipEvents implements MembershipListener {
     MembershipEvents(
             long selfId,
             PeerNetwork network,
+            HostProcess process,
             FirstChange firstChange,
             VersionFile versionFile,
             Consumer<String> refused,
@@ -41,6 +43,7 @@ final class MembershipEvents implements MembershipListener {
         this.configured = configured;
         this.selfId = selfId;
         this.network = network;
+        this.process = process;
         this.firstChange = firstChange;
         this.refused = refused;
     }
@@ -52,7 +55,7 @@ final class MembershipEvents implements MembershipListener {
         ConfiguredEviction.tell(configured, topology.keyspaces().getFirst().eviction());
         if (!Placement.ownsAny(topology, selfId)) {
             // Others have the data, and clients. Nobody waits for this node to be fast.
-            CompilerThreads.giveWay();
+            process.compilersGiveWay();
         }
     }
 

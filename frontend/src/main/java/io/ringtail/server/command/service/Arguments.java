@@ -6,7 +6,7 @@ import io.ringtail.server.command.CommandException;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/** Reads the arguments of the commands about the server. What is wrong is thrown as a {@link CommandException}. Pure. */
+/** Reads the arguments of commands about the server, and throws a {@link CommandException} at wrong ones. Pure. */
 public final class Arguments {
     private Arguments() {}
 

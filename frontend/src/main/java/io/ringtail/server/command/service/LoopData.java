@@ -18,11 +18,15 @@ public interface LoopData {
 
     /** Whether this turn has something for other nodes, but so little that it is worth a moment to gather more. */
     default boolean hasFewRequests() {
-        return false;
+        return links() instanceof DataLoop links && links.hasFewRequests();
     }
 
     /** Makes the messages of this turn for other nodes; before the turn is handed to the log. */
-    default void makeMessages() {}
+    default void makeMessages() {
+        if (links() instanceof DataLoop links) {
+            links.makeMessages();
+        }
+    }
 
     /**
      * Ends the turn: answers other nodes once the log is durable up to {@code position} (0: as it is).

@@ -42,16 +42,19 @@ final class ClientCommands {
                         "capability [capability ...]")
                 .flags(ALLOW_BUSY);
         client.add("getname", 2, ClientCommands::getname, "2.6.9", "Answers the connection's name.", "");
-        client.add("id", 2, call -> call.reply().integer(call.session().id()), "5.0.0", "Answers the connection's id.", "");
+        client.add("id", 2, call -> call.reply().integer(call.session().id()), "5.0.0",
+                "Answers the connection's id.", "");
         client.add("info", 2, commands::info, "6.2.0", "Describes the connection.", "");
         client.add("kill", -3, commands::kill, "2.4.0", "Closes connections.",
                         "<ip:port|<" + ClientFilter.SYNTAX.replace("] [", "]|[") + "> ...>")
                 .flags(ADMIN);
         client.add("list", -2, commands::list, "2.4.0", "Describes connections.", ClientFilter.SYNTAX)
                 .flags(ADMIN);
-        client.add("no-evict", 3, call -> call.session().noEvict(onOff(call)), "7.0.0", "Accepted: clients are not evicted.", "ON|OFF")
+        client.add("no-evict", 3, call -> call.session().noEvict(onOff(call)), "7.0.0",
+                "Accepted: clients are not evicted.", "ON|OFF")
                 .flags(ADMIN);
-        client.add("no-touch", 3, call -> call.session().noTouch(onOff(call)), "7.2.0", "Accepted: reads leave no trace.", "ON|OFF");
+        client.add("no-touch", 3, call -> call.session().noTouch(onOff(call)), "7.2.0",
+                "Accepted: reads leave no trace.", "ON|OFF");
         client.add("pause", -3, commands::pause, "3.0.0", "Holds commands back for a while.", "timeout [WRITE|ALL]")
                 .flags(ADMIN);
         client.add("reply", 3, ClientCommands::replyMode, "3.2.0", "Switches replies off and on.", "ON|OFF|SKIP");

@@ -18,7 +18,6 @@ import io.ringtail.server.command.service.ReplyValues.Flags;
 import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Subcommands;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -39,12 +38,15 @@ final class CommandCommands {
                 .flags(LOADING, STALE)
                 .docs(GROUP, "2.8.13", "O(N), N commands", "Describes all commands.", "");
         Subcommands command = new Subcommands(container, container.complexity(), List.of(LOADING, STALE));
-        command.add("count", 2, call -> call.reply().integer(table.all().size()), "2.8.13", "Counts commands.", "");
-        command.add("docs", -2, commands::docs, "7.0.0", "Explains commands and their arguments.", "[command-name [command-name ...]]");
-        command.add("getkeys", -4, call -> commands.keys(call, false), "2.8.13", "Finds the keys of a command.", "command [arg [arg ...]]");
-        command.add("getkeysandflags", -4, call -> commands.keys(call, true), "7.0.0", "Finds the keys of a command, and what is done to them.",
+        command.add("count", 2, call -> call.reply().integer(table.all().size()), "Counts commands.", "");
+        command.add("docs", -2, commands::docs, "7.0.0", "Explains commands and their arguments.",
+                "[command-name [command-name ...]]");
+        command.add("getkeys", -4, call -> commands.keys(call, false), "Finds the keys of a command.",
                 "command [arg [arg ...]]");
-        command.add("info", -2, commands::info, "2.8.13", "Describes commands.", "[command-name [command-name ...]]");
+        command.add("getkeysandflags", -4, call -> commands.keys(call, true), "7.0.0",
+                "Finds the keys of a command, and what is done to them.",
+                "command [arg [arg ...]]");
+        command.add("info", -2, commands::info, "Describes commands.", "[command-name [command-name ...]]");
         command.add("list", -2, commands::list, "7.0.0", "Lists names of commands.",
                 "[FILTERBY <MODULE module-name|ACLCAT category|PATTERN pattern>]");
         HelpText.addTo(container);
@@ -176,13 +178,12 @@ final class CommandCommands {
                 found.add(command);
             }
         }
-        documents(found).writeTo(call.reply());
-    }
-
-    private static Fields documents(Collection<Command> commands) {
-        Fields byName = new Fields();
-        commands.forEach(command -> byName.add(command.fullName(), document(command)));
-        return byName;
+        // One by one, because a request may repeat a name, and only what is written counts as the client's memory.
+        call.reply().mapHeader(found.size());
+        for (Command command : found) {
+            call.reply().bulk(command.fullName());
+            document(command).writeTo(call.reply());
+        }
     }
 
     private static Fields document(Command command) {
@@ -193,7 +194,9 @@ final class CommandCommands {
                 .add("complexity", command.complexity());
         addArguments(fields, CommandSyntax.parse(command.syntax()));
         if (!command.subcommands().isEmpty()) {
-            fields.add("subcommands", documents(command.subcommands().values()));
+            Fields byName = new Fields();
+            command.subcommands().values().forEach(each -> byName.add(each.fullName(), document(each)));
+            fields.add("subcommands", byName);
         }
         return fields;
     }

@@ -160,7 +160,7 @@ final class ConnectionCommands {
                 .writeTo(call.reply());
     }
 
-    /** Argument {@code index} as the name of a client or a library, which has no spaces and nothing that is not printable. */
+    /** Argument {@code index} as a name, which has no spaces and nothing that is not printable. */
     static String word(Call call, int index, String what) {
         String name = call.text(index);
         if (!name.chars().allMatch(c -> c >= '!' && c <= '~')) {

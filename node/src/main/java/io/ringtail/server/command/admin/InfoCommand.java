@@ -89,20 +89,21 @@ final class InfoCommand {
     }
 
     private void info(Call call) {
-        Set<String> asked = IntStream.range(1, call.count())
-                .mapToObj(i -> call.text(i).toLowerCase(Locale.ROOT))
-                .collect(Collectors.toSet());
-        boolean wantsAll = asked.contains("all") || asked.contains("everything");
-        boolean wantsUsual = asked.isEmpty() || asked.contains("default");
+        boolean wantsAll = names(call, "ALL") || names(call, "EVERYTHING");
+        boolean wantsUsual = call.count() == 1 || names(call, "DEFAULT");
         StringBuilder text = new StringBuilder(4096);
         sections.forEach((name, writer) -> {
-            boolean isNamed = asked.contains(name.toLowerCase(Locale.ROOT));
+            boolean isNamed = names(call, name.toUpperCase(Locale.ROOT));
             if (wantsAll || isNamed || (wantsUsual && !ONLY_ON_REQUEST.contains(name))) {
                 text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(name).append("\r\n");
                 writer.accept(new Lines(text), call);
             }
         });
         call.reply().verbatim("txt", text.toString());
+    }
+
+    private static boolean names(Call call, String word) {
+        return IntStream.range(1, call.count()).anyMatch(i -> call.is(i, word));
     }
 
     private void server(Lines lines, Call call) {
@@ -403,7 +404,7 @@ final class InfoCommand {
                 .add("peer_messages_out", ofLinks(link -> link.messagesOut.sum()))
                 .add("peer_bytes_in", ofLinks(link -> link.bytesIn.sum()))
                 .add("peer_bytes_out", ofLinks(link -> link.bytesOut.sum()))
-.add("peer_socket_writes", ofLinks(link -> link.writes.sum()))
+                .add("peer_socket_writes", ofLinks(link -> link.writes.sum()))
                 .add("peer_bytes_out_other_datacenters", isMember ? bytesToOtherDatacenters(node, links) : 0);
         if (isMember) {
             int peer = 0;

@@ -81,12 +81,10 @@ final class PubSubCommands {
     }
 
     private void addQuestions(Subcommands pubsub, String prefix, Topic.Kind kind, String since) {
-        pubsub.container().subcommand(prefix + "channels", -2, call -> channels(call, kind))
-                .flags(PUBSUB, STALE)
-                .docs(GROUP, since, "O(N), N channels", "Lists the channels that have subscribers.", "[pattern]");
-        pubsub.container().subcommand(prefix + "numsub", -2, call -> numsub(call, kind))
-                .flags(PUBSUB, STALE)
-                .docs(GROUP, since, "O(N), N names", "Counts the subscribers of channels.", "[channel [channel ...]]");
+        pubsub.each("O(N), N channels", PUBSUB, STALE).add(prefix + "channels", -2, call -> channels(call, kind),
+                since, "Lists the channels that have subscribers.", "[pattern]");
+        pubsub.each("O(N), N names", PUBSUB, STALE).add(prefix + "numsub", -2, call -> numsub(call, kind),
+                since, "Counts the subscribers of channels.", "[channel [channel ...]]");
     }
 
     static Topic topic(Call call, Topic.Kind kind, int index) {

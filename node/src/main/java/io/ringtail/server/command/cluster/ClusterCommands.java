@@ -59,13 +59,15 @@ public final class ClusterCommands {
         Subcommands cluster = Subcommands.of(table, "cluster", "cluster", "3.0.0", "About the cluster.")
                 .each("O(1)", LOADING, STALE);
         for (String byHand : List.of("addslots", "addslotsrange", "delslots", "delslotsrange", "replicate", "setslot")) {
-            cluster.add(byHand, -3, ClusterCommands::slotsByHand, "Is refused: nodes share the slots by themselves.", "argument [argument ...]")
+            cluster.add(byHand, -3, ClusterCommands::slotsByHand, "Is refused: nodes share the slots by themselves.",
+                    "argument [argument ...]")
                     .flags(ADMIN, NOSCRIPT);
         }
         cluster.add("reset", -2, _ -> {
             throw new CommandException("ERR a node is not reset: use RT.LEAVE, and start it with an empty data-dir");
         }, "Is refused: a node leaves with RT.LEAVE.", "[HARD|SOFT]").flags(ADMIN, NOSCRIPT);
-        cluster.add("count-failure-reports", 3, commands::failureReports, "Counts the nodes that suspect a node.", "node-id");
+        cluster.add("count-failure-reports", 3, commands::failureReports, "Counts the nodes that suspect a node.",
+                "node-id");
         cluster.add("countkeysinslot", 3, commands::countKeys, "Counts the keys of a slot.", "slot").flags(WORKER);
         cluster.add("forget", 3, commands::forget, "Removes a node that owns nothing from the cluster.", "node-id")
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, WORKER);
@@ -73,14 +75,17 @@ public final class ClusterCommands {
         cluster.add("info", 2, commands::info, "Describes the cluster.", "");
         cluster.add("keyslot", 3, ClusterCommands::keyslot, "Answers a key's slot.", "key");
         cluster.add("links", 2, commands::links, "Lists links to other nodes.", "");
-        cluster.add("meet", -4, commands::meet, "Has this node and another be in one cluster.", "ip port [cluster-bus-port]")
+        cluster.add("meet", -4, commands::meet, "Has this node and another be in one cluster.",
+                "ip port [cluster-bus-port]")
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, WORKER);
         cluster.add("myid", 2, call -> call.reply().bulk(services.runId()), "Answers the node's id.", "");
         cluster.add("myshardid", 2, call -> call.reply().bulk(services.runId()), "Answers the shard's id.", "");
         cluster.add("nodes", 2, commands::nodes, "Lists the nodes.", "");
-        cluster.add("replicas", 3, commands::replicas, "Lists the nodes that have what a node stands first in.", "node-id");
+        cluster.add("replicas", 3, commands::replicas, "Lists the nodes that have what a node stands first in.",
+                "node-id");
         cluster.add("shards", 2, commands::shards, "Lists the slots by their replicas.", "");
-        cluster.add("slaves", 3, commands::replicas, "Lists the nodes that have what a node stands first in.", "node-id");
+        cluster.add("slaves", 3, commands::replicas, "Lists the nodes that have what a node stands first in.",
+                "node-id");
         SlotStatsCommand.addTo(cluster.container(), services);
         cluster.add("slots", 2, commands::slots, "Says which nodes have which slots.", "");
         HelpText.addTo(cluster.container());
