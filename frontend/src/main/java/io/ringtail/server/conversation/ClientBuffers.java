@@ -10,8 +10,6 @@ import org.slf4j.LoggerFactory;
  * much: the output buffer limit and the client eviction of Redis. Confined to the event loop.
  */
 final class ClientBuffers {
-    /** Bytes of requests behind one that waits, before the connection is no longer read. */
-    static final int BEHIND_BYTES_MAX = 256 << 10;
 
     private static final long IDLE_MILLIS = 2000;
 
@@ -19,13 +17,14 @@ final class ClientBuffers {
 
     /** The conversation. */
     interface Owner {
+        /** False once the connection is going to be closed. */
         boolean isServing();
 
         /** Closes the connection at once. */
         void end();
     }
 
-    private final LoopShare loop;
+    private final EventLoopContext loop;
     private final Session session;
     private final Input input;
     private final Pipeline pipeline;
@@ -37,7 +36,7 @@ final class ClientBuffers {
 
     private boolean isReleased;
 
-    ClientBuffers(LoopShare loop, Session session, Input input, Pipeline pipeline, Output output, Owner owner) {
+    ClientBuffers(EventLoopContext loop, Session session, Input input, Pipeline pipeline, Output output, Owner owner) {
         this.loop = loop;
         this.session = session;
         this.input = input;
@@ -71,14 +70,14 @@ final class ClientBuffers {
     private void idle(long idleMillis) {
         input.decoder.trim();
         pipeline.trim();
-        long limit = loop.limits().idleMillis();
+        long limit = loop.limits.idleMillis();
         if (limit > 0 && idleMillis > limit && !session.isMonitor() && !session.isSubscribed()) {
             owner.end();
         }
     }
 
     private void closeOverLimit() {
-        loop.services().metrics().outputLimitDisconnections.increment();
+        loop.services.metrics().outputLimitDisconnections.increment();
         WARNINGS.warn(
                 "closed {}: it left {} bytes of replies unread, client-output-buffer-limit allows {}",
                 session.peer(),
@@ -97,13 +96,13 @@ final class ClientBuffers {
         if (grown == 0) {
             return;
         }
-        loop.memory().add(grown);
+        loop.memory.add(grown);
         countedBytes = bytes;
         if (grown > 0
-                && !loop.clientMemory().budget().hasRoomFor(0)
-                && !loop.clientMemory()
-                        .hasLargestGiveWay(session, session.connection().heldBytes())) {
-            giveWay(loop.clientMemory().budget().refusal(0));
+                && !loop.clientMemory.budget().hasRoomFor(0)
+                && !loop.clientMemory.hasLargestGiveWay(
+                        session, session.connection().heldBytes())) {
+            giveWay(loop.clientMemory.budget().refusal(0));
         }
     }
 
@@ -114,25 +113,25 @@ final class ClientBuffers {
         }
         if (input.bufferedBytes() > output.countedBytes()) {
             input.decoder.refuse(error);
-            if (input.bufferedBytes() <= BEHIND_BYTES_MAX) {
+            if (!input.isFarBehind()) {
                 return;
             }
         }
-        loop.services().metrics().evictedClients.increment();
+        loop.services.metrics().evictedClients.increment();
         WARNINGS.warn(
                 "closed {}, for which {} bytes were held, {} of them replies that it has not read: of all clients, who"
                         + " may occupy {} bytes together, it had the largest part",
                 session.peer(),
                 session.connection().heldBytes(),
                 output.countedBytes(),
-                loop.clientMemory().budget().limitBytes());
+                loop.clientMemory.budget().limitBytes());
         owner.end();
     }
 
     /** The client is gone, and nothing is counted for it any more. */
     void release() {
         isReleased = true;
-        loop.memory().add(-countedBytes);
+        loop.memory.add(-countedBytes);
         countedBytes = 0;
     }
 }

@@ -9,7 +9,6 @@ import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.job.pipeline.HeldTurn;
 import io.ringtail.server.job.pipeline.Pipeline;
-import io.ringtail.server.job.pipeline.PipelineClient;
 import io.ringtail.server.job.pipeline.TurnMember;
 import io.ringtail.server.session.Session;
 import java.io.IOException;
@@ -29,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  *       read on, because it may not have written all of them ({@link Wire#mayRead}).
  * </ol>
  */
-public final class Conversation
-        implements PipelineClient, TurnMember, Arrivals.Arrival, ClientHandle.Target, ClientBuffers.Owner {
+public final class Conversation implements TurnMember, Arrivals.Arrival, ClientHandle.Target {
     /** Replies of one connection in one turn; requests beyond wait for the next turn. */
     private static final int TURN_REPLY_BYTES = 1 << 20;
 
@@ -45,8 +43,9 @@ public final class Conversation
         CLOSED
     }
 
-    private final LoopShare loop;
+    private final EventLoopContext loop;
     private final Wire wire;
+    private final ClientHandle handle;
     private final Session session;
     private final Input input;
     private final Pipeline pipeline;
@@ -68,19 +67,15 @@ public final class Conversation
     private boolean hasPushedAnswer;
 
     public Conversation(EventLoopContext context, Wire wire, boolean authenticated) {
-        this.loop = context.share();
+        this.loop = context;
         this.wire = wire;
-        ClientHandle handle = new ClientHandle(loop, wire, this);
-        long id = loop.services().sessions().nextId();
-        session = new Session(id, handle, wire.peer(), wire.local(), System.currentTimeMillis());
+        handle = new ClientHandle(loop, wire, this);
+        session = handle.session;
+        input = handle.input;
+        pipeline = handle.pipeline;
+        output = handle.output;
+        buffers = handle.buffers;
         session.authenticated(authenticated);
-        session.loopIndex(loop.post().index());
-        input = new Input(loop, session);
-        pipeline = loop.pipelines().open(this, session);
-        pipeline.poolReplies(wire.allocator());
-        output = new Output(loop, wire, session, pipeline);
-        buffers = new ClientBuffers(loop, session, input, pipeline, output, this);
-        handle.open(session, input, pipeline, output, buffers);
     }
 
     public Session session() {
@@ -89,25 +84,19 @@ public final class Conversation
 
     /** The client is there. */
     public void opened() {
-        loop.services().sessions().add(session);
-        loop.turns().everySecond(this, buffers::everySecond);
+        handle.opened();
     }
 
     /** The client is gone. */
     public void closed() {
         stage = Stage.CLOSED;
-        buffers.release();
-        pipeline.close();
-        output.drop();
-        loop.services().sessions().remove(session);
-        loop.turns().forget(this);
-        input.decoder.release();
+        handle.closed();
     }
 
     @Override
     public void released() {
         session.endTransaction();
-        loop.services().messaging().forget(session);
+        loop.services.messaging().forget(session);
     }
 
     private boolean takesRequests() {
@@ -127,9 +116,8 @@ public final class Conversation
             if (stage != Stage.SERVING) {
                 return;
             }
-            loop.turns().beginTurn();
-            session.activeAt(loop.turns().turnMillis());
-            loop.dispatcher().statistics().metrics().received(in.readableBytes());
+            loop.turns.beginTurn();
+            session.activeAt(loop.turns.turnMillis());
             input.feed(in);
         } catch (OutOfMemoryError e) {
             ConnectionLog.noMemory(session);
@@ -139,12 +127,12 @@ public final class Conversation
         }
         buffers.count();
         if (takesRequests() && input.bufferedBytes() <= Arrivals.BYTES_MAX) {
-            loop.arrivals().add(this);
+            loop.turns.arrivals.add(this);
         } else {
-            loop.arrivals().serveAll();
+            loop.turns.arrivals.serveAll();
             serveReceived();
-            if (loop.turns().isOver()) {
-                loop.turns().maybeEndEarly();
+            if (loop.turns.isOver()) {
+                loop.turns.maybeEndEarly();
             }
         }
     }
@@ -169,7 +157,7 @@ public final class Conversation
 
     private void serveReceived() {
         if (!takesRequests() || isInBacklog) {
-            if (isFarBehind()) {
+            if (input.isFarBehind()) {
                 wire.reads(false);
             }
         } else if (mayAnswer()) {
@@ -183,42 +171,38 @@ public final class Conversation
         }
     }
 
-    private boolean isFarBehind() {
-        return input.bufferedBytes() > ClientBuffers.BEHIND_BYTES_MAX;
-    }
-
     /** Runs requests until there are no more, or one has to wait, or the connection has had its share of the turn. */
     private void serve() {
         joinTurn();
-        loop.post().inbox.drain();
+        loop.turns.post.inbox.drain();
         input.readLimits();
         output.holdPushesFirst();
         hasMoreToServe = false;
-        loop.dispatcher().startClock();
-        loop.dispatcher().section().open();
+        loop.dispatcher.startClock();
+        loop.dispatcher.section().open();
         try {
             hasMoreToServe = runRequests();
         } catch (ProtocolException e) {
             refuseInput(e);
         } finally {
-            loop.dispatcher().section().close();
+            loop.dispatcher.section().close();
         }
     }
 
     /** Returns whether requests may be left that could run at once. */
     private boolean runRequests() throws ProtocolException {
-        long beginNanos = loop.dispatcher().clockNanos();
+        long beginNanos = loop.dispatcher.clockNanos();
         Request request;
         while (takesRequests() && !hasPushedAnswer && (request = input.next()) != null) {
             run(request);
             if (takesRequests()) {
                 // The first request runs at once. If more have come with it, their keys are fetched together.
-                loop.dispatcher().ahead().advance(input.decoder, session.database());
+                loop.dispatcher.ahead().advance(input.decoder, session.database());
             }
             if (pipeline.turnBytes() >= TURN_REPLY_BYTES
                     || output.isOverLimit()
-                    || loop.dispatcher().hasRunScriptsLong()
-                    || (loop.turns().hasHadShare(beginNanos) && input.bufferedBytes() > 0 && !isBroken)) {
+                    || loop.dispatcher.hasRunScriptsLong()
+                    || (loop.turns.hasHadShare(beginNanos) && input.bufferedBytes() > 0 && !isBroken)) {
                 return true;
             }
         }
@@ -246,7 +230,7 @@ public final class Conversation
             wire.reads(false);
         } else if (state == JobState.ANSWERED) {
             stage = stage == Stage.SERVING && session.isClosing() ? Stage.ENDING : stage;
-            loop.blockedClients().makeOffers();
+            loop.blockedClients.makeOffers();
         }
     }
 
@@ -267,7 +251,7 @@ public final class Conversation
 
     @Override
     public void fetchAhead(Job job, IntPredicate isWritten) {
-        loop.dispatcher().ahead().fetchWith(job, input.decoder, isWritten);
+        loop.dispatcher.ahead().fetchWith(job, input.decoder, isWritten);
     }
 
     @Override
@@ -282,7 +266,7 @@ public final class Conversation
     @Override
     public void unblocked() {
         // It was not idle while it waited.
-        session.activeAt(loop.turns().turnMillis());
+        session.activeAt(loop.turns.turnMillis());
     }
 
     private void refuseInput(ProtocolException error) {
@@ -298,7 +282,7 @@ public final class Conversation
 
     /** The client says no more but may still read: what it has asked for is answered, then the connection ends. */
     public void inputEnded() {
-        loop.arrivals().serveAll();
+        loop.turns.arrivals.serveAll();
         hasInputEnded = true;
         // It may be gone, and must take no element with it.
         pipeline.unblock(false);
@@ -311,7 +295,7 @@ public final class Conversation
 
     /** The socket cannot be read any more. What the client has sent before is run. */
     public void inputFailed(Throwable cause) {
-        loop.arrivals().serveAll();
+        loop.turns.arrivals.serveAll();
         failed(cause);
     }
 
@@ -321,7 +305,7 @@ public final class Conversation
     public void joinTurn() {
         if (!isAtTurnEnd) {
             isAtTurnEnd = true;
-            loop.turns().atTurnEnd(this);
+            loop.turns.atTurnEnd(this);
         }
     }
 
@@ -362,7 +346,7 @@ public final class Conversation
         } else {
             if (hasMoreToServe && !isInBacklog && mayAnswer()) {
                 isInBacklog = true;
-                loop.turns().backlog.add(serveFromBacklog);
+                loop.turns.backlog.add(serveFromBacklog);
             }
             if (pipeline.holdsMany()) {
                 wire.reads(false);
@@ -370,7 +354,7 @@ public final class Conversation
             watchReading();
         }
         buffers.count();
-        if (loop.clientMemory().budget().isTight()) {
+        if (loop.clientMemory.budget().isTight()) {
             input.decoder.trim();
         }
     }
@@ -379,7 +363,7 @@ public final class Conversation
     public void repliesChanged() {
         if (!sendsAtTurnEnd) {
             sendsAtTurnEnd = true;
-            loop.turns().atTurnEndSendReady(this);
+            loop.turns.atTurnEndSendReady(this);
         }
     }
 
@@ -419,7 +403,7 @@ public final class Conversation
 
     private void serveMore() {
         if (takesRequests()) {
-            loop.turns().beginTurn();
+            loop.turns.beginTurn();
             serve();
         }
     }
@@ -454,7 +438,7 @@ public final class Conversation
     private void readAgain() {
         if (takesRequests()
                 && !isStalled
-                && !(hasMoreToServe && isFarBehind() && mayAnswer())
+                && !(hasMoreToServe && input.isFarBehind() && mayAnswer())
                 && !input.awaitsMemory()
                 && !pipeline.holdsMany()
                 && !hasInputEnded
@@ -504,7 +488,7 @@ public final class Conversation
         if (cause instanceof IOException && !isBroken && hasMoreToServe && wire.isOpen() && mayAnswer()) {
             // A client may send a pipeline and go away. This task comes before the one that tells of the closing.
             isBroken = true;
-            loop.turns().execute(this::serveMore);
+            loop.turns.execute(this::serveMore);
         }
         // Before logging, so that no client waits for one that fails to write its log.
         wire.close();

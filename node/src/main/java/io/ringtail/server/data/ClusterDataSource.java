@@ -27,7 +27,6 @@ import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.engine.io.ThreadNice;
 import io.ringtail.engine.record.WriteKind;
 import io.ringtail.engine.sstable.Compression;
-import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.command.service.DataStatistics;
@@ -56,9 +55,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
@@ -181,8 +178,8 @@ public final class ClusterDataSource implements DataSource {
                         network,
                         new SplittableRandom(),
                         new MembershipEvents(
-                                store.nodeId(), network, firstChange, versionFile, this::refusedByCluster,
-                                ConfiguredEviction.of(configuration)),
+                                store.nodeId(), network, process, firstChange, versionFile,
+                                reason -> refusedByCluster = reason, ConfiguredEviction.of(configuration)),
                         events,
                         this::report));
         network.versions(node.clusterVersion()::reached, node::heardOfVersion);
@@ -246,17 +243,17 @@ public final class ClusterDataSource implements DataSource {
         DataLoop data = node.dataLoop(links.loop(), links, beginTurn);
         links.listener(data);
         links.turnStarter(beginTurn);
-        ClusterLoopData loopData = new ClusterLoopData(data, links);
-        hintEvents.whenDurable(position -> EventLoopLoop.execute(loop, () -> hintsDurable(loopData, position)));
-        return loopData;
+        hintEvents.whenDurable(position -> EventLoopLoop.execute(loop, () -> hintsDurable(data, links, position)));
+        return new ClusterLoopData(data, links);
     }
 
-    private void hintsDurable(ClusterLoopData loopData, long position) {
+    private void hintsDurable(DataLoop data, LoopLinks links, long position) {
         if (position == DURABLE_NO_MORE) {
-            loopData.hintsDurableNoMore(String.valueOf(hints.store().refusal()));
+            data.hintsDurableNoMore(String.valueOf(hints.store().refusal()));
         } else {
-            loopData.hintsDurable(position);
+            data.hintsDurable(position);
         }
+        links.flush();
     }
 
     @Override
@@ -293,7 +290,7 @@ public final class ClusterDataSource implements DataSource {
             LOG.warn("this node has lost power, or its data directory is a copy: it counts toward no majority until it"
                     + " has compared its data with all other replicas");
         }
-        load.start(control);
+        load.look(control);
         othersServe = FirstLinks.await(node);
         if (othersServe && configuration.integer(Settings.WARM_UP_MAX) > 0) {
             // Nobody waits for this node while it warms up; its neighbours are not to feel it.
@@ -343,17 +340,9 @@ public final class ClusterDataSource implements DataSource {
                     answered.completeExceptionally(e);
                 }
             });
-            try {
-                return answered.get(CONTROL_ANSWER_SECONDS, TimeUnit.SECONDS);
-            } catch (TimeoutException e) {
-                throw new CommandException("TIMEOUT the outcome is unknown: the cluster did not answer within "
-                        + CONTROL_ANSWER_SECONDS + " seconds");
-            } catch (ExecutionException e) {
-                throw new CommandException("ERR " + e.getCause());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CommandException("ERR the server is stopping");
-            }
+            String error = "TIMEOUT the outcome is unknown: the cluster did not answer within "
+                    + CONTROL_ANSWER_SECONDS + " seconds";
+            return ClusterView.await(answered, CONTROL_ANSWER_SECONDS, error);
         }
     }
 
@@ -364,7 +353,7 @@ public final class ClusterDataSource implements DataSource {
 
     /** What this node says of itself to others, a few times a second. */
     private SelfReport report() {
-        return load.of(node, store.statistics(), hints::count, store.refusal() != null);
+        return load.of(node, store.statistics(), hints.count(), store.refusal() != null);
     }
 
     @Override
@@ -375,10 +364,6 @@ public final class ClusterDataSource implements DataSource {
     @Override
     public void metrics(Metrics counted) {
         load.metrics(counted);
-    }
-
-    private void refusedByCluster(String reason) {
-        refusedByCluster = reason;
     }
 
     @Override

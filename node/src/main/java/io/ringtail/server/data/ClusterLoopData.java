@@ -27,16 +27,6 @@ final class ClusterLoopData implements LoopData {
     }
 
     @Override
-    public boolean hasFewRequests() {
-        return data.hasFewRequests();
-    }
-
-    @Override
-    public void makeMessages() {
-        data.makeMessages();
-    }
-
-    @Override
     public void endTurn(long position, @Nullable String failure) {
         data.endTurn(position, failure);
     }
@@ -55,16 +45,6 @@ final class ClusterLoopData implements LoopData {
     @Override
     public void durableNoMore(String failure) {
         data.durableNoMore(failure);
-        links.flush();
-    }
-
-    void hintsDurable(long position) {
-        data.hintsDurable(position);
-        links.flush();
-    }
-
-    void hintsDurableNoMore(String failure) {
-        data.hintsDurableNoMore(failure);
         links.flush();
     }
 
