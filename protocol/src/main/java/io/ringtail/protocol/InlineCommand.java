@@ -88,19 +88,7 @@ final class InlineCommand {
 
     /** Whether this is a line of an HTTP request: {@code POST …} or {@code Host: …}. */
     static boolean isHttp(Request request) {
-        return nameIs(request, "post") || nameIs(request, "host:");
-    }
-
-    private static boolean nameIs(Request request, String lowerCase) {
-        if (request.size(0) != lowerCase.length()) {
-            return false;
-        }
-        for (int i = 0; i < lowerCase.length(); i++) {
-            if (Character.toLowerCase((char) request.array()[request.offset(0) + i]) != lowerCase.charAt(i)) {
-                return false;
-            }
-        }
-        return true;
+        return request.is(0, "POST") || request.is(0, "HOST:");
     }
 
     /** The name of a request found to {@linkplain #isHttp be HTTP}. */

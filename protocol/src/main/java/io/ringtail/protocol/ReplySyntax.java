@@ -6,7 +6,7 @@ package io.ringtail.protocol;
  */
 public final class ReplySyntax {
 
-    private static final int MALFORMED = -2;
+    static final int MALFORMED = -2;
     private static final int NULL = -1;
     private static final int SIZE_DIGITS_MAX = 10;
 
@@ -14,13 +14,17 @@ public final class ReplySyntax {
 
     /** Whether {@code bytes[offset, offset + size)} is exactly one reply of RESP2 or RESP3. A push is not a reply. */
     public static boolean isOneReply(byte[] bytes, int offset, int size) {
-        int end = offset + size;
+        return end(bytes, offset, offset + size, false) == offset + size;
+    }
+
+    /** Where the reply at {@code offset} ends; {@link #MALFORMED} unless it is whole before {@code end}. */
+    static int end(byte[] bytes, int offset, int end, boolean takesPushes) {
         long at = offset;
         // Values still to come, at all depths together.
         for (long missing = 1; missing > 0; missing--) {
             int lineEnd = at < end ? lineEnd(bytes, (int) at, end) : MALFORMED;
             if (lineEnd == MALFORMED) {
-                return false;
+                return MALFORMED;
             }
             byte type = bytes[(int) at];
             int from = (int) at + 1;
@@ -30,23 +34,23 @@ public final class ReplySyntax {
                 case '$', '=', '!' -> {
                     long length = size(type, bytes, from, lineEnd);
                     if (length == MALFORMED || (length != NULL && !isLineEnd(bytes, at + length, end))) {
-                        return false;
+                        return MALFORMED;
                     }
                     at += length == NULL ? 0 : length + 2;
                 }
-                case '*', '~', '%', '|' -> {
+                case '*', '~', '>', '%', '|' -> {
                     long count = size(type, bytes, from, lineEnd);
-                    if (count == MALFORMED) {
-                        return false;
+                    if (count == MALFORMED || (type == '>' && !takesPushes)) {
+                        return MALFORMED;
                     }
                     missing += valuesOf(type, count);
                 }
                 default -> {
-                    return false;
+                    return MALFORMED;
                 }
             }
         }
-        return at == end;
+        return (int) at;
     }
 
     private static long valuesOf(byte type, long count) {

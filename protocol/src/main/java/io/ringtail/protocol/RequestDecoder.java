@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Errors and their texts are Redis 7.2's, with these differences: what follows a length must be CR and LF, as must
  * what follows a bulk string (Redis skips two bytes unseen); the limit on a line holds however the line was split into
  * reads; a NUL in an inline command is a byte like any other (Redis drops the rest of the line).
+ *
+ * <p>It is one file because scanning, refusing a request and moving the bytes all change the same offsets into one
+ * array.
  */
 public final class RequestDecoder {
     /** Capacity it keeps when it holds nothing: two reads' worth, so that a steady pipeline never allocates. */

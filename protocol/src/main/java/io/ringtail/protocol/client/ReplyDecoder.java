@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,8 @@ public final class ReplyDecoder {
     private static final Reply OK = new Reply.SimpleString("OK");
     private static final Reply TRUE = new Reply.Bool(true);
     private static final Reply FALSE = new Reply.Bool(false);
+    private static final Pattern WHOLE = Pattern.compile("-?\\d++");
+    private static final Pattern REAL = Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?");
 
     /** An aggregate that is not whole. */
     private static final class Aggregate {
@@ -166,7 +169,7 @@ public final class ReplyDecoder {
                     return new Reply.Real(real(from, end));
                 }
                 case '(' -> {
-                    return new Reply.BigNumber(bigNumber(from, end));
+                    return new Reply.BigNumber(new BigInteger(checked(text(from, end), WHOLE, "invalid big number")));
                 }
                 case '$', '=', '!' -> {
                     long size = length(from, end, limits.maxBulkBytes(), "invalid bulk length");
@@ -327,42 +330,20 @@ public final class ReplyDecoder {
 
     private double real(int from, int end) throws ProtocolException {
         String text = text(from, end);
-        switch (text) {
-            case "inf" -> {
-                return Double.POSITIVE_INFINITY;
-            }
-            case "-inf" -> {
-                return Double.NEGATIVE_INFINITY;
-            }
-            case "nan", "-nan" -> {
-                return Double.NaN;
-            }
-            default -> {
-                for (int i = 0; i < text.length(); i++) {
-                    if ("+-.0123456789eE".indexOf(text.charAt(i)) < 0) {
-                        throw fail("invalid double");
-                    }
-                }
-                try {
-                    return Double.parseDouble(text);
-                } catch (NumberFormatException e) {
-                    throw fail("invalid double");
-                }
-            }
-        }
+        return switch (text) {
+            case "inf" -> Double.POSITIVE_INFINITY;
+            case "-inf" -> Double.NEGATIVE_INFINITY;
+            case "nan", "-nan" -> Double.NaN;
+            default -> Double.parseDouble(checked(text, REAL, "invalid double"));
+        };
     }
 
-    private BigInteger bigNumber(int from, int end) throws ProtocolException {
-        int digits = from < end && array[from] == '-' ? from + 1 : from;
-        if (digits == end) {
-            throw fail("invalid big number");
+    /** The parsers of the JDK take more than the protocol does. */
+    private String checked(String text, Pattern form, String invalid) throws ProtocolException {
+        if (!form.matcher(text).matches()) {
+            throw fail(invalid);
         }
-        for (int i = digits; i < end; i++) {
-            if (array[i] < '0' || array[i] > '9') {
-                throw fail("invalid big number");
-            }
-        }
-        return new BigInteger(text(from, end));
+        return text;
     }
 
     private String text(int from, int end) {
