@@ -81,8 +81,6 @@ final class BackupTools {
 
     @Command(
             name = "backup",
-            mixinStandardHelpOptions = true,
-            sortOptions = false,
             description = "Backs up a running node or cluster. Only files that the place lacks are fetched.")
     static final class BackupTool extends Tool {
         @Mixin
@@ -201,8 +199,6 @@ final class BackupTools {
 
     @Command(
             name = "restore",
-            mixinStandardHelpOptions = true,
-            sortOptions = false,
             description = "Makes the data directories of a new node or cluster from a backup.")
     static final class RestoreTool extends Tool {
         @Mixin

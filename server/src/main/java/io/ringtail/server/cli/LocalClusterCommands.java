@@ -1,12 +1,10 @@
 package io.ringtail.server.cli;
 
-import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -16,21 +14,16 @@ import picocli.CommandLine.Parameters;
 final class LocalClusterCommands {
     private LocalClusterCommands() {}
 
-    /** What all of them have; what fails is said in one line. */
-    abstract static class OnCluster implements Callable<Integer> {
+    /** What all of them have. */
+    abstract static class OnCluster extends LocalTool {
         @Option(names = "--dir", defaultValue = "./ringtail-cluster", paramLabel = "DIR", description = "where the cluster is; default: ${DEFAULT-VALUE}")
         Path directory = Path.of("ringtail-cluster");
 
         @Override
-        public Integer call() {
+        int run() throws IOException {
             try (LocalCluster cluster = new LocalCluster(directory, System.out)) {
                 run(cluster);
                 return 0;
-            } catch (IOException e) {
-                System.err.println("ringtail: " + FileFailure.message(e));
-                return 1;
-            } finally {
-                System.out.flush();
             }
         }
 
@@ -45,7 +38,6 @@ final class LocalClusterCommands {
 
     @Command(
             name = "up",
-            mixinStandardHelpOptions = true,
             description = {
                 "Starts a cluster, each node a process of its own, and returns when all are members and serve.",
                 "One that is there already is started as it was made, as far as it does not run."
@@ -93,7 +85,7 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "status", mixinStandardHelpOptions = true, description = "Shows each node, and what it says of the others.")
+    @Command(name = "status", description = "Shows each node, and what it says of the others.")
     static final class Status extends OnCluster {
         @Override
         void run(LocalCluster cluster) throws IOException {
@@ -101,7 +93,7 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "down", mixinStandardHelpOptions = true, description = "Stops all nodes cleanly.")
+    @Command(name = "down", description = "Stops all nodes cleanly.")
     static final class Down extends OnCluster {
         @Option(names = "--wipe", description = "delete the cluster with all its data afterwards")
         boolean wipe;
@@ -114,7 +106,6 @@ final class LocalClusterCommands {
 
     @Command(
             name = "load",
-            mixinStandardHelpOptions = true,
             description = "Shows how busy each node is: words separated by blanks, one line for each node, for scripts.")
     static final class Load extends OnCluster {
         @Override
@@ -125,7 +116,6 @@ final class LocalClusterCommands {
 
     @Command(
             name = "add",
-            mixinStandardHelpOptions = true,
             description = "Starts one more node, and returns when it is a member and serves; it is handed its share in the background.")
     static final class Add extends OnCluster {
         @Override
@@ -136,7 +126,6 @@ final class LocalClusterCommands {
 
     @Command(
             name = "remove",
-            mixinStandardHelpOptions = true,
             description = "Has a node hand over what it owns and leave, then stops it and deletes it; of a dead one the others take over what it owned.")
     static final class Remove extends OnNode {
         @Option(names = "--force", description = "even if fewer nodes are left than keys have replicas")
@@ -153,7 +142,6 @@ final class LocalClusterCommands {
 
     @Command(
             name = "replace",
-            mixinStandardHelpOptions = true,
             description = "Starts one more node, which takes over all that another owns, dead or alive; that one leaves, and its data are deleted.")
     static final class Replace extends OnNode {
         @Option(names = "--timeout", defaultValue = "3600", paramLabel = "SECONDS", description = "how long it may take; default: ${DEFAULT-VALUE}")
@@ -165,7 +153,7 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "settle", mixinStandardHelpOptions = true, description = "Waits until nothing is handed over between nodes, nor waits for that.")
+    @Command(name = "settle", description = "Waits until nothing is handed over between nodes, nor waits for that.")
     static final class Settle extends OnCluster {
         @Override
         void run(LocalCluster cluster) throws IOException {
@@ -173,7 +161,7 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "kill", mixinStandardHelpOptions = true, description = "Kills a node's process (SIGKILL).")
+    @Command(name = "kill", description = "Kills a node's process (SIGKILL).")
     static final class Kill extends OnNode {
         @Override
         void run(LocalCluster cluster) throws IOException {
@@ -181,7 +169,7 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "restart", mixinStandardHelpOptions = true, description = "Starts a node again, and returns when it serves; one that runs is stopped first.")
+    @Command(name = "restart", description = "Starts a node again, and returns when it serves; one that runs is stopped first.")
     static final class Restart extends OnNode {
         @Option(
                 names = "--java-option",
@@ -195,7 +183,7 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "pause", mixinStandardHelpOptions = true, description = "Stops a node's process without ending it (SIGSTOP): its connections stay and nothing is answered.")
+    @Command(name = "pause", description = "Stops a node's process without ending it (SIGSTOP): its connections stay and nothing is answered.")
     static final class Pause extends OnNode {
         @Override
         void run(LocalCluster cluster) throws IOException {
@@ -203,7 +191,7 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "resume", mixinStandardHelpOptions = true, description = "Lets a paused node go on (SIGCONT).")
+    @Command(name = "resume", description = "Lets a paused node go on (SIGCONT).")
     static final class Resume extends OnNode {
         @Override
         void run(LocalCluster cluster) throws IOException {
@@ -211,7 +199,7 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "cut", mixinStandardHelpOptions = true, description = "Cuts the link between two nodes: nothing that one sends reaches the other.")
+    @Command(name = "cut", description = "Cuts the link between two nodes: nothing that one sends reaches the other.")
     static final class Cut extends OnCluster {
         @Parameters(index = "0", paramLabel = "A", description = "a node's number, from 1")
         int first;
@@ -228,7 +216,7 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "heal", mixinStandardHelpOptions = true, description = "Makes all links whole again.")
+    @Command(name = "heal", description = "Makes all links whole again.")
     static final class Heal extends OnCluster {
         @Override
         void run(LocalCluster cluster) throws IOException {

@@ -39,10 +39,6 @@ final class LogFile extends FileAppender<ILoggingEvent> {
      *
      * @throws ConfigurationException when the file cannot be written to
      */
-    static LogFile open(LoggerContext context, String path) {
-        return open(context, path, System::nanoTime);
-    }
-
     static LogFile open(LoggerContext context, String path, LongSupplier nanoTime) {
         Path parent = Path.of(path).toAbsolutePath().getParent();
         try {

@@ -33,8 +33,6 @@ final class MigrationTools {
 
     @Command(
             name = "import",
-            mixinStandardHelpOptions = true,
-            sortOptions = false,
             description = "Copies the data of Redis or Valkey into a running Ringtail.",
             footer = "Exits with 3 if something was left out.")
     static final class ImportTool extends Tool {
@@ -141,8 +139,6 @@ final class MigrationTools {
 
     @Command(
             name = "export",
-            mixinStandardHelpOptions = true,
-            sortOptions = false,
             description = "Writes the data of a running Ringtail to an RDB file for Redis or Valkey.",
             footer = "Exits with 3 if something was left out.")
     static final class ExportTool extends Tool {

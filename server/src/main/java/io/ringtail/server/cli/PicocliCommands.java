@@ -49,10 +49,10 @@ final class PicocliCommands {
         CommandLine line = new CommandLine(root);
         line.addSubcommand("cluster", new LocalClusterCommands.All());
         line.addSubcommand("status", new StatusTool());
-        line.addSubcommand("health", new HealthTool());
-        line.addSubcommand("shrink", new ShrinkTool());
-        line.addSubcommand("recover", new RecoverTool());
-        line.addSubcommand("recycle", new RecycleTool());
+        line.addSubcommand("health", new NodeTools.HealthTool());
+        line.addSubcommand("shrink", new NodeTools.ShrinkTool());
+        line.addSubcommand("recover", new NodeTools.RecoverTool());
+        line.addSubcommand("recycle", new NodeTools.RecycleTool());
         line.addSubcommand("log", new StorageCommands.Log());
         line.addSubcommand("sstable", new StorageCommands.Tables());
         line.addSubcommand("check", new StorageCommands.Check());

@@ -20,6 +20,7 @@ import io.ringtail.server.data.Readiness;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,8 +131,8 @@ final class ServerCommand {
             if (arguments.rewritable() instanceof ConfigurationFile file) {
                 configuration.file(file);
             }
-            pidPath = reader.outputFile(Settings.PIDFILE);
-            logAsConfigured(configuration, reader.outputFile(Settings.LOGFILE));
+            pidPath = configuration.outputFile(Settings.PIDFILE);
+            logAsConfigured(configuration, configuration.outputFile(Settings.LOGFILE));
             for (String remark : reader.remarks()) {
                 LOG.warn("configuration: {}", remark);
                 if (configuration.differs(Settings.LOGFILE) || !LOG.isWarnEnabled()) {
@@ -142,7 +143,7 @@ final class ServerCommand {
             warnOfRedisData(Path.of(configuration.text(Settings.DATA_DIR)));
             FileDescriptors.reserve(configuration);
         } catch (IOException | ConfigurationException e) {
-            return fail(oneLine(e));
+            return fail(FileFailure.message(e));
         }
         return serve(configuration, pidPath);
     }
@@ -161,7 +162,7 @@ final class ServerCommand {
         try {
             data = dataSources.open(configuration);
         } catch (IOException | RuntimeException e) {
-            return fail(oneLine(e));
+            return fail(FileFailure.message(e));
         }
         Server server = new Server(configuration, data, DataCommands::register);
         CountDownLatch opened = new CountDownLatch(1);
@@ -173,7 +174,7 @@ final class ServerCommand {
             hasServed = true;
         } catch (IOException | RuntimeException e) {
             close(server);
-            return fail(oneLine(e));
+            return fail(FileFailure.message(e));
         } finally {
             opened.countDown();
         }
@@ -271,7 +272,7 @@ final class ServerCommand {
             // As Redis does: a terminal that closes does not end its server.
             HangupSignal.handle(() -> LOG.info("SIGHUP: there is no logfile to open anew"));
         } else {
-            LogFile file = LogFile.open(context, path);
+            LogFile file = LogFile.open(context, path, System::nanoTime);
             root.detachAndStopAllAppenders();
             root.addAppender(file);
             HangupSignal.handle(() -> {
@@ -355,7 +356,7 @@ final class ServerCommand {
             server.close();
             return 0;
         } catch (IOException | RuntimeException e) {
-            return fail(oneLine(e));
+            return fail(FileFailure.message(e));
         }
     }
 
@@ -363,10 +364,6 @@ final class ServerCommand {
         err.println("ringtail: " + reason.replace('\n', ' '));
         err.flush();
         return CommandLine.ExitCode.SOFTWARE;
-    }
-
-    private static String oneLine(Throwable failure) {
-        return FileFailure.message(failure);
     }
 
     private static boolean awaitQuietly(CountDownLatch latch, long seconds) {
@@ -379,5 +376,34 @@ final class ServerCommand {
             Thread.currentThread().interrupt();
         }
         return false;
+    }
+
+    /**
+     * The file with the number of the server's process, for scripts that send it signals. As in Redis a server without
+     * it serves all the same. Immutable.
+     */
+    private record PidFile(Path path, String content) {
+        private static final Logger LOG = LoggerFactory.getLogger(PidFile.class);
+
+        static PidFile write(String path) {
+            PidFile file = new PidFile(Path.of(path), ProcessHandle.current().pid() + "\n");
+            try {
+                Files.writeString(file.path, file.content, StandardCharsets.US_ASCII);
+            } catch (IOException e) {
+                LOG.warn("cannot write pidfile {}: {}", path, FileFailure.reason(e));
+            }
+            return file;
+        }
+
+        /** Deletes it, unless another process has written its own number there. */
+        void delete() {
+            try {
+                if (Files.exists(path) && Files.readString(path, StandardCharsets.ISO_8859_1).equals(content)) {
+                    Files.delete(path);
+                }
+            } catch (IOException e) {
+                LOG.warn("cannot delete pidfile {}: {}", path, FileFailure.reason(e));
+            }
+        }
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * Removes all members of a cluster but the named ones, through a connection to one of those. Every check comes before
  * the first removal, because a misspelt name would otherwise remove a node that was meant to stay.
  *
- * <p>Made by {@link ShrinkTool}. Blocks; confined to one thread.
+ * <p>Made by {@link NodeTools.ShrinkTool}. Blocks; confined to one thread.
  */
 final class Shrink {
     private static final long PAUSE_NANOS = 200_000_000L;

@@ -16,8 +16,6 @@ import picocli.CommandLine.Option;
 /** {@code ringtail status}. */
 @Command(
         name = "status",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Shows a running cluster: what is wrong, what is under way, nodes, hot and big keys.",
         footer = {
             "",

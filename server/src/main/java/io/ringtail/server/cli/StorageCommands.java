@@ -2,13 +2,10 @@ package io.ringtail.server.cli;
 
 import io.ringtail.engine.io.LocalFileSystem;
 import io.ringtail.engine.tool.OfflineStore;
-import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.data.NodeCheck;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,67 +17,44 @@ import picocli.CommandLine.Parameters;
 final class StorageCommands {
     private StorageCommands() {}
 
-    /** Does something to files; what fails is said in one line. */
-    @FunctionalInterface
-    private interface Work {
-        int run(PrintStream out) throws IOException;
-    }
-
-    private static int attempt(Work work) {
-        try {
-            return work.run(System.out);
-        } catch (IOException e) {
-            System.err.println("ringtail: " + FileFailure.message(e));
-            return 1;
-        } finally {
-            System.out.flush();
-        }
-    }
-
     private static OfflineStore store(Path directory) {
         return new OfflineStore(new LocalFileSystem(), directory);
     }
 
-    @Command(name = "dump", mixinStandardHelpOptions = true, description = "Prints the frames of a commit log.")
-    static final class LogDump implements Callable<Integer> {
+    abstract static class OnDirectory extends LocalTool {
         @Option(names = "--data-dir", defaultValue = "./data", paramLabel = "DIR", description = "default: ${DEFAULT-VALUE}")
         Path directory = Path.of("data");
+    }
 
+    @Command(name = "dump", description = "Prints the frames of a commit log.")
+    static final class LogDump extends OnDirectory {
         @Option(names = "--entries", description = "print every entry too")
         boolean entries;
 
         @Override
-        public Integer call() {
-            return attempt(out -> {
-                store(directory).dumpLog(entries, out);
-                return 0;
-            });
+        int run() throws IOException {
+            store(directory).dumpLog(entries, System.out);
+            return 0;
         }
     }
 
     @Command(
             name = "repair",
-            mixinStandardHelpOptions = true,
             description = {
                 "Makes a damaged commit log usable again: saves every whole frame and sets damaged files aside as *.damaged.",
                 "What a damaged frame held is lost; the server never does this by itself."
             })
-    static final class LogRepair implements Callable<Integer> {
-        @Option(names = "--data-dir", defaultValue = "./data", paramLabel = "DIR", description = "default: ${DEFAULT-VALUE}")
-        Path directory = Path.of("data");
-
+    static final class LogRepair extends OnDirectory {
         @Option(names = "--dry-run", description = "only say what would be done")
         boolean dryRun;
 
         @Override
-        public Integer call() {
-            return attempt(out -> {
-                var report = store(directory).repairLog(dryRun);
-                report.damages().forEach(out::println);
-                out.println((dryRun ? "would save " : "saved ") + report.savedFrames() + " frames with "
-                        + report.savedEntries() + " entries; " + report.lostBytes() + " bytes are lost");
-                return 0;
-            });
+        int run() throws IOException {
+            var report = store(directory).repairLog(dryRun);
+            report.damages().forEach(System.out::println);
+            System.out.println((dryRun ? "would save " : "saved ") + report.savedFrames() + " frames with "
+                    + report.savedEntries() + " entries; " + report.lostBytes() + " bytes are lost");
+            return 0;
         }
     }
 
@@ -91,8 +65,8 @@ final class StorageCommands {
             subcommands = {LogDump.class, LogRepair.class})
     static final class Log {}
 
-    @Command(name = "dump", mixinStandardHelpOptions = true, description = "Prints what a table says of itself.")
-    static final class SstableDumpCommand implements Callable<Integer> {
+    @Command(name = "dump", description = "Prints what a table says of itself.")
+    static final class SstableDumpCommand extends LocalTool {
         @Parameters(paramLabel = "FILE", description = "a table, as in data/tables/000000000001.sst")
         Path file = Path.of("");
 
@@ -100,11 +74,9 @@ final class StorageCommands {
         boolean entries;
 
         @Override
-        public Integer call() {
-            return attempt(out -> {
-                store(file).dumpTable(file, entries, out);
-                return 0;
-            });
+        int run() throws IOException {
+            store(file).dumpTable(file, entries, System.out);
+            return 0;
         }
     }
 
@@ -117,20 +89,14 @@ final class StorageCommands {
 
     @Command(
             name = "check",
-            mixinStandardHelpOptions = true,
             description = "Reads every byte of a data directory and compares it with its checksums; exits with 1 when something is damaged.")
-    static final class Check implements Callable<Integer> {
-        @Option(names = "--data-dir", defaultValue = "./data", paramLabel = "DIR", description = "default: ${DEFAULT-VALUE}")
-        Path directory = Path.of("data");
-
+    static final class Check extends OnDirectory {
         @Override
-        public Integer call() {
-            return attempt(out -> {
-                List<String> damages = NodeCheck.run(directory, out);
-                damages.forEach(damage -> out.println("damaged: " + damage));
-                out.println(damages.isEmpty() ? "everything is well" : damages.size() + " places are damaged");
-                return damages.isEmpty() ? 0 : 1;
-            });
+        int run() throws IOException {
+            List<String> damages = NodeCheck.run(directory, System.out);
+            damages.forEach(damage -> System.out.println("damaged: " + damage));
+            System.out.println(damages.isEmpty() ? "everything is well" : damages.size() + " places are damaged");
+            return damages.isEmpty() ? 0 : 1;
         }
     }
 }

@@ -7,8 +7,10 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import picocli.CommandLine.Command;
 
 /** A command that says in one line why it has failed, and then exits with 1. */
+@Command(mixinStandardHelpOptions = true, sortOptions = false)
 abstract class Tool implements Callable<Integer> {
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     private volatile boolean isStopped;

@@ -85,7 +85,7 @@ class ShrinkTest {
     }
 
     private int recycle(String node) {
-        RecycleTool tool = new RecycleTool();
+        NodeTools.RecycleTool tool = new NodeTools.RecycleTool();
         tool.directory = directory.resolve(node);
         return tool.call();
     }
