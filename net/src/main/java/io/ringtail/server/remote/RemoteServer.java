@@ -107,9 +107,14 @@ public final class RemoteServer implements Closeable {
     public Reply call(Object... words) throws IOException {
         Reply reply = ask(words);
         if (reply instanceof Reply.Failure failure) {
-            throw new IOException(endpoint + " answers " + words[0] + " with " + failure.text());
+            throw refusal(words[0].toString(), failure);
         }
         return reply;
+    }
+
+    /** What to throw for an error reply. */
+    public IOException refusal(String command, Reply.Failure failure) {
+        return new IOException(endpoint + " answers " + command + " with " + failure.text());
     }
 
     /** Runs one command. An error reply is returned. */

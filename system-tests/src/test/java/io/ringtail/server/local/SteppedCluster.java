@@ -112,10 +112,7 @@ final class SteppedCluster implements AutoCloseable {
         }
         try (var nodes = Files.newDirectoryStream(directory, "node-*")) {
             for (Path node : nodes) {
-                NodeProcess process = NodeProcess.load(node.resolve("pid"));
-                if (process != null) {
-                    process.signal("KILL");
-                }
+                NodeProcess.load(node.resolve("pid")).signal("KILL");
             }
         }
     }

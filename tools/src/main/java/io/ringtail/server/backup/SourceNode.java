@@ -67,7 +67,7 @@ final class SourceNode implements Closeable {
     void tellSaved(long momentMillis) throws IOException {
         if (server.ask(COMMAND, "SAVED", momentMillis) instanceof Reply.Failure failure
                 && !failure.text().startsWith("ERR unknown subcommand")) {
-            throw new IOException(server.endpoint() + " answers " + COMMAND + " with " + failure.text());
+            throw server.refusal(COMMAND, failure);
         }
     }
 

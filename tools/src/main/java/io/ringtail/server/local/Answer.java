@@ -3,7 +3,9 @@ package io.ringtail.server.local;
 import io.ringtail.protocol.client.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Finds values in answers of names and values, which RESP2 has as flat lists, one in the other. Pure. */
 public final class Answer {
@@ -21,6 +23,18 @@ public final class Answer {
         List<String> found = new ArrayList<>();
         collect(answer, name, found);
         return found;
+    }
+
+    /** The lines {@code name:value} of an answer such as that to {@code INFO}. */
+    static Map<String, String> fields(String text) {
+        Map<String, String> fields = new HashMap<>();
+        text.lines().forEach(line -> {
+            int colon = line.indexOf(':');
+            if (colon > 0) {
+                fields.put(line.substring(0, colon), line.substring(colon + 1).trim());
+            }
+        });
+        return fields;
     }
 
     private static void collect(Reply answer, String name, List<String> found) {

@@ -64,11 +64,6 @@ record ClusterPlan(
         }
     }
 
-    /** One that has all its nodes. */
-    ClusterPlan(int nodes, int port, int racks, int datacenters, int delayMillis, List<String> options) {
-        this(nodes, new TreeSet<>(), port, racks, datacenters, delayMillis, options);
-    }
-
     /** Numbers of the nodes that there are, in order. */
     List<Integer> numbers() {
         return IntStream.rangeClosed(1, nodes).filter(number -> !removed.contains(number)).boxed().toList();

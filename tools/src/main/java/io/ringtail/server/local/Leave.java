@@ -20,10 +20,7 @@ final class Leave {
     Leave(LocalNode node, LocalNode asked) throws IOException {
         this.node = node;
         this.asked = asked;
-        this.id = NodeReport.of(node).id();
-        if (id.isEmpty()) {
-            throw new IOException("the id of node " + node.number() + " is not known: it has not been up yet");
-        }
+        this.id = NodeReport.idOf(node);
     }
 
     /** One of some nodes that runs and is a member. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,11 +78,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private List<LocalNode> nodes(ClusterPlan plan) {
-        List<LocalNode> nodes = new ArrayList<>();
-        for (int number : plan.numbers()) {
-            nodes.add(node(plan, number));
-        }
-        return nodes;
+        return plan.numbers().stream().map(number -> node(plan, number)).toList();
     }
 
     private LocalNode node(int number) throws IOException {
@@ -121,6 +118,7 @@ public final class LocalCluster implements AutoCloseable {
                     ? plan()
                     : new ClusterPlan(
                             Objects.requireNonNullElse(nodes, 3 * Math.max(1, Objects.requireNonNullElse(datacenters, 1))),
+                            new TreeSet<>(),
                             Objects.requireNonNullElse(port, 7001),
                             Objects.requireNonNullElse(racks, 0),
                             Objects.requireNonNullElse(datacenters, 0),
@@ -313,7 +311,7 @@ public final class LocalCluster implements AutoCloseable {
     public int replace(int number, long timeoutSeconds) throws IOException {
         LocalNode old = node(number);
         int successor = add();
-        String successorId = id(node(successor));
+        String successorId = NodeReport.idOf(node(successor));
         // Not the newcomer: it may not have heard yet of a node that is dead.
         LocalNode asked = Leave.askable(nodes(plan()).stream()
                 .filter(other -> other.number() != number && other.number() != successor)
@@ -330,7 +328,7 @@ public final class LocalCluster implements AutoCloseable {
     /** Says it again for a while: what the newcomer is, gossip tells a moment after it has joined. */
     private static void tellToReplace(LocalNode asked, LocalNode old, String successorId) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPLACE_TIMEOUT_MILLIS);
-        String oldId = id(old);
+        String oldId = NodeReport.idOf(old);
         while (true) {
             try (BlockingClient client = asked.connect()) {
                 String ignored = client.text("RT.REPLACE", oldId, successorId);
@@ -438,11 +436,11 @@ public final class LocalCluster implements AutoCloseable {
         // again.
         boolean told = false;
         if (from.state() == NodeProcess.State.RUNNING) {
-            fault(from, oneWay ? "DROP-TO" : "CUT", id(to));
+            fault(from, oneWay ? "DROP-TO" : "CUT", NodeReport.idOf(to));
             told = true;
         }
         if (to.state() == NodeProcess.State.RUNNING) {
-            fault(to, oneWay ? "DROP-FROM" : "CUT", id(from));
+            fault(to, oneWay ? "DROP-FROM" : "CUT", NodeReport.idOf(from));
             told = true;
         }
         if (!told) {
@@ -474,14 +472,6 @@ public final class LocalCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new IOException("node " + node.number() + " cannot be told: " + e.getMessage(), e);
         }
-    }
-
-    private static String id(LocalNode node) throws IOException {
-        String id = NodeReport.of(node).id();
-        if (id.isEmpty()) {
-            throw new IOException("the id of node " + node.number() + " is not known: it has not been up yet");
-        }
-        return id;
     }
 
     @Override

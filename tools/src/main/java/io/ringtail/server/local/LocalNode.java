@@ -52,14 +52,13 @@ final class LocalNode {
         return directory.resolve("log");
     }
 
-    /** The process that was started last, alive or not; null when there was none. */
-    @Nullable NodeProcess process() throws IOException {
+    /** The process that was started last, alive or not. */
+    NodeProcess process() throws IOException {
         return NodeProcess.load(pidFile());
     }
 
     NodeProcess.State state() throws IOException {
-        NodeProcess process = process();
-        return process == null ? NodeProcess.State.DEAD : process.state();
+        return process().state();
     }
 
     /**
@@ -88,17 +87,14 @@ final class LocalNode {
     /** Asks the process to end. */
     void signalStop() throws IOException {
         NodeProcess process = process();
-        if (process != null) {
-            process.signal("TERM");
-            // A stopped process gets it when it goes on.
-            process.signal("CONT");
-        }
+        process.signal("TERM");
+        // A stopped process gets it when it goes on.
+        process.signal("CONT");
     }
 
     /** Waits for the end that was asked for, and brings it about in the end. True when it went by itself. */
     boolean awaitStop() throws IOException {
-        NodeProcess process = process();
-        if (process == null || process.await(NodeProcess.State.DEAD, STOP_TIMEOUT_MILLIS)) {
+        if (process().await(NodeProcess.State.DEAD, STOP_TIMEOUT_MILLIS)) {
             return true;
         }
         kill();
@@ -108,9 +104,6 @@ final class LocalNode {
     /** SIGKILL; returns when the process is gone. */
     void kill() throws IOException {
         NodeProcess process = process();
-        if (process == null) {
-            return;
-        }
         process.signal("KILL");
         if (!process.await(NodeProcess.State.DEAD, KILL_TIMEOUT_MILLIS)) {
             throw new IOException("process " + process.pid() + " of node " + number + " does not end");
@@ -127,7 +120,7 @@ final class LocalNode {
 
     private void signal(String name, NodeProcess.State wanted) throws IOException {
         NodeProcess process = process();
-        if (process == null || process.state() == NodeProcess.State.DEAD) {
+        if (process.state() == NodeProcess.State.DEAD) {
             throw new IOException("node " + number + " is dead; 'ringtail cluster restart " + number + "' starts it");
         }
         process.signal(name);

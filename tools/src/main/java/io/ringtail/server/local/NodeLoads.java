@@ -45,12 +45,7 @@ final class NodeLoads {
     private static Map<String, String> ask(LocalNode node) {
         Map<String, String> info = new HashMap<>();
         try (BlockingClient client = node.connect()) {
-            client.text("INFO").lines().forEach(line -> {
-                int colon = line.indexOf(':');
-                if (colon > 0) {
-                    info.put(line.substring(0, colon), line.substring(colon + 1).trim());
-                }
-            });
+            info.putAll(Answer.fields(client.text("INFO")));
             info.put("transfers", Answer.all(client.call("RT.TRANSFERS"), "state").getFirst());
             var nodes = client.call("RT.NODES");
             List<String> ids = Answer.all(nodes, "id");

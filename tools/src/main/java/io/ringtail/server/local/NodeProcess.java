@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A process by its number and the moment it began, which together never come back: what was written to a file yesterday
@@ -22,6 +21,9 @@ record NodeProcess(long pid, long startTicks) {
         DEAD
     }
 
+    /** Of a node that has never been started. It is dead, and takes no signals. */
+    static final NodeProcess NONE = new NodeProcess(0, 0);
+
     /** The process of that number, which the caller has just started. */
     static NodeProcess of(long pid) throws IOException {
         ProcessEntry entry = ProcessEntry.of(pid);
@@ -31,13 +33,13 @@ record NodeProcess(long pid, long startTicks) {
         return new NodeProcess(pid, entry.startTicks());
     }
 
-    /** What {@link #save} has written; null when there is no such file, or it holds something else. */
-    static @Nullable NodeProcess load(Path file) throws IOException {
+    /** What {@link #save} has written; {@link #NONE} when there is no such file, or it holds something else. */
+    static NodeProcess load(Path file) throws IOException {
         try {
             String[] words = Files.readString(file).trim().split(" ", -1);
-            return words.length == 2 ? new NodeProcess(Long.parseLong(words[0]), Long.parseLong(words[1])) : null;
+            return words.length == 2 ? new NodeProcess(Long.parseLong(words[0]), Long.parseLong(words[1])) : NONE;
         } catch (NoSuchFileException | NumberFormatException e) {
-            return null;
+            return NONE;
         }
     }
 
@@ -46,7 +48,7 @@ record NodeProcess(long pid, long startTicks) {
     }
 
     State state() throws IOException {
-        ProcessEntry entry = ProcessEntry.of(pid);
+        ProcessEntry entry = equals(NONE) ? null : ProcessEntry.of(pid);
         if (entry == null || entry.startTicks() != startTicks) {
             return State.DEAD;
         }

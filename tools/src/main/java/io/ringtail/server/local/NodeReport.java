@@ -6,9 +6,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -35,15 +34,11 @@ record NodeReport(
         long hints,
         String silence) {
     private static final int ID_SIZE = 12;
-    private static final Pattern PROCESS = Pattern.compile("process_id:(\\d+)");
-    private static final Pattern EPOCH = Pattern.compile("cluster_current_epoch:(\\d+)");
-    private static final Pattern NOT_READY = Pattern.compile("(?m)^ready:0");
-    private static final Pattern MEMBERS = Pattern.compile("cluster_known_nodes:(\\d+)");
 
     static NodeReport of(LocalNode node) throws IOException {
         NodeProcess process = node.process();
-        NodeProcess.State state = process == null ? NodeProcess.State.DEAD : process.state();
-        long pid = process == null ? 0 : process.pid();
+        NodeProcess.State state = process.state();
+        long pid = process.pid();
         long epoch = 0;
         int members = 0;
         boolean isReady = false;
@@ -52,9 +47,9 @@ record NodeReport(
         String silence = "";
         if (state == NodeProcess.State.RUNNING) {
             try (BlockingClient client = node.connect()) {
-                String server = client.text("INFO", "server");
-                long answers = number(PROCESS, server);
-                isReady = !NOT_READY.matcher(server).find();
+                Map<String, String> server = Answer.fields(client.text("INFO", "server"));
+                long answers = number(server, "process_id");
+                isReady = !"0".equals(server.get("ready"));
                 if (answers != pid) {
                     // Somebody else had the port before; a node that was just started ends soon, since it does not get
                     // it.
@@ -62,9 +57,9 @@ record NodeReport(
                 }
                 String id = client.text("CLUSTER", "MYID");
                 node.remember(id.substring(Math.max(0, id.length() - ID_SIZE)));
-                String info = client.text("CLUSTER", "INFO");
-                epoch = number(EPOCH, info);
-                members = (int) number(MEMBERS, info);
+                Map<String, String> info = Answer.fields(client.text("CLUSTER", "INFO"));
+                epoch = number(info, "cluster_current_epoch");
+                members = (int) number(info, "cluster_known_nodes");
                 down = down(client.text("CLUSTER", "NODES"));
                 hints = waiting(client.call("RT.HINTS"));
             } catch (IOException e) {
@@ -76,6 +71,15 @@ record NodeReport(
                 down, hints, silence);
     }
 
+    /** The id of a node, which it has told now or earlier. */
+    static String idOf(LocalNode node) throws IOException {
+        String id = of(node).id();
+        if (id.isEmpty()) {
+            throw new IOException("the id of node " + node.number() + " is not known: it has not been up yet");
+        }
+        return id;
+    }
+
     /** Ids of the lines of {@code CLUSTER NODES} whose flags, the third word, say that the node has failed. */
     private static List<String> down(String nodes) {
         return nodes.lines()
@@ -85,23 +89,14 @@ record NodeReport(
                 .toList();
     }
 
-    /** The number behind the word {@code waiting} in an answer of names and values, which RESP2 has as a flat list. */
-    private static long waiting(Reply hints) {
-        if (hints instanceof Reply.Array list) {
-            for (int i = 0; i + 1 < list.elements().size(); i += 2) {
-                if (list.elements().get(i) instanceof Reply.Bulk name
-                        && name.text().equals("waiting")
-                        && list.elements().get(i + 1) instanceof Reply.Int number) {
-                    return number.value();
-                }
-            }
-        }
-        return 0;
+    /** 0 if the node does not tell. */
+    private static long waiting(Reply hints) throws IOException {
+        List<String> found = hints instanceof Reply.Array ? Answer.all(hints, "waiting") : List.of();
+        return found.isEmpty() ? 0 : Long.parseLong(found.getFirst());
     }
 
-    private static long number(Pattern pattern, String text) {
-        Matcher matcher = pattern.matcher(text);
-        return matcher.find() ? Long.parseLong(matcher.group(1)) : 0;
+    private static long number(Map<String, String> fields, String name) {
+        return Long.parseLong(fields.getOrDefault(name, "0"));
     }
 
     /** Prints a line for each; a node that another holds for down is named by its number. */

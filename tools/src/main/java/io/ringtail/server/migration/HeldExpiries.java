@@ -28,16 +28,10 @@ final class HeldExpiries {
     private static final long NEAR_MILLIS = 10_000;
     private static final int BATCH = 1000;
 
-    private record Name(long database, String key) {
-        Name(long database, byte[] key) {
-            this(database, new String(key, ISO_8859_1));
-        }
-    }
-
     /** Null stands for the key itself. */
-    private record End(Name name, @Nullable String field, long millis) {
+    private record End(KeyName name, @Nullable String field, long millis) {
         List<byte[]> command(String verb, Object... more) {
-            List<byte[]> words = request((field == null ? "" : "H") + verb, name.key.getBytes(ISO_8859_1));
+            List<byte[]> words = request((field == null ? "" : "H") + verb, name.bytes());
             words.addAll(request(more));
             words.addAll(field == null ? List.of() : request("FIELDS", 1, field.getBytes(ISO_8859_1)));
             return words;
@@ -46,7 +40,7 @@ final class HeldExpiries {
 
     private final Destination destination;
     private final long markerMillis = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(1000);
-    private final SequencedMap<Name, Map<@Nullable String, Long>> held = new LinkedHashMap<>();
+    private final SequencedMap<KeyName, Map<@Nullable String, Long>> held = new LinkedHashMap<>();
     private long nearMillis = NEAR_WHILE_BEHIND_MILLIS;
 
     HeldExpiries(Destination destination) {
@@ -60,7 +54,7 @@ final class HeldExpiries {
 
     /** Returns the end to write in place of {@code endMillis}. */
     long hold(long database, byte[] key, byte @Nullable [] field, long endMillis) {
-        Name name = new Name(database, key);
+        KeyName name = new KeyName(database, key);
         String part = field == null ? null : new String(field, ISO_8859_1);
         if (endMillis <= System.currentTimeMillis() + nearMillis) {
             held.computeIfAbsent(name, _ -> new HashMap<>(2)).put(part, Math.max(1, endMillis));
@@ -71,29 +65,29 @@ final class HeldExpiries {
 
     /** The true end of a field, or what {@code HPEXPIRETIME} answers if there is none. Waits for the server. */
     long endOf(long database, byte[] key, byte[] field) throws IOException {
-        End end = new End(new Name(database, key), new String(field, ISO_8859_1), 0);
+        End end = new End(new KeyName(database, key), new String(field, ISO_8859_1), 0);
         long stored = storedMillis(destination.ask(database, List.of(end.command("PEXPIRETIME"))).getFirst());
         Map<@Nullable String, Long> ends = held.get(end.name);
         return stored == markerMillis && ends != null ? ends.getOrDefault(end.field, stored) : stored;
     }
 
     void deleted(long database, byte[] key) {
-        held.remove(new Name(database, key));
+        held.remove(new KeyName(database, key));
     }
 
     void copied(long database, byte[] key, long toDatabase, byte[] toKey) {
-        Map<@Nullable String, Long> ends = held.get(new Name(database, key));
+        Map<@Nullable String, Long> ends = held.get(new KeyName(database, key));
         if (ends != null) {
-            held.put(new Name(toDatabase, toKey), new HashMap<>(ends));
+            held.put(new KeyName(toDatabase, toKey), new HashMap<>(ends));
         }
     }
 
     void swapped(long first, long second) {
-        Map<Name, Map<@Nullable String, Long>> before = new HashMap<>(held);
+        Map<KeyName, Map<@Nullable String, Long>> before = new HashMap<>(held);
         held.clear();
         before.forEach((name, ends) -> {
-            boolean isSwapped = name.database == first || name.database == second;
-            held.put(isSwapped ? new Name(first + second - name.database, name.key) : name, ends);
+            boolean isSwapped = name.database() == first || name.database() == second;
+            held.put(isSwapped ? new KeyName(first + second - name.database(), name.key()) : name, ends);
         });
     }
 
@@ -112,11 +106,11 @@ final class HeldExpiries {
     private boolean release(LongPredicate isDue) throws IOException {
         Map<Long, List<End>> due = new HashMap<>();
         for (int left = Math.min(BATCH, held.size()); left > 0; left--) {
-            Name name = held.firstEntry().getKey();
+            KeyName name = held.firstEntry().getKey();
             Map<@Nullable String, Long> ends = Objects.requireNonNull(held.remove(name));
             ends.forEach((field, millis) -> {
                 if (isDue.test(millis)) {
-                    due.computeIfAbsent(name.database, _ -> new ArrayList<>()).add(new End(name, field, millis));
+                    due.computeIfAbsent(name.database(), _ -> new ArrayList<>()).add(new End(name, field, millis));
                 }
             });
             ends.values().removeIf(isDue::test);
@@ -133,7 +127,7 @@ final class HeldExpiries {
     }
 
     private void set(List<End> ends) throws IOException {
-        long database = ends.getFirst().name.database;
+        long database = ends.getFirst().name.database();
         List<Reply> stored = destination.ask(database, ends.stream().map(end -> end.command("PEXPIRETIME")).toList());
         for (int i = 0; i < ends.size(); i++) {
             if (storedMillis(stored.get(i)) == markerMillis) {

@@ -1,6 +1,5 @@
 package io.ringtail.server.migration;
 
-import io.ringtail.server.command.dump.RdbFile;
 import java.io.PrintStream;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -42,7 +41,7 @@ public final class Progress {
     }
 
     void leaveOut(byte[] key, long database, String reason) {
-        leaveOut(RdbFile.printable(key) + " in database " + database, reason);
+        leaveOut(new KeyName(database, key).toString(), reason);
     }
 
     /** For a key that an import keeps out of Ringtail. A key that is named already is not named again. */
@@ -79,8 +78,8 @@ public final class Progress {
     void simplifyStream(byte[] key, long database) {
         if (!hasSimplifiedStream) {
             hasSimplifiedStream = true;
-            say("left out: the state of IDMP and XNACK in streams, first of " + RdbFile.printable(key)
-                    + " in database " + database + "; --target redis-8.8 or ringtail keeps it");
+            say("left out: the state of IDMP and XNACK in streams, first of " + new KeyName(database, key)
+                    + "; --target redis-8.8 or ringtail keeps it");
         }
     }
 
@@ -88,7 +87,7 @@ public final class Progress {
     void trimAcknowledged(byte[] key, long database) {
         if (!hasTrimmedAcknowledged) {
             hasTrimmedAcknowledged = true;
-            say("note: the source trims with ACKED, first " + RdbFile.printable(key) + " in database " + database
+            say("note: the source trims with ACKED, first " + new KeyName(database, key)
                     + ": it may keep some acknowledged entries that are removed here");
         }
     }

@@ -1,7 +1,5 @@
 package io.ringtail.server.migration;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.ringtail.server.command.migrate.Words;
 import io.ringtail.server.remote.RemoteServer;
 import java.util.ArrayList;
@@ -36,8 +34,6 @@ final class Repetition {
     /** @param failed the write whose key cannot be brought to its right value */
     record Stop(Write failed) implements Plan {}
 
-    private record Name(long database, String key) {}
-
     private Repetition() {}
 
     /** @param writes in their order, from the first that has failed to the last that was sent; split {@link #byKey} */
@@ -47,16 +43,16 @@ final class Repetition {
         int changingCount = Math.max(first, changingCount(writes));
         BitSet repeated = new BitSet();
         repeated.set(changingCount, writes.size());
-        Map<Name, List<Integer>> indexesOfFailedKeys = new LinkedHashMap<>();
+        Map<KeyName, List<Integer>> indexesOfFailedKeys = new LinkedHashMap<>();
         for (int i = first; i < changingCount; i++) {
             Write write = writes.get(i);
             if (Effect.of(write.request) == Effect.UNBOUNDED) {
                 return new Stop(writes.get(first));
             }
-            List<Name> names = names(write);
+            List<KeyName> names = names(write);
             if (write.outcome.mayPass() || names.stream().anyMatch(indexesOfFailedKeys::containsKey)) {
                 repeated.set(i);
-                for (Name name : names) {
+                for (KeyName name : names) {
                     indexesOfFailedKeys
                             .computeIfAbsent(name, _ -> new ArrayList<>())
                             .add(i);
@@ -111,10 +107,10 @@ final class Repetition {
                 .orElse(writes.getFirst());
     }
 
-    private static List<Name> names(Write write) {
+    private static List<KeyName> names(Write write) {
         int end = Effect.of(write.request) == Effect.JOINS ? write.request.size() : 2;
         return write.request.subList(1, end).stream()
-                .map(word -> new Name(write.database, new String(word, ISO_8859_1)))
+                .map(word -> new KeyName(write.database, word))
                 .distinct()
                 .toList();
     }

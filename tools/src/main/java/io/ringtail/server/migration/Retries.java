@@ -21,7 +21,7 @@ final class Retries {
         List<byte[]> request = RemoteServer.request(words);
         Reply reply = ask(server, request);
         if (reply instanceof Reply.Failure failure) {
-            throw failed(server, request, failure);
+            throw server.refusal(Words.upperCase(request, 0), failure);
         }
         return reply;
     }
@@ -50,13 +50,8 @@ final class Retries {
                 return replies;
             }
             if (!backoff.pause()) {
-                throw failed(server, requests.get(open[0]), (Reply.Failure) replies.get(open[0]));
+                throw server.refusal(Words.upperCase(requests.get(open[0]), 0), (Reply.Failure) replies.get(open[0]));
             }
         }
-    }
-
-    private static IOException failed(RemoteServer server, List<byte[]> request, Reply.Failure failure) {
-        return new IOException(
-                server.endpoint() + " answers " + Words.upperCase(request, 0) + " with " + failure.text());
     }
 }
