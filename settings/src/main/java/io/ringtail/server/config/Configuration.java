@@ -2,7 +2,6 @@ package io.ringtail.server.config;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,14 +66,9 @@ public final class Configuration {
 
     /** The hard limit for unread replies of one client class, in bytes; {@link Long#MAX_VALUE} when it has none. */
     public long outputLimitBytes(String clientClass) {
-        List<String> words = words(Settings.CLIENT_OUTPUT_BUFFER_LIMIT);
-        for (int i = 0; i + 3 < words.size(); i += 4) {
-            if (words.get(i).equals(clientClass)) {
-                long limit = Long.parseLong(words.get(i + 1));
-                return limit == 0 ? Long.MAX_VALUE : limit;
-            }
-        }
-        return Long.MAX_VALUE;
+        String limits = limitsByClass(text(Settings.CLIENT_OUTPUT_BUFFER_LIMIT)).get(clientClass);
+        long limit = limits == null ? 0 : Long.parseLong(limits.split(" ", -1)[1]);
+        return limit == 0 ? Long.MAX_VALUE : limit;
     }
 
     /** Calls {@code action} now and after each change of {@code setting}. */
@@ -157,23 +151,22 @@ public final class Configuration {
     private void put(Setting setting, String canonical) {
         String value = canonical;
         if (setting == Settings.CLIENT_OUTPUT_BUFFER_LIMIT) {
-            value = mergedLimits(canonical);
+            // Classes that are not named keep the limits they had.
+            value = String.join(" ", limitsByClass(text(setting) + " " + canonical).values());
         } else if (setting == Settings.BIND || setting == Settings.NODE_BIND) {
             value = String.join(" ", BindAddresses.of(List.of(canonical.strip().split("\\s+", -1))));
         }
         values.put(setting, value);
     }
 
-    /** Classes that are not named keep the limits they had. */
-    private String mergedLimits(String canonical) {
+    /** The four words of each class. Of a class that is named twice the later ones count. */
+    private static Map<String, String> limitsByClass(String canonical) {
         Map<String, String> byClass = new LinkedHashMap<>();
-        for (String part : List.of(text(Settings.CLIENT_OUTPUT_BUFFER_LIMIT), canonical)) {
-            List<String> words = List.of(part.split(" ", -1));
-            for (int i = 0; i + 3 < words.size(); i += 4) {
-                byClass.put(words.get(i), String.join(" ", words.subList(i, i + 4)));
-            }
+        List<String> words = List.of(canonical.split(" ", -1));
+        for (int i = 0; i + 3 < words.size(); i += 4) {
+            byClass.put(words.get(i), String.join(" ", words.subList(i, i + 4)));
         }
-        return String.join(" ", new ArrayList<>(byClass.values()));
+        return byClass;
     }
 
     /** Remembers the file it was read from, which {@link #rewrite} writes. */

@@ -1,7 +1,11 @@
 package io.ringtail.server.config;
 
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -15,6 +19,7 @@ import java.util.regex.Pattern;
  */
 record RelativePaths(Path data, boolean isDir) {
     private static final Path WORKING = Path.of("");
+    private static final int COUNT_MAX = 1000;
 
     /** What a node keeps in its data directory. A log must not be written into any of it. */
     private static final Pattern OF_THE_STORE =
@@ -26,16 +31,16 @@ record RelativePaths(Path data, boolean isDir) {
         boolean isAbsolute = Path.of(pattern).isAbsolute();
         Path first = isDir ? data : WORKING;
         Path second = isDir ? WORKING : data;
-        List<Path> found = IncludedFiles.of(first, pattern);
+        List<Path> found = existing(first, pattern);
         if (!isAbsolute && !absolute(data).equals(absolute(WORKING)) && Files.isReadable(second)) {
             if (found.isEmpty()) {
-                found = IncludedFiles.of(second, pattern);
-            } else if (IncludedFiles.of(second, pattern).stream().anyMatch(Files::exists)) {
+                found = existing(second, pattern);
+            } else if (existing(second, pattern).stream().anyMatch(Files::exists)) {
                 remarks.accept("include " + pattern + " is read from " + absolute(first) + ", and not from "
                         + absolute(second));
             }
         }
-        if (found.isEmpty() && !IncludedFiles.hasWildcard(pattern)) {
+        if (found.isEmpty() && !hasWildcard(pattern)) {
             return List.of(first.resolve(pattern));
         }
         if (found.isEmpty()) {
@@ -65,5 +70,62 @@ record RelativePaths(Path data, boolean isDir) {
         return parent == null || Files.isDirectory(data.resolve(parent))
                 ? data.resolve(name).toString()
                 : name;
+    }
+
+    /**
+     * The files that a name or a pattern means, in the order of their names. A link that leads nowhere counts, and so
+     * does a file that cannot be looked at: reading them says what is wrong.
+     *
+     * @param base where a relative pattern begins
+     */
+    private static List<Path> existing(Path base, String pattern) {
+        Path path = Path.of(pattern);
+        if (Files.isRegularFile(base.resolve(path))) {
+            // The name of a file is no pattern, whatever characters it has.
+            return List.of(base.resolve(path));
+        }
+        Path root = path.getRoot();
+        List<Path> found = List.of(root == null ? base : root);
+        for (Path part : path) {
+            List<Path> next = new ArrayList<>();
+            for (Path directory : found) {
+                if (Files.notExists(directory) || Files.isRegularFile(directory)) {
+                    continue;
+                }
+                if (hasWildcard(part.toString())) {
+                    next.addAll(matches(directory, part.toString()));
+                } else {
+                    next.add(directory.resolve(part));
+                }
+            }
+            found = next;
+        }
+        return found.stream()
+                .filter(file -> !Files.notExists(file, LinkOption.NOFOLLOW_LINKS))
+                .toList();
+    }
+
+    private static boolean hasWildcard(String text) {
+        return text.indexOf('*') >= 0 || text.indexOf('?') >= 0 || text.indexOf('[') >= 0;
+    }
+
+    private static List<Path> matches(Path directory, String pattern) {
+        List<Path> matches = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, pattern)) {
+            for (Path entry : entries) {
+                boolean hidden = entry.getFileName().toString().startsWith(".") && !pattern.startsWith(".");
+                if (!hidden) {
+                    matches.add(entry);
+                }
+                if (matches.size() > COUNT_MAX) {
+                    throw new ConfigurationException("more than " + COUNT_MAX + " files fit " + pattern);
+                }
+            }
+        } catch (IOException e) {
+            throw new ConfigurationException(
+                    "cannot look for " + pattern + " in " + directory + ": " + FileFailure.reason(e));
+        }
+        matches.sort(null);
+        return matches;
     }
 }

@@ -124,30 +124,27 @@ public interface SettingType {
 
     /** The path of a Unix socket, or nothing. It becomes a part of lines that clients are sent. */
     static SettingType socketPath() {
-        return of("FILE", text -> {
-            if (text.chars().anyMatch(Character::isISOControl)) {
-                throw new IllegalArgumentException("argument must be printable text");
-            }
-            return text;
-        });
+        return matching("FILE", "\\P{Cc}*", "printable text");
     }
 
     /** The permission bits of a file, in octal. */
     static SettingType permissions() {
-        return of("OCTAL", text -> {
-            if (!text.matches("0*[0-7]{1,3}")) {
-                throw new IllegalArgumentException("argument must be an octal number from 0 to 777");
-            }
-            return Integer.toOctalString(Integer.parseInt(text, 8));
-        });
+        SettingType octal = matching("OCTAL", "0*[0-7]{1,3}", "an octal number from 0 to 777");
+        return of(octal.placeholder(), text -> Integer.toOctalString(Integer.parseInt(octal.canonical(text), 8)));
     }
 
     /** Three numbers from 0 to 255, with dots between them. */
     static SettingType version() {
-        return of("MAJOR.MINOR.PATCH", text -> {
-            String number = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
-            if (!text.matches(number + "(\\." + number + "){2}")) {
-                throw new IllegalArgumentException("argument must be three numbers from 0 to 255, such as 8.4.0");
+        String number = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
+        return matching(
+                "MAJOR.MINOR.PATCH", number + "(\\." + number + "){2}", "three numbers from 0 to 255, such as 8.4.0");
+    }
+
+    /** A text of some form, kept as it is. */
+    private static SettingType matching(String placeholder, String regex, String form) {
+        return of(placeholder, text -> {
+            if (!text.matches(regex)) {
+                throw new IllegalArgumentException("argument must be " + form);
             }
             return text;
         });

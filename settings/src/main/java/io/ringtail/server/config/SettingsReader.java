@@ -291,11 +291,6 @@ public final class SettingsReader {
         }
     }
 
-    /** Where {@code logfile} or {@code pidfile} is written; empty for none. */
-    public String outputFile(Setting setting) {
-        return configuration.outputFile(setting);
-    }
-
     /** Sees to what only the whole of it tells. */
     public void finish() {
         long maxmemoryBytes = configuration.number(Settings.MAXMEMORY);

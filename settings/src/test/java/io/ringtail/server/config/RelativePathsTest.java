@@ -64,19 +64,19 @@ class RelativePathsTest {
     void logAndPidFileAreWrittenInDir(@TempDir Path dir) throws IOException {
         Files.createDirectory(dir.resolve("run"));
         read("logfile redis.log\npidfile run/redis.pid\ndir " + dir + "\n");
-        assertThat(reader.outputFile(Settings.LOGFILE)).isEqualTo(dir + "/redis.log");
-        assertThat(reader.outputFile(Settings.PIDFILE)).isEqualTo(dir + "/run/redis.pid");
+        assertThat(configuration.outputFile(Settings.LOGFILE)).isEqualTo(dir + "/redis.log");
+        assertThat(configuration.outputFile(Settings.PIDFILE)).isEqualTo(dir + "/run/redis.pid");
     }
 
     @Test
     void namesThatAreNotForDirStayInTheWorkingDirectory(@TempDir Path dir) {
         read("data-dir " + dir + "\nlogfile ringtail.log\n");
-        assertThat(reader.outputFile(Settings.LOGFILE)).isEqualTo("ringtail.log");
+        assertThat(configuration.outputFile(Settings.LOGFILE)).isEqualTo("ringtail.log");
         read("dir " + dir + "\nlogfile data/ringtail.log\n");
-        assertThat(reader.outputFile(Settings.LOGFILE)).isEqualTo("data/ringtail.log");
+        assertThat(configuration.outputFile(Settings.LOGFILE)).isEqualTo("data/ringtail.log");
         // The commit log has this name.
         read("logfile log\n");
-        assertThat(reader.outputFile(Settings.LOGFILE)).isEqualTo("log");
+        assertThat(configuration.outputFile(Settings.LOGFILE)).isEqualTo("log");
     }
 
     @Test
