@@ -169,7 +169,9 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "restart", description = "Starts a node again, and returns when it serves; one that runs is stopped first.")
+    @Command(
+            name = "restart",
+            description = "Starts a node again, and returns when it serves; one that runs is stopped first.")
     static final class Restart extends OnNode {
         @Option(
                 names = "--java-option",
@@ -183,7 +185,10 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "pause", description = "Stops a node's process without ending it (SIGSTOP): its connections stay and nothing is answered.")
+    @Command(
+            name = "pause",
+            description = "Stops a node's process without ending it (SIGSTOP): its connections stay and nothing is"
+                    + " answered.")
     static final class Pause extends OnNode {
         @Override
         void run(LocalCluster cluster) throws IOException {

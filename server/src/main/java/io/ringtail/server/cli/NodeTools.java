@@ -124,8 +124,8 @@ final class NodeTools {
     }
 
     /**
-     * {@code ringtail recycle}. An orchestrator runs it before each start, so that a volume that a smaller cluster has left
-     * behind serves again when the cluster grows.
+     * {@code ringtail recycle}. An orchestrator runs it before each start, so that a volume that a smaller cluster has
+     * left behind serves again when the cluster grows.
      */
     @Command(
             name = "recycle",
