@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import java.util.function.Supplier;
 
 /**
  * One buffer that all connections of an event loop read into: what was read is copied into the connection's decoder
@@ -26,10 +27,16 @@ public final class SharedReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllo
     @Override
     @SuppressWarnings("deprecation") // RecvByteBufAllocator.Handle is what this Netty hands out
     public Handle newHandle() {
+        return newHandle(() -> this);
+    }
+
+    /** For a connection that reads into the buffer of the loop that it is on at the time. */
+    @SuppressWarnings("deprecation")
+    public Handle newHandle(Supplier<SharedReceiveBuffer> current) {
         return new MaxMessageHandle() {
             @Override
             public ByteBuf allocate(ByteBufAllocator allocator) {
-                return take(allocator);
+                return current.get().take(allocator);
             }
 
             @Override
@@ -40,7 +47,7 @@ public final class SharedReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllo
     }
 
     /** The buffer, empty, or another one while somebody still has it. */
-    public ByteBuf take(ByteBufAllocator allocator) {
+    private ByteBuf take(ByteBufAllocator allocator) {
         return buffer.refCnt() == 1 ? buffer.clear().retain() : allocator.ioBuffer(SIZE);
     }
 

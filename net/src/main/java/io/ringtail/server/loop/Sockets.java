@@ -21,16 +21,8 @@ import java.nio.file.Path;
 
 /** The kinds of socket there are, by what an event loop must be made of to serve them. */
 public enum Sockets {
-    EPOLL(EpollServerSocketChannel.class, EpollSocketChannel.class),
-    NIO(NioServerSocketChannel.class, NioSocketChannel.class);
-
-    private final Class<? extends ServerChannel> listening;
-    private final Class<? extends SocketChannel> connected;
-
-    Sockets(Class<? extends ServerChannel> listening, Class<? extends SocketChannel> connected) {
-        this.listening = listening;
-        this.connected = connected;
-    }
+    EPOLL,
+    NIO;
 
     /** The best that this machine has. */
     public static Sockets best() {
@@ -49,7 +41,7 @@ public enum Sockets {
     }
 
     public Class<? extends ServerChannel> listening() {
-        return listening;
+        return this == EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
     public Class<? extends ServerChannel> listeningOnPath() {
@@ -62,6 +54,6 @@ public enum Sockets {
     }
 
     public Class<? extends SocketChannel> connected() {
-        return connected;
+        return this == EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 }

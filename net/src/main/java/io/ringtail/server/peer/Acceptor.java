@@ -4,11 +4,13 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.util.collection.LongObjectHashMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,7 +44,7 @@ final class Acceptor {
     private final List<LoopLinks> data;
     private final List<Channel> listening = new ArrayList<>();
     private final Set<Admission> unknown = new LinkedHashSet<>();
-    private final LongObjectHashMap<Integer> perPeer = new LongObjectHashMap<>();
+    private final Map<Long, Integer> perPeer = new HashMap<>();
     private final Map<LoopLinks, Integer> perLoop = new IdentityHashMap<>();
     private int known;
 
@@ -117,7 +119,7 @@ final class Acceptor {
         if (connections >= PER_PEER_MAX || known >= KNOWN_MAX) {
             return false;
         }
-        perPeer.put(peerId, (Integer) (connections + 1));
+        perPeer.put(peerId, connections + 1);
         known++;
         return true;
     }
@@ -126,12 +128,7 @@ final class Acceptor {
     LoopLinks assign(Handshake.Purpose purpose) {
         LoopLinks chosen = control;
         if (purpose == Handshake.Purpose.DATA && !data.isEmpty()) {
-            chosen = data.getFirst();
-            for (LoopLinks links : data) {
-                if (perLoop.getOrDefault(links, 0) < perLoop.getOrDefault(chosen, 0)) {
-                    chosen = links;
-                }
-            }
+            chosen = Collections.min(data, Comparator.comparingInt(links -> perLoop.getOrDefault(links, 0)));
         }
         perLoop.merge(chosen, 1, Integer::sum);
         return chosen;
@@ -141,12 +138,7 @@ final class Acceptor {
     void leave(LoopLinks links, long peerId) {
         known--;
         perLoop.merge(links, -1, Integer::sum);
-        int connections = perPeer.getOrDefault(peerId, 0) - 1;
-        if (connections > 0) {
-            perPeer.put(peerId, (Integer) connections);
-        } else {
-            perPeer.remove(peerId);
-        }
+        perPeer.computeIfPresent(peerId, (_, connections) -> connections > 1 ? connections - 1 : null);
     }
 
     void tick() {

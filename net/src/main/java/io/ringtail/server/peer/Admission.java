@@ -217,7 +217,6 @@ final class Admission implements PeerSocket.User {
             return;
         }
         state = State.DONE;
-        socket.links(chosen);
         socket.pass(accepted.pass());
         chosen.accept(socket, from.identity().nodeId(), version);
         network.metrics().link(from.identity().nodeId()).protocolVersion = from.versionMax();

@@ -2,29 +2,27 @@ package io.ringtail.server.peer;
 
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Frames of one connection that {@link PeerFaults} hold back for a while, as a long way would. They leave in the order
  * in which they came, each after its delay; one that comes when there is no delay any more waits for those before it.
  *
- * <p>Made by the connection when it first has something to hold back. Confined to its event loop. What waits here
- * counts towards {@code peer-queue-bytes}, as all that waits to be sent.
+ * <p>One for each connection. Confined to its event loop. What waits here counts towards
+ * {@code peer-queue-bytes}, as all that waits to be sent.
  */
 final class DelayLine {
-    /** Where a frame goes when its time has come. */
-    interface Exit {
-        void send(byte[] frame);
-    }
-
     private record Held(long dueNanos, byte[] frame) {}
 
-    private final Exit exit;
+    /** Where a frame goes when its time has come. */
+    private final Consumer<byte[]> exit;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private long bytes;
     private boolean isScheduled;
 
-    DelayLine(Exit exit) {
+    DelayLine(Consumer<byte[]> exit) {
         this.exit = exit;
     }
 
@@ -38,7 +36,7 @@ final class DelayLine {
     }
 
     void hold(EventLoop loop, byte[] payload, int offset, int size, int delayMillis) {
-        byte[] frame = java.util.Arrays.copyOfRange(payload, offset, offset + size);
+        byte[] frame = Arrays.copyOfRange(payload, offset, offset + size);
         held.add(new Held(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis), frame));
         bytes += size;
         schedule(loop);
@@ -58,7 +56,7 @@ final class DelayLine {
         for (Held first = held.peek(); first != null && first.dueNanos - now <= 0; first = held.peek()) {
             held.remove();
             bytes -= first.frame.length;
-            exit.send(first.frame);
+            exit.accept(first.frame);
         }
         schedule(loop);
     }

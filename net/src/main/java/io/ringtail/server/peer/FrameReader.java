@@ -3,7 +3,7 @@ package io.ringtail.server.peer;
 import io.netty.buffer.ByteBuf;
 import io.ringtail.cluster.transport.TransportListener;
 import io.ringtail.server.loop.SharedReceiveBuffer;
-import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
@@ -67,7 +67,7 @@ final class FrameReader {
         int kept = end - start;
         long needed = (long) kept + count;
         if (needed <= bytes.length) {
-            System.arraycopy(bytes, start, bytes, 0, kept);
+            moveTo(bytes);
         } else {
             int capacity = capacityFor(needed, kept);
             if (memory.resize(bytes.length, capacity)) {
@@ -81,8 +81,6 @@ final class FrameReader {
             }
             move(capacity);
         }
-        start = 0;
-        end = kept;
     }
 
     private int capacityFor(long needed, int kept) {
@@ -102,8 +100,15 @@ final class FrameReader {
             memory.resizeAnyway(capacity, bytes.length);
             throw e;
         }
-        System.arraycopy(bytes, start, other, 0, end - start);
-        bytes = other;
+        moveTo(other);
+    }
+
+    /** Moves what is kept to the beginning of an array, which may be the same one. */
+    private void moveTo(byte[] target) {
+        System.arraycopy(bytes, start, target, 0, end - start);
+        bytes = target;
+        end -= start;
+        start = 0;
     }
 
     FrameException noMemory() {
@@ -124,8 +129,6 @@ final class FrameReader {
                 return false;
             }
             move(capacity);
-            start = 0;
-            end = kept;
         }
         awaitsMemory = false;
         return true;
@@ -165,8 +168,6 @@ final class FrameReader {
             int capacity = Math.max(FIRST_CAPACITY, kept);
             memory.resizeAnyway(bytes.length, capacity);
             move(capacity);
-            start = 0;
-            end = kept;
         }
         return true;
     }
@@ -185,11 +186,7 @@ final class FrameReader {
 
     /** The first bytes of what is buffered, for people. */
     String preview() {
-        StringBuilder text = new StringBuilder();
-        for (byte b : Arrays.copyOfRange(bytes, start, Math.min(end, start + 16))) {
-            text.append(String.format(java.util.Locale.ROOT, text.isEmpty() ? "%02x" : " %02x", b));
-        }
-        return text.toString();
+        return HexFormat.ofDelimiter(" ").formatHex(bytes, start, Math.min(end, start + 16));
     }
 
     private void maybeRelease() {

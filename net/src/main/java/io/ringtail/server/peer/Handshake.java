@@ -101,12 +101,7 @@ final class Handshake {
             Identity identity,
             Nonce nonce,
             String clusterName,
-            NodeKey.@Nullable Public key) {
-        Hello(int versionMin, int versionMax, Purpose purpose, boolean hasSecret, Identity identity, Nonce nonce,
-                String clusterName) {
-            this(versionMin, versionMax, purpose, hasSecret, identity, nonce, clusterName, null);
-        }
-    }
+            NodeKey.@Nullable Public key) {}
 
     /**
      * @param key null in versions that have none, and in answers to those

@@ -127,10 +127,7 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
             if (size != Frames.PING_SIZE) {
                 throw new FrameException("a ping of " + size + " bytes");
             }
-            byte[] pong = links.scratch();
-            System.arraycopy(bytes, offset, pong, 0, size);
-            pong[0] = Frames.PONG;
-            send(pong, 0, size);
+            send(links.linkMessage(Frames.PONG, Frames.longAt(bytes, offset + 1)), 0, size);
             return;
         }
         TransportListener listener = links.listener();

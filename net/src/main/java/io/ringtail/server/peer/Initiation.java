@@ -126,9 +126,8 @@ final class Initiation implements PeerSocket.User {
             fail("cannot connect" + (cause == null ? "" : ": " + Causes.text(cause)), false);
             return;
         }
-        OutgoingLink known = link;
-        if (known != null) {
-            made.peer(known.memberId);
+        if (link != null) {
+            made.peer(link.memberId);
         }
         PeerOptions options = links.network().options();
         // The first time this takes a while, so it comes before the clock is read.
@@ -171,11 +170,10 @@ final class Initiation implements PeerSocket.User {
         if (links.network().faults().isCut(other.nodeId())) {
             return;
         }
-        OutgoingLink known = link;
         secret = links.network().secrets().toProve(other.nodeId());
         if (version < links.network().oldestVersion() || version > Handshake.VERSION_MAX) {
             refuse(Refusal.VERSION);
-        } else if (known != null && known.memberId != other.nodeId()) {
+        } else if (link != null && link.memberId != other.nodeId()) {
             refuse(Refusal.OTHER_NODE);
         } else if (other.nodeId() == links.network().options().nodeId()) {
             refuse(Refusal.OWN_ID);
@@ -187,7 +185,7 @@ final class Initiation implements PeerSocket.User {
             clockAheadMillis = ClockOffset.ofAnswer(other.wallMillis(), arrivalMillis, roundTripMillis);
             if (!received.hasSecret()) {
                 Guard guard = links.network().guard();
-                guard.answered(received, known != null);
+                guard.answered(received, link != null);
                 NodeKey.Public key = received.key();
                 proofs = key == null ? null : new Proofs(guard, new Pass.ByKey(other.nodeId(), key), hello, challenge);
             }
@@ -218,9 +216,8 @@ final class Initiation implements PeerSocket.User {
         }
         OutgoingLink found = link == null ? links.linkOfContact(other.nodeId(), host, port) : link;
         found.up(made, version, clockAheadMillis);
-        LongConsumer told = reached;
-        if (told != null) {
-            told.accept(other.nodeId());
+        if (reached != null) {
+            reached.accept(other.nodeId());
         }
     }
 
@@ -265,9 +262,8 @@ final class Initiation implements PeerSocket.User {
             return;
         }
         end();
-        OutgoingLink known = link;
-        if (known != null) {
-            known.attemptFailed(this, reason, wasRefused);
+        if (link != null) {
+            link.attemptFailed(this, reason, wasRefused);
         } else {
             links.network().metrics().troubles.note(host, port, reason);
             links.network().unreached().warn(noContact(), reason);

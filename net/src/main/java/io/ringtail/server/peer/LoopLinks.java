@@ -264,8 +264,7 @@ public final class LoopLinks implements Transport {
     /** Takes over a connection that another node made. @param version of the protocol, as agreed */
     void accept(PeerSocket socket, long memberId, int version) {
         IncomingLink link = new IncomingLink(this, socket, memberId, version);
-        socket.user(link);
-        socket.establish(network.metrics().link(memberId), true);
+        socket.establish(this, link, network.metrics().link(memberId), true);
         incoming.add(link);
         if (closed) {
             socket.close();
@@ -350,8 +349,10 @@ public final class LoopLinks implements Transport {
         return receiveBuffer;
     }
 
-    /** A place for a ping or a pong, until the next one. */
-    byte[] scratch() {
+    /** A message of the links themselves, such as a ping. Its array is valid until the next one. */
+    byte[] linkMessage(byte type, long word) {
+        scratch[0] = type;
+        Frames.putLong(scratch, 1, word);
         return scratch;
     }
 

@@ -174,8 +174,7 @@ final class OutgoingLink implements PeerSocket.User {
         abandonAttempt();
         socket = connected;
         version = spoken;
-        connected.user(this);
-        connected.establish(counts, false);
+        connected.establish(links, this, counts, false);
         counts.clockAheadMillis = clockAheadMillis;
         upNanos = System.nanoTime();
         pingMillis = links.pulseMillis();
@@ -249,10 +248,7 @@ final class OutgoingLink implements PeerSocket.User {
 
     private void tell(byte type, long aName) {
         if (socket != null && aName != 0 && version >= ProtocolVersion.PAIRED_LINKS && !links.isControl()) {
-            byte[] frame = links.scratch();
-            frame[0] = type;
-            Frames.putLong(frame, 1, aName);
-            socket.queue(frame, 0, Frames.PING_SIZE);
+            socket.queue(links.linkMessage(type, aName), 0, Frames.PING_SIZE);
         }
     }
 
@@ -337,11 +333,8 @@ final class OutgoingLink implements PeerSocket.User {
         }
         if (silentMillis >= PING_MILLIS && links.pulseMillis() - pingMillis >= PING_MILLIS) {
             pingMillis = links.pulseMillis();
-            byte[] ping = links.scratch();
-            ping[0] = Frames.PING;
-            Frames.putLong(ping, 1, System.nanoTime());
             counts.pings.increment();
-            connected.queue(ping, 0, Frames.PING_SIZE);
+            connected.queue(links.linkMessage(Frames.PING, System.nanoTime()), 0, Frames.PING_SIZE);
         }
         connected.tick();
     }

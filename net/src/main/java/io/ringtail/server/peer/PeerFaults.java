@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
@@ -101,12 +102,7 @@ public final class PeerFaults {
     }
 
     private static long[] with(long[] ids, long id) {
-        if (has(ids, id)) {
-            return ids;
-        }
-        long[] more = Arrays.copyOf(ids, ids.length + 1);
-        more[ids.length] = id;
-        return more;
+        return LongStream.concat(Arrays.stream(ids), LongStream.of(id)).distinct().toArray();
     }
 
     private static long[] without(long[] ids, long id) {
@@ -120,10 +116,7 @@ public final class PeerFaults {
     }
 
     private static String names(long[] ids) {
-        StringBuilder text = new StringBuilder("[");
-        for (long id : ids) {
-            text.append(String.format(Locale.ROOT, text.length() == 1 ? "%012x" : " %012x", id));
-        }
-        return text.append(']').toString();
+        return Arrays.stream(ids).mapToObj(id -> String.format(Locale.ROOT, "%012x", id))
+                .collect(Collectors.joining(" ", "[", "]"));
     }
 }

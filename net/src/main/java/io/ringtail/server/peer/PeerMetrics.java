@@ -56,15 +56,9 @@ public final class PeerMetrics {
     /** Connections ended for bytes that were no message. */
     public final LongAdder malformed = new LongAdder();
 
-    private final Map<Refusal, LongAdder> refusals = new ConcurrentHashMap<>();
+    private final Map<Refusal, Long> refusals = new ConcurrentHashMap<>();
     private final Map<Long, Link> links = new ConcurrentHashMap<>();
     private final Link others = new Link();
-
-    public PeerMetrics() {
-        for (Refusal refusal : Refusal.values()) {
-            refusals.put(refusal, new LongAdder());
-        }
-    }
 
     /** The counts of one node. */
     public Link link(long memberId) {
@@ -81,15 +75,11 @@ public final class PeerMetrics {
     }
 
     void refused(Refusal refusal) {
-        LongAdder count = refusals.get(refusal);
-        if (count != null) {
-            count.increment();
-        }
+        refusals.merge(refusal, 1L, Long::sum);
     }
 
     /** Handshakes that this node refused for that reason. */
     public long refusals(Refusal refusal) {
-        LongAdder count = refusals.get(refusal);
-        return count == null ? 0 : count.sum();
+        return refusals.getOrDefault(refusal, 0L);
     }
 }

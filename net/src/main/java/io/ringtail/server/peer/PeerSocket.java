@@ -1,7 +1,6 @@
 package io.ringtail.server.peer;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -9,12 +8,10 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.transport.Transport;
 import io.ringtail.server.loop.Addresses;
-import io.ringtail.server.loop.SharedReceiveBuffer;
 import io.ringtail.server.tls.Tls;
 import java.io.IOException;
 import java.util.Locale;
@@ -63,10 +60,9 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     private final PeerNetwork network;
     private final Channel channel;
     private final FrameReader reader;
+    private final SendQueue queue;
+    private final DelayLine delayed = new DelayLine(frame -> append(frame, 0, frame.length, false));
     private User user;
-    private @Nullable ChannelHandlerContext context;
-    private @Nullable SendQueue queue;
-    private @Nullable DelayLine delayed;
     private PeerMetrics.@Nullable Link counts;
     private @Nullable Pass pass;
     private @Nullable String tlsFailure;
@@ -94,6 +90,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.user = user;
         this.reader = new FrameReader(network.receiveMemory(), Handshake.MESSAGE_SIZE_MAX);
+        this.queue = new SendQueue(channel);
     }
 
     /** Puts a connection with a user onto a channel that is new. */
@@ -105,7 +102,9 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         Tls tls = links.network().tls();
         SslHandler encryption = tls == null ? null : tls.forNode(channel.alloc(), channel.parent() != null);
         if (encryption == null) {
-            channel.config().setRecvByteBufAllocator(socket.new ReceiveBuffer());
+            // A channel asks for its handle once, and may move to another loop.
+            channel.config().setRecvByteBufAllocator(
+                    () -> links.receiveBuffer().newHandle(() -> socket.links.receiveBuffer()));
         } else {
             // It may keep what was read until a record is whole, so it cannot share the loop's buffer.
             channel.pipeline().addLast(encryption);
@@ -114,43 +113,8 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         return socket;
     }
 
-    /**
-     * Reads into the buffer of the loop that the connection is on at the time: a channel asks for its allocator once,
-     * and may move.
-     */
-    private final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
-        ReceiveBuffer() {
-            super(SharedReceiveBuffer.MAX_READS);
-        }
-
-        @Override
-        @SuppressWarnings("deprecation") // RecvByteBufAllocator.Handle is what this Netty hands out
-        public Handle newHandle() {
-            return new MaxMessageHandle() {
-                @Override
-                public ByteBuf allocate(ByteBufAllocator allocator) {
-                    return links.receiveBuffer().take(allocator);
-                }
-
-                @Override
-                public int guess() {
-                    return SharedReceiveBuffer.SIZE;
-                }
-            };
-        }
-    }
-
     Channel channel() {
         return channel;
-    }
-
-    void user(User next) {
-        user = next;
-    }
-
-    /** The loop it has been moved to. */
-    void links(LoopLinks next) {
-        links = next;
     }
 
     /** Who is at the other end, as it says; from here on faults apply. */
@@ -172,9 +136,12 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     /**
      * The handshake is done.
      *
+     * @param home of the loop that the connection stays on
      * @param pausesReading whether the peer is not read while it does not read itself
      */
-    void establish(PeerMetrics.Link counts, boolean pausesReading) {
+    void establish(LoopLinks home, User link, PeerMetrics.Link counts, boolean pausesReading) {
+        this.links = home;
+        this.user = link;
         this.counts = counts;
         this.pausesReading = pausesReading;
         heardMillis = links.pulseMillis();
@@ -222,15 +189,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     }
 
     long queuedBytes() {
-        SendQueue out = queue;
-        DelayLine late = delayed;
-        return (out == null ? 0 : out.queuedBytes()) + (late == null ? 0 : late.bytes());
-    }
-
-    @Override
-    public void handlerAdded(ChannelHandlerContext ctx) {
-        context = ctx;
-        queue = new SendQueue(ctx);
+        return queue.queuedBytes() + delayed.bytes();
     }
 
     // ---- in
@@ -330,12 +289,11 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
 
     /** @param isUnhurried whether it may wait for a later turn: see {@link Transport#sendUnhurried} */
     boolean queue(byte[] payload, int offset, int size, boolean isUnhurried) {
-        SendQueue out = queue;
         if (size < 1 || size > network.options().frameBytesMax()) {
             throw new IllegalArgumentException(
                     "message of " + size + " bytes, 1 to " + network.options().frameBytesMax() + " are sent");
         }
-        if (closing || out == null) {
+        if (closing) {
             return false;
         }
         if (network.faults().dropsTo(peerId)) {
@@ -347,34 +305,28 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
             return false;
         }
         int delayMillis = counts == null ? 0 : network.faults().delayMillis(peerId);
-        DelayLine late = delayed;
-        if (delayMillis > 0 || (late != null && !late.isEmpty())) {
-            if (late == null) {
-                late = new DelayLine(frame -> append(frame, 0, frame.length, false));
-                delayed = late;
-            }
-            late.hold(links.eventLoop(), payload, offset, size, delayMillis);
+        if (delayMillis > 0 || !delayed.isEmpty()) {
+            delayed.hold(links.eventLoop(), payload, offset, size, delayMillis);
             return true;
         }
         return append(payload, offset, size, isUnhurried);
     }
 
     private boolean append(byte[] payload, int offset, int size, boolean isUnhurried) {
-        SendQueue out = queue;
-        if (closing || out == null) {
+        if (closing) {
             return false;
         }
         if (size >> 20 > 0) {
             busyUntilMillis = Math.max(busyUntilMillis, links.pulseMillis()) + (size >> 20) * MEBIBYTE_MILLIS;
         }
         try {
-            out.append(payload, offset, size);
+            queue.append(payload, offset, size);
         } catch (OutOfMemoryError e) {
             fail("there is no memory for what it is sent");
             return false;
         }
         if (isUnhurried && hasRoomForMore()) {
-            joinLaterTurn(out);
+            joinLaterTurn();
         } else {
             joinTurn();
         }
@@ -383,11 +335,11 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
 
     /** Whether the next write is so small that it pays to wait for more. */
     boolean hasRoomForMore() {
-        return queue != null && queue.turnBytes() < UNHURRIED_BYTES_MAX;
+        return queue.turnBytes() < UNHURRIED_BYTES_MAX;
     }
 
     int queuedMessages() {
-        return queue == null ? 0 : queue.messages();
+        return queue.messages();
     }
 
     private void joinTurn() {
@@ -397,14 +349,14 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void joinLaterTurn(SendQueue out) {
+    private void joinLaterTurn() {
         if (joinsLaterTurn) {
             return;
         }
         joinsLaterTurn = true;
         links.loop().schedule(() -> {
             joinsLaterTurn = false;
-            if (out.messages() > 0) {
+            if (queue.messages() > 0) {
                 joinTurn();
             }
         }, Transport.UNHURRIED_MILLIS);
@@ -413,17 +365,15 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     /** Sends what the turn queued. */
     void endTurn() {
         inTurn = false;
-        SendQueue out = queue;
-        PeerMetrics.Link established = counts;
-        if (closed || out == null) {
+        if (closed) {
             return;
         }
-        if (established != null) {
-            established.messagesOut.add(out.messages());
-            established.bytesOut.add(out.turnBytes());
-            established.writes.increment();
+        if (counts != null) {
+            counts.messagesOut.add(queue.messages());
+            counts.bytesOut.add(queue.turnBytes());
+            counts.writes.increment();
         }
-        out.flush();
+        queue.flush();
     }
 
     @Override
@@ -435,18 +385,14 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
 
     /** Sends a last frame, then closes. */
     void closeWith(byte[] payload) {
-        ChannelHandlerContext ctx = context;
-        if (closing || ctx == null || network.faults().dropsTo(peerId)) {
+        if (closing || network.faults().dropsTo(peerId)) {
             close();
             return;
         }
-        SendQueue out = queue;
-        if (out != null) {
-            out.append(payload, 0, payload.length);
-            out.flush();
-        }
+        queue.append(payload, 0, payload.length);
+        queue.flush();
         closing = true;
-        ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
     // ---- the end
@@ -457,19 +403,18 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
      */
     void tick() {
         checkPass();
-        SendQueue out = queue;
-        if (closing || out == null) {
+        if (closing) {
             return;
         }
         if ((lostOut && !network.faults().dropsTo(peerId)) || (lostIn && !network.faults().dropsFrom(peerId))) {
             endCut();
             return;
         }
-        long queued = out.queuedBytes();
-        long appended = out.appendedBytes();
+        long queued = queue.queuedBytes();
+        long appended = queue.appendedBytes();
         boolean progress = queued < queuedBefore + (appended - appendedBefore);
         // What only waits for the end of this turn, such as a ping, says nothing about the peer.
-        boolean hasBacklog = out.backlogBytes() > 0;
+        boolean hasBacklog = queue.backlogBytes() > 0;
         if (progress && hadBacklog && hasBacklog) {
             // The system's own buffers were full all the time, so the peer reads. Its pong would come only after all
             // that waits before the ping.
@@ -531,14 +476,8 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         closing = true;
         closed = true;
         reader.close();
-        SendQueue out = queue;
-        if (out != null) {
-            out.close();
-        }
-        DelayLine late = delayed;
-        if (late != null) {
-            late.clear();
-        }
+        queue.close();
+        delayed.clear();
         if (counts != null) {
             counts.breaks.increment();
         }

@@ -1,7 +1,7 @@
 package io.ringtail.server.peer;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ final class SendQueue {
     static final int CHUNK_SIZE = 256 << 10;
     private static final int SMALLEST_CHUNK = 512;
 
-    private final ChannelHandlerContext context;
+    private final Channel channel;
     private final CRC32C crc = new CRC32C();
     private @Nullable ByteBuf filling;
     private int firstCapacity = SMALLEST_CHUNK;
@@ -24,8 +24,8 @@ final class SendQueue {
     private long appendedBytes;
     private long turnBytes;
 
-    SendQueue(ChannelHandlerContext context) {
-        this.context = context;
+    SendQueue(Channel channel) {
+        this.channel = channel;
     }
 
     /** Appends a frame. When this throws, part of it may have been queued, and the connection is of no use any more. */
@@ -52,11 +52,11 @@ final class SendQueue {
         ByteBuf buffer = filling;
         if (buffer != null && buffer.maxWritableBytes() < count) {
             filling = null;
-            context.write(buffer, context.voidPromise());
+            channel.write(buffer, channel.voidPromise());
             buffer = null;
         }
         if (buffer == null) {
-            buffer = context.alloc().directBuffer(firstCapacity, CHUNK_SIZE);
+            buffer = channel.alloc().directBuffer(firstCapacity, CHUNK_SIZE);
             filling = buffer;
         }
         return buffer;
@@ -70,7 +70,7 @@ final class SendQueue {
 
     /** The part of them that the channel has been given. */
     long backlogBytes() {
-        ChannelOutboundBuffer pending = context.channel().unsafe().outboundBuffer();
+        ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
         return pending == null ? 0 : pending.totalPendingWriteBytes();
     }
 
@@ -98,7 +98,7 @@ final class SendQueue {
         messages = 0;
         turnBytes = 0;
         if (buffer != null) {
-            context.writeAndFlush(buffer, context.voidPromise());
+            channel.writeAndFlush(buffer, channel.voidPromise());
         }
     }
 

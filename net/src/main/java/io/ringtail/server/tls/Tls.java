@@ -145,12 +145,6 @@ public final class Tls implements AutoCloseable {
         return Stream.concat(Stream.of(place), Stream.of(files).sorted());
     }
 
-    /** The context for clients as of now, so it is asked for with each connection; null while TLS is off. */
-    public @Nullable SslContext context() {
-        TlsContexts now = contexts;
-        return now == null ? null : now.forClients();
-    }
-
     /** The private key of the certificate, in PKCS #8; null while TLS is off. */
     public byte @Nullable [] encodedKey() {
         TlsContexts now = contexts;

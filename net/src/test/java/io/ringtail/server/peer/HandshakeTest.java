@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class HandshakeTest {
     private static final Handshake.Identity ME = new Handshake.Identity(9, 0x1234_5678_9abcL, 3, 1_700_000_000_000L);
     private static final Handshake.Hello HELLO = new Handshake.Hello(
-            1, 2, Handshake.Purpose.CONTROL, true, ME, new Handshake.Nonce(5, -6), "größe");
+            1, 2, Handshake.Purpose.CONTROL, true, ME, new Handshake.Nonce(5, -6), "größe", null);
     private static final Handshake.Challenge CHALLENGE =
             new Handshake.Challenge(1, true, ME, new Handshake.Nonce(-7, 8));
 
@@ -45,7 +45,7 @@ class HandshakeTest {
     @Test
     void theLongestNameFitsAMessage() {
         byte[] hello = Handshake.encode(new Handshake.Hello(
-                1, 1, Handshake.Purpose.DATA, false, ME, new Handshake.Nonce(1, 2), "n".repeat(255)));
+                1, 1, Handshake.Purpose.DATA, false, ME, new Handshake.Nonce(1, 2), "n".repeat(255), null));
         assertThat(hello.length).isLessThan(Handshake.MESSAGE_SIZE_MAX);
         assertThat(Handshake.decodeHello(hello, 0, hello.length).clusterName()).hasSize(255);
     }

@@ -150,7 +150,7 @@ class HostilePeersTest {
         PeerNode a = pair(PeerNode.options(1, "test", "right"));
         Handshake.Hello hello = RawPeer.hello(STRANGER);
         byte[] greeting = Handshake.encode(new Handshake.Hello(
-                1, ProtocolVersion.OLDEST, hello.purpose(), true, hello.identity(), hello.nonce(), "test"));
+                1, ProtocolVersion.OLDEST, hello.purpose(), true, hello.identity(), hello.nonce(), "test", null));
         byte[] proof;
         try (RawPeer peer = RawPeer.connect(a.port)) {
             peer.send(greeting);
@@ -197,7 +197,7 @@ class HostilePeersTest {
             Handshake.Hello hello = RawPeer.hello(STRANGER);
             try (RawPeer peer = RawPeer.connect(a.port)) {
                 peer.send(Handshake.encode(new Handshake.Hello(
-                        version, version, hello.purpose(), false, hello.identity(), hello.nonce(), "test")));
+                        version, version, hello.purpose(), false, hello.identity(), hello.nonce(), "test", null)));
                 assertThat(peer.refusal()).isEqualTo(Refusal.VERSION.code());
                 assertThat(peer.drain()).isZero();
             }
@@ -207,14 +207,14 @@ class HostilePeersTest {
         Handshake.Hello hello = RawPeer.hello(STRANGER);
         try (RawPeer peer = RawPeer.connect(a.port)) {
             byte[] later = Handshake.encode(new Handshake.Hello(
-                    1, ProtocolVersion.LATEST + 1, hello.purpose(), false, hello.identity(), hello.nonce(), "test"));
+                    1, ProtocolVersion.LATEST + 1, hello.purpose(), false, hello.identity(), hello.nonce(), "test", null));
             peer.send(Arrays.copyOf(later, later.length + 20));
             byte[] challenge = peer.receive();
             assertThat(Handshake.decodeChallenge(challenge, 0, challenge.length).version()).isEqualTo(ProtocolVersion.LATEST);
         }
         try (RawPeer peer = RawPeer.connect(a.port)) {
             peer.send(Handshake.encode(new Handshake.Hello(
-                    0, ProtocolVersion.OLDEST, hello.purpose(), false, hello.identity(), hello.nonce(), "test")));
+                    0, ProtocolVersion.OLDEST, hello.purpose(), false, hello.identity(), hello.nonce(), "test", null)));
             byte[] challenge = peer.receive();
             assertThat(Handshake.decodeChallenge(challenge, 0, challenge.length).version()).as("the newest of an older node")
                     .isEqualTo(ProtocolVersion.OLDEST);

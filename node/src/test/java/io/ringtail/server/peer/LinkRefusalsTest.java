@@ -17,7 +17,7 @@ class LinkRefusalsTest {
     private static Handshake.Hello helloOfOldMember(long nodeId) {
         Handshake.Hello hello = RawPeer.hello(nodeId);
         Handshake.Identity identity = new Handshake.Identity(CLUSTER, nodeId, 1, System.currentTimeMillis());
-        return new Handshake.Hello(1, 7, hello.purpose(), false, identity, hello.nonce(), "test");
+        return new Handshake.Hello(1, 7, hello.purpose(), false, identity, hello.nonce(), "test", null);
     }
 
     @Test

@@ -79,7 +79,7 @@ final class RawPeer implements Closeable {
                 false,
                 new Handshake.Identity(0, nodeId, 1, System.currentTimeMillis()),
                 new Handshake.Nonce(1, 2),
-                "test");
+                "test", null);
     }
 
     /** The connecting side of a handshake without a secret. */

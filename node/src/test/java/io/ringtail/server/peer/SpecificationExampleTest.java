@@ -25,7 +25,7 @@ class SpecificationExampleTest {
                 true,
                 new Handshake.Identity(0x77, 0x1234_5678_9abcL, 5, 1_700_000_000_000L),
                 new Handshake.Nonce(0x0001_0203_0405_0607L, 0x0809_0a0b_0c0d_0e0fL),
-                "ringtail"));
+                "ringtail", null));
         byte[] challenge = Handshake.encode(new Handshake.Challenge(
                 1,
                 true,

@@ -76,7 +76,8 @@ class GuardTest {
                     false,
                     new Handshake.Identity(clusterId, nodeId, incarnation, 0),
                     new Handshake.Nonce(1, 2),
-                    "test")));
+                    "test",
+                    null)));
             peer.receive();
             peer.send(Handshake.encodeProof(new byte[0]));
             byte[] answer = peer.receive();
