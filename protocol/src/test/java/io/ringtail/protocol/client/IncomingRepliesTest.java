@@ -9,7 +9,7 @@ import io.ringtail.protocol.ProtocolException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ReplyDecoderFeedTest {
+class IncomingRepliesTest {
     private static ReplyDecoder fed(String text) {
         ReplyDecoder replies = new ReplyDecoder(ReplyLimits.DEFAULT);
         replies.feed(Unpooled.copiedBuffer(text, US_ASCII));
