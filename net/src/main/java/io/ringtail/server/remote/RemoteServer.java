@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.ringtail.protocol.ProtocolException;
+import io.netty.handler.codec.CodecException;
 import io.ringtail.protocol.client.Reply;
-import io.ringtail.protocol.client.ReplyDecoder;
-import io.ringtail.protocol.client.ReplyLimits;
 import io.ringtail.protocol.client.RequestEncoder;
 import java.io.Closeable;
 import java.io.IOException;
@@ -44,7 +42,7 @@ public final class RemoteServer implements Closeable {
     private final OutputStream out;
     private final byte[] incoming = new byte[BUFFER_BYTES];
     private final ByteBuf outgoing = Unpooled.buffer();
-    private final ReplyDecoder replies = new ReplyDecoder(ReplyLimits.DEFAULT);
+    private final IncomingReplies replies = new IncomingReplies();
 
     private RemoteServer(Endpoint endpoint) throws IOException {
         this.endpoint = endpoint;
@@ -176,11 +174,11 @@ public final class RemoteServer implements Closeable {
             Reply reply = replies.next();
             while (reply == null) {
                 flush();
-                replies.feed(Unpooled.wrappedBuffer(incoming, 0, read(incoming, incoming.length)));
+                replies.feed(incoming, read(incoming, incoming.length));
                 reply = replies.next();
             }
             return reply;
-        } catch (ProtocolException e) {
+        } catch (CodecException e) {
             throw new IOException(endpoint + " does not speak the Redis protocol: " + e.getMessage(), e);
         }
     }

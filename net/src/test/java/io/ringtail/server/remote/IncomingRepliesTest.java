@@ -1,30 +1,30 @@
-package io.ringtail.protocol.client;
+package io.ringtail.server.remote;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.buffer.Unpooled;
-import io.ringtail.protocol.ProtocolException;
+import io.netty.handler.codec.CodecException;
+import io.ringtail.protocol.client.Reply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class IncomingRepliesTest {
-    private static ReplyDecoder fed(String text) {
-        ReplyDecoder replies = new ReplyDecoder(ReplyLimits.DEFAULT);
-        replies.feed(Unpooled.copiedBuffer(text, US_ASCII));
+    private static IncomingReplies fed(String text) {
+        IncomingReplies replies = new IncomingReplies();
+        replies.feed(text.getBytes(US_ASCII), text.length());
         return replies;
     }
 
     @Test
-    void aReplyMayComeByteByByteInOneArray() throws ProtocolException {
-        ReplyDecoder replies = new ReplyDecoder(ReplyLimits.DEFAULT);
+    void aReplyMayComeByteByByteInOneArray() {
+        IncomingReplies replies = new IncomingReplies();
         byte[] reused = new byte[1];
         String text = "*8\r\n+OK\r\n-ERR no\r\n:-9223372036854775808\r\n$4\r\na\r\nb\r\n$0\r\n\r\n$-1\r\n*-1\r\n*0\r\n";
         for (byte each : text.getBytes(US_ASCII)) {
             assertThat(replies.next()).isNull();
             reused[0] = each;
-            replies.feed(Unpooled.wrappedBuffer(reused));
+            replies.feed(reused, 1);
         }
         assertThat(replies.next())
                 .isEqualTo(new Reply.Array(List.of(
@@ -39,14 +39,14 @@ class IncomingRepliesTest {
     }
 
     @Test
-    void aDeclaredCountTakesNoMemory() throws ProtocolException {
+    void aDeclaredCountTakesNoMemory() {
         assertThat(fed("*2000000000\r\n$500000000\r\n").next()).isNull();
     }
 
     @Test
     void whatIsNoReplyIsRefused() {
         for (String text : List.of("HTTP/1.1 400\r\n", "*1\r\n".repeat(10_000), "$9999999999\r\n", ":x\r\n")) {
-            assertThatThrownBy(() -> fed(text).next()).isInstanceOf(ProtocolException.class);
+            assertThatThrownBy(() -> fed(text)).isInstanceOf(CodecException.class);
         }
     }
 }
