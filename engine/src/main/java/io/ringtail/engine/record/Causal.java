@@ -70,14 +70,15 @@ public final class Causal {
     }
 
     /** Makes this what a last-write-wins record is. */
-    Causal fromRegister(Versioned record) {
+    Causal fromRegister(Register record) {
         clear();
-        if (record.hasValue()) {
-            context.raiseFloor(record.hlc(), record.actor());
-            append().set(record.hlc(), record.actor(), record.isTombstone(), record.valueArray(), record.valueOffset(), record.valueSize());
+        if (record.has(Register.FLAG_VALUE)) {
+            context.raiseFloor(record.hlc, record.actor);
+            boolean isTombstone = record.has(Register.FLAG_TOMBSTONE);
+            append().set(record.hlc, record.actor, isTombstone, record.value, record.valueOffset, record.valueSize);
         }
-        if (record.hasExpiry()) {
-            raiseExpiry(record.expireAtMillis(), record.expiryHlc(), record.expiryActor());
+        if (record.has(Register.FLAG_EXPIRY)) {
+            raiseExpiry(record.expireAtMillis, record.expiryHlc, record.expiryActor);
         }
         return this;
     }
@@ -645,7 +646,7 @@ public final class Causal {
      * A new event is later than all that it may have seen, so the greatest version of a record is that of the event
      * that made it.
      */
-    private void checkNewest(long hlc, long seenMaxHlc) {
+    void checkNewest(long hlc, long seenMaxHlc) {
         if (Long.compareUnsigned(hlc, maxHlc()) <= 0 || Long.compareUnsigned(hlc, seenMaxHlc) <= 0) {
             throw new IllegalArgumentException("a write at " + Long.toUnsignedString(hlc) + " over what is as late: "
                     + Long.toUnsignedString(maxHlc()) + ", " + Long.toUnsignedString(seenMaxHlc));
@@ -728,62 +729,6 @@ public final class Causal {
         return kept;
     }
 
-    /** Makes a change of a member known. */
-    void change(long hlc, long actor, int newType, boolean adds) {
-        checkNewest(hlc, 0);
-        context.type = newType | (adds ? Context.ADDS : 0);
-        context.members.raise(actor, hlc);
-        elements().noteSome(hlc, actor);
-    }
-
-    /**
-     * Makes a change of members known, and puts in order what is seen beside it. A collection that begins takes the
-     * place of all that {@code seen} has seen; one that is there keeps its members and its end, and takes the place of
-     * values and deletions that were written at the same time as it.
-     */
-    void changeMembers(long hlc, long actor, int newType, boolean adds, Context seen, boolean begins, long nowMillis) {
-        changeCollection(hlc, actor, newType, adds, seen, begins, nowMillis);
-        elements().noteSome(hlc, actor);
-    }
-
-    /** The same of elements that this holds itself. */
-    void changeElements(long hlc, long actor, ElementChanges changes, Context seen, boolean begins, long nowMillis) {
-        changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
-        elements().apply(hlc, actor, changes, seen, nowMillis, true);
-    }
-
-    /** Replaces elements that this holds itself, and nothing else. The event need not be the newest. */
-    void changeElementsLate(long hlc, long actor, ElementChanges changes) {
-        elements().apply(hlc, actor, changes, context, Long.MIN_VALUE, true);
-        context.members.raise(actor, hlc);
-    }
-
-    /**
-     * The same of elements that have records of their own.
-     *
-     * @param keepsHeld whether those that this holds stay here, too
-     * @param outside how many there are now that this does not hold; {@link Element#UNKNOWN} when that is not known
-     * @param endMillis when the first of them ends; 0 when none does
-     */
-    void changeOutside(
-            long hlc,
-            long actor,
-            ElementChanges changes,
-            Context seen,
-            boolean begins,
-            long nowMillis,
-            boolean keepsHeld,
-            long outside,
-            long endMillis) {
-        changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
-        if (keepsHeld) {
-            elements().apply(hlc, actor, changes, seen, nowMillis, false);
-        } else {
-            elements().keepNotesOnly();
-        }
-        elements().noteOutside(hlc, actor, changes.type().id(), outside, endMillis, seen);
-    }
-
     /**
      * Whether {@link #changeCollection} would only make this change known, and the writer has seen all elements. For
      * a collection that does not begin with the change.
@@ -798,7 +743,8 @@ public final class Causal {
                 && seen.members.isSameAs(context.members);
     }
 
-    private void changeCollection(
+    /** See {@link CollectionRecord#changeMembers}. The caller changes the elements and their notes. */
+    void changeCollection(
             long hlc, long actor, int newType, boolean adds, Context seen, boolean begins, long nowMillis) {
         checkNewest(hlc, seen.maxHlc());
         long end = collectionEndMillis();

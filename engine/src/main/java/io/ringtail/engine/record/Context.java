@@ -38,13 +38,13 @@ public final class Context {
     }
 
     /** What somebody has seen who has read {@code record}. */
-    public Context of(Versioned record) {
+    public Context of(Register record) {
         if (record.context() instanceof Context seen) {
             return copy(seen);
         }
         clear();
-        if (record.hasValue()) {
-            raiseFloor(record.hlc(), record.actor());
+        if (record.has(Register.FLAG_VALUE)) {
+            raiseFloor(record.hlc, record.actor);
         }
         return this;
     }
