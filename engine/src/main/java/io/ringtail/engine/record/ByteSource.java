@@ -1,15 +1,12 @@
 package io.ringtail.engine.record;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static io.ringtail.engine.record.Numbers.LONG;
 
 /**
  * Reads numbers from a stretch of bytes that may be anything, and says no when they end too early. Reusable; confined
  * to one thread.
  */
 final class ByteSource {
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final byte[] EMPTY = new byte[0];
 
     private byte[] bytes = EMPTY;

@@ -249,8 +249,7 @@ public final class Causal {
         VersionVector members = context.members;
         int latest = -1;
         for (int i = 0; i < members.size(); i++) {
-            boolean later = latest < 0
-                    || Versions.compare(members.hlc(i), members.actor(i), members.hlc(latest), members.actor(latest)) > 0;
+            boolean later = latest < 0 || members.compare(i, members.hlc(latest), members.actor(latest)) > 0;
             if (later && !isVoid(members.hlc(i), members.actor(i), end, nowMillis)) {
                 latest = i;
             }
@@ -517,16 +516,12 @@ public final class Causal {
         if (context.members.covers(hlc, actor) && !cleared.covers(hlc, actor)) {
             return true;
         }
-        int counted = context.counts.indexOf(actor);
-        if (indexOf(hlc, actor) >= 0 || (counted >= 0 && context.counts.hlc(counted) == hlc)) {
+        if (indexOf(hlc, actor) >= 0 || context.counts.find(hlc, actor) >= 0) {
             return true;
         }
         for (int i = 0; i < count; i++) {
-            Expiries expiries = siblings[i].expiries;
-            for (int entry = 0; entry < expiries.size(); entry++) {
-                if (expiries.hlc(entry) == hlc && expiries.actor(entry) == actor) {
-                    return true;
-                }
+            if (siblings[i].expiries.find(hlc, actor) >= 0) {
+                return true;
             }
         }
         return false;
@@ -541,9 +536,7 @@ public final class Causal {
         for (int i = 0; i < count; i++) {
             Sibling sibling = siblings[i];
             boolean later = Versions.compare(sibling.hlc, sibling.actor, hlc, actor) > 0;
-            if (!later
-                    && (sibling.expiries.size() == 0
-                            || Versions.compare(sibling.expiries.hlc(0), sibling.expiries.actor(0), hlc, actor) <= 0)) {
+            if (!later && (sibling.expiries.isEmpty() || sibling.expiries.compare(0, hlc, actor) <= 0)) {
                 return false;
             }
         }
@@ -927,7 +920,8 @@ public final class Causal {
         for (int i = 0; i < count; i++) {
             Sibling sibling = siblings[i];
             if ((!sibling.tombstone || context.counts.differsFrom(sibling.superseded)) && !isEnded(endMillis(i), nowMillis)) {
-                sibling.expiries.clear().add(endMillis, hlc, actor);
+                sibling.expiries.clear();
+                sibling.expiries.add(endMillis, hlc, actor);
             }
         }
         boolean begins = latestChange(nowMillis) >= 0 && !hasBegun(nowMillis);
@@ -977,10 +971,10 @@ public final class Causal {
         if (context.isFloor(hlc, actor)) {
             context.floorHlc = newHlc;
         }
-        context.vector.rename(actor, hlc, newHlc);
-        context.members.rename(actor, hlc, newHlc);
+        context.vector.rename(hlc, actor, newHlc);
+        context.members.rename(hlc, actor, newHlc);
         elements().rename(hlc, actor, newHlc);
-        context.counts.rename(actor, hlc, newHlc);
+        context.counts.rename(hlc, actor, newHlc);
         for (int i = 0; i < count; i++) {
             Sibling sibling = siblings[i];
             if (sibling.hlc == hlc && sibling.actor == actor) {
@@ -1068,8 +1062,7 @@ public final class Causal {
         while (vector.size() > maxActors) {
             int oldest = -1;
             for (int i = 0; i < vector.size(); i++) {
-                boolean older = oldest < 0
-                        || Versions.compare(vector.hlc(i), vector.actor(i), vector.hlc(oldest), vector.actor(oldest)) < 0;
+                boolean older = oldest < 0 || vector.compare(i, vector.hlc(oldest), vector.actor(oldest)) < 0;
                 if (older && !isNeeded(vector.actor(i))) {
                     oldest = i;
                 }

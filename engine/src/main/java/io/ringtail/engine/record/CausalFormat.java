@@ -5,13 +5,10 @@ import static io.ringtail.engine.record.ContextFormat.MAX_COUNT;
 import static io.ringtail.engine.record.ContextFormat.bodySize;
 import static io.ringtail.engine.record.ContextFormat.check;
 import static io.ringtail.engine.record.ContextFormat.checkKnown;
-import static io.ringtail.engine.record.ContextFormat.countsSize;
 import static io.ringtail.engine.record.ContextFormat.putBody;
 import static io.ringtail.engine.record.ContextFormat.putCounts;
 import static io.ringtail.engine.record.ContextFormat.putFloor;
-import static io.ringtail.engine.record.ContextFormat.putLong;
 import static io.ringtail.engine.record.ContextFormat.putMembers;
-import static io.ringtail.engine.record.ContextFormat.putVarint;
 import static io.ringtail.engine.record.ContextFormat.putVector;
 import static io.ringtail.engine.record.ContextFormat.readActor;
 import static io.ringtail.engine.record.ContextFormat.readBody;
@@ -19,8 +16,8 @@ import static io.ringtail.engine.record.ContextFormat.readCounts;
 import static io.ringtail.engine.record.ContextFormat.readFloor;
 import static io.ringtail.engine.record.ContextFormat.readMembers;
 import static io.ringtail.engine.record.ContextFormat.readVector;
-import static io.ringtail.engine.record.ContextFormat.varintSize;
-import static io.ringtail.engine.record.ContextFormat.vectorSize;
+import static io.ringtail.engine.record.Numbers.putLong;
+import static io.ringtail.engine.record.Numbers.putVarint;
 
 /**
  * The bytes of a {@link Causal} record and of a {@link Context}; those of elements that a header holds are in
@@ -72,18 +69,17 @@ final class CausalFormat {
 
     // ---- sizes
 
-    static long size(Causal record) {
-        long size = 2 + (record.hasExpiry ? 24 : 0) + bodySize(record.context) + varintSize(record.siblingCount());
-        if (record.context.type != 0) {
-            size += 1 + vectorSize(record.context.members) + vectorSize(record.cleared);
-        }
+    /** Bytes of all names and values, which {@link #encode} may leave out. */
+    static long valueBytes(Causal record) {
+        long bytes = kind(record) == KIND_ELEMENTS ? ElementsFormat.valueBytes(record) : 0;
         for (int i = 0; i < record.siblingCount(); i++) {
-            size += siblingSize(record.context, record.sibling(i));
+            Sibling sibling = record.sibling(i);
+            bytes += sibling.tombstone || sibling.collection ? 0 : sibling.size;
         }
-        return kind(record) == KIND_ELEMENTS ? size + ElementsFormat.size(record) : size;
+        return bytes;
     }
 
-    /** No less than {@link #size}, and found out sooner. */
+    /** No less than the size of the encoded record. */
     static long sizeMax(Causal record) {
         return headSizeMax(record) + ElementsFormat.sizeMax(record);
     }
@@ -109,24 +105,6 @@ final class CausalFormat {
             return KIND_CAUSAL;
         }
         return record.elements().areImplied(record) ? KIND_COLLECTION : KIND_ELEMENTS;
-    }
-
-    private static long siblingSize(Context context, Sibling sibling) {
-        int flags = flags(context, sibling);
-        long size = 1;
-        if ((flags & FLOOR) == 0) {
-            size += varintSize(context.vector.indexOf(sibling.actor)) + ((flags & LATEST) != 0 ? 0 : 8);
-        }
-        if ((flags & ENDS) != 0) {
-            size += varintSize(sibling.expiries.size()) + 16L * sibling.expiries.size();
-            for (int i = 0; i < sibling.expiries.size(); i++) {
-                size += varintSize(context.vector.indexOf(sibling.expiries.actor(i)));
-            }
-        }
-        if ((flags & OVER_COUNTS) != 0) {
-            size += countsSize(sibling.superseded, context.vector);
-        }
-        return (flags & (TOMBSTONE | COLLECTION)) != 0 ? size : size + varintSize(sibling.size) + sibling.size;
     }
 
     private static int flags(Context context, Sibling sibling) {
@@ -210,15 +188,9 @@ final class CausalFormat {
     /**
      * @param in behind the kind; read to its end
      * @param kind what the kind said
-     * @throws IllegalArgumentException when it is no causal record
-     */
-    static void decode(Causal into, ByteSource in, int kind) {
-        decode(into, in, kind, false);
-    }
-
-    /**
      * @param isChecked whether this program has read or made the bytes before. Then plain elements stay packed, if the
      *     record is at the start of its array
+     * @throws IllegalArgumentException when it is no causal record
      */
     static void decode(Causal into, ByteSource in, int kind, boolean isChecked) {
         boolean mayPack = isChecked && in.offset() == 1;
@@ -311,11 +283,7 @@ final class CausalFormat {
             check(
                     !record.hasExpiry || Versions.compare(hlc, actor, record.expiryHlc, record.expiryActor) > 0,
                     "an end that is void");
-            if (i > 0) {
-                check(
-                        Versions.compare(sibling.expiries.hlc(i - 1), sibling.expiries.actor(i - 1), hlc, actor) > 0,
-                        "ends out of order");
-            }
+            check(i == 0 || sibling.expiries.compare(i - 1, hlc, actor) > 0, "ends out of order");
             sibling.expiries.append(end, hlc, actor);
         }
     }

@@ -49,8 +49,7 @@ final class CausalRoom {
     /** The state has just been decoded from these bytes. */
     void keepEncoded(byte[] source, int offset, int count) {
         if (count <= KEPT_SIZE) {
-            encoded = encoded.length < count ? new byte[Math.min(KEPT_SIZE, 2 * count)] : encoded;
-            System.arraycopy(source, offset, encoded, 0, count);
+            System.arraycopy(source, offset, arrayFor(count), 0, count);
             size = count;
             isEncoded = true;
         }
@@ -62,7 +61,10 @@ final class CausalRoom {
             return state.packed.size;
         }
         if (size < 0 && !encodeSmall()) {
-            size = Math.toIntExact(CausalFormat.size(state));
+            // A large record is measured by encoding it without its values.
+            long valueBytes = CausalFormat.valueBytes(state);
+            byte[] scratch = arrayFor(CausalFormat.sizeMax(state) - valueBytes);
+            size = Math.toIntExact(CausalFormat.encode(state, scratch, 0, false) + valueBytes);
         }
         return size;
     }
@@ -93,11 +95,19 @@ final class CausalRoom {
         if (room > KEPT_SIZE) {
             return false;
         }
-        if (encoded.length < room) {
-            encoded = new byte[(int) Math.min(KEPT_SIZE, 2 * room)];
-        }
-        size = CausalFormat.encode(state, encoded, 0, true);
+        size = CausalFormat.encode(state, arrayFor(room), 0, true);
         isEncoded = true;
         return true;
+    }
+
+    /** Returns {@link #encoded} with room for so many bytes, or a new array if they are too many to be kept. */
+    private byte[] arrayFor(long bytes) {
+        if (bytes > KEPT_SIZE) {
+            return new byte[Math.toIntExact(bytes)];
+        }
+        if (encoded.length < bytes) {
+            encoded = new byte[(int) Math.min(KEPT_SIZE, 2 * bytes)];
+        }
+        return encoded;
     }
 }

@@ -84,8 +84,7 @@ public final class Context {
             type = mine < 0 ? other.type : type;
             return;
         }
-        int order = Versions.compare(
-                members.hlc(mine), members.actor(mine), other.members.hlc(theirs), other.members.actor(theirs));
+        int order = members.compare(mine, other.members.hlc(theirs), other.members.actor(theirs));
         if (order < 0 || (order == 0 && other.type > type)) {
             type = other.type;
         }
@@ -161,13 +160,9 @@ public final class Context {
     private VersionVector latest() {
         int events = vector.greatest();
         int changes = members.greatest();
-        return changes >= 0
-                        && (events < 0
-                                || Versions.compare(
-                                                members.hlc(changes), members.actor(changes), vector.hlc(events), vector.actor(events))
-                                        > 0)
-                ? members
-                : vector;
+        boolean isChangeLatest =
+                changes >= 0 && (events < 0 || members.compare(changes, vector.hlc(events), vector.actor(events)) > 0);
+        return isChangeLatest ? members : vector;
     }
 
     /** The greatest hybrid time in it, unsigned; 0 when it knows nothing. */

@@ -1,8 +1,8 @@
 package io.ringtail.engine.record;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static io.ringtail.engine.record.Numbers.putLong;
+import static io.ringtail.engine.record.Numbers.putVarint;
+import static io.ringtail.engine.record.Numbers.varintSize;
 
 /**
  * The bytes of a {@link Context}, by itself and as a part of a record. {@link CausalFormat} has the grammar. Pure.
@@ -15,8 +15,6 @@ final class ContextFormat {
     static final int FLAG_FLOOR = 1;
     /** Of a context only; of a record the kind says it. */
     private static final int FLAG_MEMBERS = 2;
-
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private ContextFormat() {}
 
@@ -38,10 +36,6 @@ final class ContextFormat {
             size += varintSize(vector.indexOf(counts.actor(i)));
         }
         return size;
-    }
-
-    static int varintSize(int value) {
-        return (38 - Integer.numberOfLeadingZeros(value | 1)) / 7;
     }
 
     static int encodeContext(Context context, byte[] target, int offset) {
@@ -88,22 +82,6 @@ final class ContextFormat {
             at = putLong(target, at, counts.hlc(i));
             at = putLong(target, at, counts.sum(i));
         }
-        return at;
-    }
-
-    static int putLong(byte[] target, int offset, long value) {
-        LONG.set(target, offset, value);
-        return offset + 8;
-    }
-
-    static int putVarint(byte[] target, int offset, int value) {
-        int at = offset;
-        int rest = value;
-        while ((rest & ~0x7F) != 0) {
-            target[at++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        target[at++] = (byte) rest;
         return at;
     }
 

@@ -1,5 +1,8 @@
 package io.ringtail.engine.record;
 
+import static io.ringtail.engine.record.Numbers.putVarint;
+import static io.ringtail.engine.record.Numbers.varintSize;
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -104,8 +107,8 @@ public final class Difference {
     }
 
     private int putUnshiftedRun(int offset, byte[] target, int literal, int literalEnd, int end) {
-        int at = putVarint(putLiteral(offset, target, literal, literalEnd), end - literalEnd);
-        return end == literalEnd ? at : putVarint(at, 0);
+        int at = putVarint(bytes, putLiteral(offset, target, literal, literalEnd), end - literalEnd);
+        return end == literalEnd ? at : putVarint(bytes, at, 0);
     }
 
     private int encodeShifted(byte[] base, int baseSize, byte[] target, int size, int limit) {
@@ -148,15 +151,15 @@ public final class Difference {
             }
             at += equal;
             longCopyEnd = equal >= LONG_COPY_BYTES ? at : longCopyEnd;
-            written = putVarint(putLiteral(written, target, literal, start), at - start);
-            written = putVarint(written, (shift << 1) ^ (shift >> 31));
+            written = putVarint(bytes, putLiteral(written, target, literal, start), at - start);
+            written = putVarint(bytes, written, (shift << 1) ^ (shift >> 31));
             literal = at;
             lastShift = shift;
         }
         if (literal == size) {
             return written;
         }
-        return written + size - literal > limit ? -1 : putVarint(putLiteral(written, target, literal, size), 0);
+        return written + size - literal > limit ? -1 : putVarint(bytes, putLiteral(written, target, literal, size), 0);
     }
 
     /** How many bytes of the target could be copied with a shift; 0 if they are too few to be worth a run. */
@@ -193,20 +196,9 @@ public final class Difference {
     }
 
     private int putLiteral(int offset, byte[] target, int from, int to) {
-        int at = putVarint(offset, to - from);
+        int at = putVarint(bytes, offset, to - from);
         System.arraycopy(target, from, bytes, at, to - from);
         return at + to - from;
-    }
-
-    /** No number here needs more than two bytes. */
-    private int putVarint(int offset, int value) {
-        if (value < 0x80) {
-            bytes[offset] = (byte) value;
-            return offset + 1;
-        }
-        bytes[offset] = (byte) (value | 0x80);
-        bytes[offset + 1] = (byte) (value >>> 7);
-        return offset + 2;
     }
 
     /**
@@ -255,9 +247,5 @@ public final class Difference {
             return source[at];
         }
         return at + 1 < end && source[at + 1] > 0 ? (source[at] & 0x7F) | source[at + 1] << 7 : -1;
-    }
-
-    private static int varintSize(int value) {
-        return value < 0x80 ? 1 : 2;
     }
 }

@@ -3,10 +3,9 @@ package io.ringtail.engine.record;
 import java.util.Arrays;
 
 /**
- * One of the {@link Elements} that the header of a collection holds itself. Names and values are slices of arrays that
- * may belong to somebody else. Confined to one thread at a time.
+ * One of the {@link Elements} that the header of a collection holds itself. Confined to one thread at a time.
  */
-final class Element {
+final class Element extends NamedValue {
     /** A name with its value. */
     static final int VALUE = 0;
 
@@ -22,24 +21,14 @@ final class Element {
     /** Added to the type of a collection, it is the type of that collection's {@linkplain Inodes pointer}. */
     static final int POINTER_BIT = 0x40;
 
-    private static final byte[] EMPTY = new byte[0];
-
     long hlc;
     long actor;
     int kind;
     int type;
     /** Its place among others, which stays when its value changes. */
     long position;
-    /** In milliseconds since 1970; 0 is never. */
-    long endMillis;
     /** Of an {@link #ADDEND}; or the count of an {@link #OUTSIDE}. */
     long sum;
-    byte[] nameArray = EMPTY;
-    int nameOffset;
-    int nameSize;
-    byte[] valueArray = EMPTY;
-    int valueOffset;
-    int valueSize;
 
     Element set(long hlc, long actor, int kind, int type, long position, long endMillis, long sum) {
         this.hlc = hlc;
@@ -53,37 +42,14 @@ final class Element {
         return this;
     }
 
-    Element name(byte[] array, int offset, int size) {
-        nameArray = array;
-        nameOffset = offset;
-        nameSize = size;
-        return this;
-    }
-
-    Element value(byte[] array, int offset, int size) {
-        valueArray = array;
-        valueOffset = offset;
-        valueSize = size;
-        return this;
-    }
-
     void copy(Element other) {
         set(other.hlc, other.actor, other.kind, other.type, other.position, other.endMillis, other.sum);
         name(other.nameArray, other.nameOffset, other.nameSize);
         value(other.valueArray, other.valueOffset, other.valueSize);
     }
 
-    /** Lets go of bytes that belong to others. */
-    void release() {
-        name(EMPTY, 0, 0);
-        value(EMPTY, 0, 0);
-    }
-
     boolean isNamed(int ofType, byte[] array, int offset, int size) {
-        return nameSize == size
-                && type == ofType
-                && kind != OUTSIDE
-                && Arrays.equals(nameArray, nameOffset, nameOffset + nameSize, array, offset, offset + size);
+        return type == ofType && kind != OUTSIDE && hasName(array, offset, size);
     }
 
     boolean isPointer() {
@@ -100,8 +66,7 @@ final class Element {
                 && actor == other.actor
                 && kind == other.kind
                 && type == other.type
-                && Arrays.equals(
-                        nameArray, nameOffset, nameOffset + nameSize, other.nameArray, other.nameOffset, other.nameOffset + other.nameSize);
+                && hasName(other.nameArray, other.nameOffset, other.nameSize);
     }
 
     /** The order in which a header has them: notes first, then by place. */

@@ -30,15 +30,8 @@ public final class ElementChanges {
         ADD
     }
 
-    static final class Change {
+    static final class Change extends NamedValue {
         Kind kind = Kind.PUT;
-        byte[] nameArray = EMPTY;
-        int nameOffset;
-        int nameSize;
-        byte[] valueArray = EMPTY;
-        int valueOffset;
-        int valueSize;
-        long endMillis;
         long delta;
         boolean isThere;
     }
@@ -60,8 +53,7 @@ public final class ElementChanges {
             changes = NONE;
         }
         for (int i = 0; i < count && i < changes.length; i++) {
-            changes[i].nameArray = EMPTY;
-            changes[i].valueArray = EMPTY;
+            changes[i].release();
         }
         type = of;
         elementType = of.id();
@@ -98,10 +90,8 @@ public final class ElementChanges {
             return known.get(ByteBuffer.wrap(name, offset, size));
         }
         for (int i = 0; i < count; i++) {
-            Change change = changes[i];
-            if (change.nameSize == size
-                    && Arrays.equals(change.nameArray, change.nameOffset, change.nameOffset + size, name, offset, offset + size)) {
-                return change;
+            if (changes[i].hasName(name, offset, size)) {
+                return changes[i];
             }
         }
         return null;
@@ -117,12 +107,7 @@ public final class ElementChanges {
         }
         Change change = changes[count++];
         change.kind = kind;
-        change.nameArray = name;
-        change.nameOffset = offset;
-        change.nameSize = size;
-        change.valueArray = EMPTY;
-        change.valueOffset = 0;
-        change.valueSize = 0;
+        change.name(name, offset, size).value(EMPTY, 0, 0);
         change.endMillis = 0;
         change.delta = 0;
         change.isThere = isThere;
@@ -142,9 +127,7 @@ public final class ElementChanges {
             byte[] name, int nameOffset, int nameSize, byte[] value, int valueOffset, int valueSize, long endMillis, boolean isThere) {
         Change known = find(name, nameOffset, nameSize);
         Change change = known == null ? next(Kind.PUT, name, nameOffset, nameSize, isThere) : known;
-        change.valueArray = value;
-        change.valueOffset = valueOffset;
-        change.valueSize = valueSize;
+        change.value(value, valueOffset, valueSize);
         change.endMillis = endMillis;
         bytes += valueSize;
         added += isThere || known != null ? 0 : 1;
@@ -231,9 +214,7 @@ public final class ElementChanges {
     /** Whether there is one change, and it is about the element of a member's key. */
     public boolean areOnlyOf(Key member) {
         return count == 1
-                && Arrays.equals(
-                        changes[0].nameArray, changes[0].nameOffset, changes[0].nameOffset + changes[0].nameSize,
-                        member.bytes(), MemberKeys.memberOffset(member), member.size());
+                && changes[0].hasName(member.bytes(), MemberKeys.memberOffset(member), MemberKeys.memberSize(member));
     }
 
     /** A copy of the name of the element that a change is about. */

@@ -1,9 +1,9 @@
 package io.ringtail.engine.record;
 
-import static io.ringtail.engine.record.ContextFormat.putVarint;
 import static io.ringtail.engine.record.ElementsFormat.EMPTY;
 import static io.ringtail.engine.record.ElementsFormat.NEXT;
 import static io.ringtail.engine.record.ElementsFormat.SAME_EVENT;
+import static io.ringtail.engine.record.Numbers.putVarint;
 
 import java.util.Arrays;
 
@@ -141,7 +141,7 @@ final class ElementSplicer {
         int previousVersionOffset = cursor.previousVersionOffset;
         if (cursor.next()) {
             moveBehind(cursor.hasVersionAt(previousVersionOffset), source[cursor.offset] & ~NEXT);
-            targetSize = ElementsFormat.putVarlong(target, targetSize, gap + 1 + cursor.gap());
+            targetSize = putVarint(target, targetSize, gap + 1 + cursor.gap());
             copy(source, cursor.nameSizeOffset(), made.size);
         }
     }

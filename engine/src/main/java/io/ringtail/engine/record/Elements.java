@@ -87,14 +87,19 @@ final class Elements {
     /** They are nearly in order. */
     void sort() {
         for (int i = 1; i < count; i++) {
-            Element moved = all[i];
-            int at = i;
-            while (at > 0 && all[at - 1].compareTo(moved) > 0) {
-                all[at] = all[at - 1];
-                at--;
-            }
-            all[at] = moved;
+            moveIntoPlace(i);
         }
+    }
+
+    /** The elements before the index are in order. */
+    private void moveIntoPlace(int index) {
+        Element moved = all[index];
+        int at = index;
+        while (at > 0 && all[at - 1].compareTo(moved) > 0) {
+            all[at] = all[at - 1];
+            at--;
+        }
+        all[at] = moved;
     }
 
     // ---- merge
@@ -233,23 +238,13 @@ final class Elements {
                 append().set(hlc, actor, adds ? Element.ADDEND : Element.VALUE, type, place, end, adds ? sum : 0)
                         .name(change.nameArray, change.nameOffset, change.nameSize)
                         .value(change.valueArray, change.valueOffset, change.valueSize);
-                sortLast();
+                moveIntoPlace(count - 1);
             }
         }
     }
 
     private long nextPosition() {
         return count == 0 || all[count - 1].kind == Element.OUTSIDE ? 0 : all[count - 1].position + 1;
-    }
-
-    private void sortLast() {
-        int at = count - 1;
-        Element moved = all[at];
-        while (at > 0 && all[at - 1].compareTo(moved) > 0) {
-            all[at] = all[at - 1];
-            at--;
-        }
-        all[at] = moved;
     }
 
     private void dropEnded(Context seen, long nowMillis) {

@@ -1,9 +1,9 @@
 package io.ringtail.engine.record;
 
 import static io.ringtail.engine.record.ContextFormat.check;
-import static io.ringtail.engine.record.ContextFormat.putLong;
-import static io.ringtail.engine.record.ContextFormat.putVarint;
-import static io.ringtail.engine.record.ContextFormat.varintSize;
+import static io.ringtail.engine.record.Numbers.putLong;
+import static io.ringtail.engine.record.Numbers.putVarint;
+import static io.ringtail.engine.record.Numbers.varintSize;
 
 /**
  * The bytes of the {@link Elements} behind a header.
@@ -85,7 +85,7 @@ final class ElementsFormat {
 
     static int putVersion(Causal header, long hlc, long actor, byte[] target, int offset) {
         int at = putVarint(target, offset, header.context.members.indexOf(actor));
-        return putVarlong(target, at, hlc - baseHlc(header, actor));
+        return putVarint(target, at, hlc - baseHlc(header, actor));
     }
 
     /** Leaves the elements packed if they are plain; otherwise it reads nothing, and returns false. */
@@ -100,32 +100,16 @@ final class ElementsFormat {
         return true;
     }
 
-    static long size(Causal header) {
-        Elements elements = header.elements();
-        long size = countSize(elements.size());
-        for (int i = 0; i < elements.size(); i++) {
-            Element element = elements.get(i);
-            int flags = flags(header, i);
-            size += 1 + ((flags & OTHER_TYPE) != 0 ? 1 : 0) + ((flags & ENDS) != 0 ? 8 : 0);
-            if ((flags & SAME_EVENT) == 0) {
-                int index = header.context.members.indexOf(element.actor);
-                size += varintSize(index) + varlongSize(element.hlc - baseHlc(header, element.actor));
-            }
-            if ((flags & OUTSIDE) != 0) {
-                size += 8;
-                continue;
-            }
-            size += ((flags & NEXT) != 0 ? 0 : varlongSize(gap(elements, i))) + varintSize(element.nameSize) + element.nameSize;
-            if ((flags & ADDEND) != 0) {
-                size += 8;
-            } else if ((flags & EMPTY) == 0) {
-                size += varintSize(element.valueSize) + element.valueSize;
-            }
+    static long valueBytes(Causal header) {
+        long bytes = 0;
+        for (int i = 0; i < header.elements().size(); i++) {
+            Element element = header.elements().get(i);
+            bytes += element.nameSize + (element.kind == Element.VALUE ? element.valueSize : 0L);
         }
-        return size;
+        return bytes;
     }
 
-    /** No less than {@link #size}. */
+    /** No less than the size of the encoded elements. */
     static long sizeMax(Causal header) {
         Elements elements = header.elements();
         long size = 5 + ELEMENT_MAX * (long) elements.size();
@@ -154,21 +138,6 @@ final class ElementsFormat {
         return elements.get(index).position - (before == null || before.kind == Element.OUTSIDE ? 0 : before.position + 1);
     }
 
-    private static int varlongSize(long value) {
-        return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
-    }
-
-    static int putVarlong(byte[] target, int offset, long value) {
-        int at = offset;
-        long rest = value;
-        while ((rest & ~0x7FL) != 0) {
-            target[at++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        target[at++] = (byte) rest;
-        return at;
-    }
-
     /** @param values whether with the bytes of names and values, or with their sizes only; returns where it ends */
     static int encode(Causal header, byte[] target, int offset, boolean values) {
         Elements elements = header.elements();
@@ -184,7 +153,7 @@ final class ElementsFormat {
                 target[at++] = (byte) element.type;
             }
             if ((flags & (NEXT | OUTSIDE)) == 0) {
-                at = putVarlong(target, at, gap(elements, i));
+                at = putVarint(target, at, gap(elements, i));
             }
             if ((flags & ENDS) != 0) {
                 at = putLong(target, at, element.endMillis);

@@ -1,8 +1,6 @@
 package io.ringtail.engine.record;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static io.ringtail.engine.record.Numbers.LONG;
 
 /**
  * The part of a {@link Record} that reads it from bytes, writes it as bytes, and copies it. A register has this layout:
@@ -35,8 +33,6 @@ public abstract sealed class EncodedRecord extends VisibleRecord permits Collect
     public static final int MAX_HEADER_SIZE = 42;
 
     private static final int FLAGS_KNOWN = FLAG_VALUE | FLAG_TOMBSTONE | FLAG_EXPIRY;
-
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     /** See {@link #ownArray}. The value may be a slice of it. */
     private byte[] own = EMPTY;

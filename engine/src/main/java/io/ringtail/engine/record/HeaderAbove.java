@@ -25,7 +25,7 @@ public final class HeaderAbove {
 
     /** The walk has met a member under another key than the last: of its key nothing is known yet. */
     public void begin(Key member) {
-        at(member.bytes(), headerSize(member));
+        at(member.bytes(), member.subkeyOffset());
         record.clear();
     }
 
@@ -34,18 +34,14 @@ public final class HeaderAbove {
         isAtAny = true;
     }
 
-    private static int headerSize(Key member) {
-        return member.userKeyOffset() + member.userKeySize();
-    }
-
     /** Whether it is a member's key, and the key above is that of its collection. */
     public boolean isAbove(Key member) {
-        int size = headerSize(member);
+        int size = member.subkeyOffset();
         return isAtAny && member.size() > size && size == key.size() && Arrays.equals(member.bytes(), 0, size, key.bytes(), 0, size);
     }
 
     public static boolean isMember(Key any) {
-        return any.size() > headerSize(any);
+        return any.hasSubkey();
     }
 
     /** More of the record above was found. */

@@ -1,8 +1,7 @@
 package io.ringtail.engine.record;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static io.ringtail.engine.record.Numbers.LONG;
+
 import java.util.Arrays;
 import net.openhft.hashing.LongHashFunction;
 
@@ -36,8 +35,6 @@ public final class Key {
     public static final int PREFIX_SIZE = 9;
 
     private static final LongHashFunction XXH64 = LongHashFunction.xx();
-    private static final VarHandle LONG =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private byte[] bytes = new byte[128];
     private int size;
@@ -60,13 +57,7 @@ public final class Key {
         ensureCapacity(PREFIX_SIZE + 3 + length);
         LONG.set(bytes, 0, token);
         bytes[DATABASE_OFFSET] = (byte) database;
-        int at = PREFIX_SIZE;
-        int rest = length;
-        while (rest >= 0x80) {
-            bytes[at++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        bytes[at++] = (byte) rest;
+        int at = Numbers.putVarint(bytes, PREFIX_SIZE, length);
         System.arraycopy(source, offset, bytes, at, length);
         userKeyOffset = at;
         userKeySize = length;

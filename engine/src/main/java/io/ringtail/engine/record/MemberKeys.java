@@ -1,8 +1,7 @@
 package io.ringtail.engine.record;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static io.ringtail.engine.record.Numbers.LONG;
+
 import net.openhft.hashing.LongHashFunction;
 
 /**
@@ -31,7 +30,6 @@ public final class MemberKeys {
     private static final byte BEHIND_ALL = (byte) 0xFF;
     private static final byte[] DIGEST_SUBKEY = {BEHIND_ALL};
     private static final LongHashFunction XXH64 = LongHashFunction.xx();
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private MemberKeys() {}
 

@@ -117,7 +117,7 @@ final class PackedCursor {
     }
 
     int nameSizeOffset() {
-        return nameOffset - ContextFormat.varintSize(nameSize);
+        return nameOffset - Numbers.varintSize(nameSize);
     }
 
     /** Whether the element has the version that stands at an offset, which may be {@link #NONE}. */

@@ -3,6 +3,7 @@ package io.ringtail.engine.record;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,9 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Reused; confined to one thread. What it tells is valid until the header changes or this moves on.
  */
-public final class ShownElements {
-    private static final byte[] EMPTY = new byte[0];
-
+public final class ShownElements extends NamedValue {
     /** Where a header may have several elements of one name. */
     private enum Repeats {
         NONE,
@@ -35,14 +34,6 @@ public final class ShownElements {
     private int packedCount;
     private final PackedCursor packed = new PackedCursor();
     private final SeenNames names = new SeenNames();
-
-    private byte[] nameArray = EMPTY;
-    private int nameOffset;
-    private int nameSize;
-    private byte[] valueArray = EMPTY;
-    private int valueOffset;
-    private int valueSize;
-    private long endMillis;
     private final byte[] digits = new byte[Decimal.MAX_SIZE];
 
     /** Begins before the first element of a header that {@linkplain Record#showsCollection shows a collection}. */
@@ -109,11 +100,7 @@ public final class ShownElements {
     }
 
     private Causal header() {
-        Causal known = header;
-        if (known == null) {
-            throw new IllegalStateException("no header was given");
-        }
-        return known;
+        return Objects.requireNonNull(header, "no header was given");
     }
 
     private boolean isShown(Element element) {
@@ -139,12 +126,8 @@ public final class ShownElements {
     }
 
     private boolean showPacked() {
-        nameArray = packed.bytes;
-        nameOffset = packed.nameOffset;
-        nameSize = packed.nameSize;
-        valueArray = packed.bytes;
-        valueOffset = packed.valueOffset();
-        valueSize = packed.valueSize;
+        name(packed.bytes, packed.nameOffset, packed.nameSize);
+        value(packed.bytes, packed.valueOffset(), packed.valueSize);
         endMillis = 0;
         return true;
     }
@@ -239,9 +222,7 @@ public final class ShownElements {
     private void show(int first) {
         Elements elements = header().elements();
         Element shown = elements.get(first);
-        nameArray = shown.nameArray;
-        nameOffset = shown.nameOffset;
-        nameSize = shown.nameSize;
+        name(shown.nameArray, shown.nameOffset, shown.nameSize);
         if (shown.kind == Element.VALUE && !isInReach(first + 1, shown)) {
             value(shown);
             return;
@@ -266,9 +247,8 @@ public final class ShownElements {
         }
         if (isNumber && (latest == null || Decimal.isLong(valueArray, valueOffset, valueSize))) {
             long base = latest == null ? 0 : Decimal.parse(valueArray, valueOffset, valueSize);
-            valueOffset = Decimal.format(plus(base, sum), digits);
-            valueArray = digits;
-            valueSize = digits.length - valueOffset;
+            int offset = Decimal.format(plus(base, sum), digits);
+            value(digits, offset, digits.length - offset);
             endMillis = latest == null ? 0 : latest.endMillis;
         }
     }
@@ -280,38 +260,7 @@ public final class ShownElements {
     }
 
     private void value(Element element) {
-        valueArray = element.valueArray;
-        valueOffset = element.valueOffset;
-        valueSize = element.valueSize;
+        value(element.valueArray, element.valueOffset, element.valueSize);
         endMillis = element.endMillis;
-    }
-
-    public byte[] nameArray() {
-        return nameArray;
-    }
-
-    public int nameOffset() {
-        return nameOffset;
-    }
-
-    public int nameSize() {
-        return nameSize;
-    }
-
-    public byte[] valueArray() {
-        return valueArray;
-    }
-
-    public int valueOffset() {
-        return valueOffset;
-    }
-
-    public int valueSize() {
-        return valueSize;
-    }
-
-    /** When the element ends, in milliseconds since 1970; 0 is never. */
-    public long endMillis() {
-        return endMillis;
     }
 }

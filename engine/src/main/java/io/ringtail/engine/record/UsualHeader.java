@@ -1,8 +1,6 @@
 package io.ringtail.engine.record;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static io.ringtail.engine.record.Numbers.LONG;
 
 /**
  * Reads the header that most small collections have: one actor has written it, nothing in it ends, and its elements
@@ -27,8 +25,6 @@ final class UsualHeader {
     private static final int CLEARED = 38;
     private static final int SIBLINGS = 55;
     private static final int ELEMENTS = 58;
-
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private UsualHeader() {}
 

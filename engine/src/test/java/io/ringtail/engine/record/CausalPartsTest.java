@@ -85,17 +85,20 @@ class CausalPartsTest {
     @Test
     void aCopySharesNothing() {
         VersionVector vector = vector(1, 5, 2, 6);
-        VersionVector copy = new VersionVector().clear().copy(vector);
+        VersionVector copy = new VersionVector();
+        copy.copy(vector);
         copy.raise(1, 9);
         assertThat(vector.hlc(0)).isEqualTo(5);
         ActorCounts counts = counts(1, 5, 50, 2, 6, 60);
-        ActorCounts copied = new ActorCounts().clear().copy(counts);
+        ActorCounts copied = new ActorCounts();
+        copied.copy(counts);
         copied.raise(1, 9, 90);
         assertThat(counts.sum(0)).isEqualTo(50);
         assertThat(copied.sum(0)).isEqualTo(90);
         Expiries ends = new Expiries();
         ends.add(100, 5, 1);
-        Expiries endsCopied = new Expiries().clear().copy(ends);
+        Expiries endsCopied = new Expiries();
+        endsCopied.copy(ends);
         endsCopied.add(200, 6, 1);
         assertThat(ends.size()).isEqualTo(1);
         assertThat(endsCopied.size()).isEqualTo(2);
@@ -159,7 +162,9 @@ class CausalPartsTest {
             assertThat(one.isSameAs(different)).as("%s and %s", one, different).isFalse();
         }
         assertThat(one.isSameAs(new Expiries())).isFalse();
-        assertThat(one.isSameAs(new Expiries().copy(one))).isTrue();
+        Expiries copy = new Expiries();
+        copy.copy(one);
+        assertThat(one.isSameAs(copy)).isTrue();
     }
 
     @Test

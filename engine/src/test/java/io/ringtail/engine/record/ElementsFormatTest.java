@@ -126,4 +126,17 @@ class ElementsFormatTest {
             assertThatThrownBy(() -> new Record().wrap(bytes, 0, cut)).as("%d bytes", size).isInstanceOf(IllegalArgumentException.class);
         }
     }
+
+    @Test
+    void aRecordTooLargeToKeepEncodedKnowsItsExactSize() {
+        byte[] large = new byte[70_000];
+        ElementChanges changes = new ElementChanges().begin(CollectionType.HASH);
+        changes.put(large, 0, 200, large, 0, large.length, 5000, false);
+        changes.put(large, 0, 3, large, 0, 0, 0, false);
+        changes.add(large, 0, 4, 7, false);
+        Record record = new Record().changeElements(10, 1, changes, new Context(), true, 0);
+        record.merge(new Record().addSibling(11, 2, null, large, 0, large.length, 9000));
+        record.merge(new Record().addTombstone(12, 3, null));
+        assertThat(record.size()).isEqualTo(record.encode(new byte[3 * large.length], 0));
+    }
 }
