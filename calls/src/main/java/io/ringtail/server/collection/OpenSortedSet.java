@@ -100,12 +100,6 @@ public final class OpenSortedSet extends OpenTree {
         return find(member, 0, member.length);
     }
 
-    public void put(byte[] member, double score) {
-        if (find(member) != score) {
-            setFound(score);
-        }
-    }
-
     public long rankOfFound() {
         return tree.rank(foundByScore(foundScore));
     }

@@ -40,13 +40,13 @@ public final class OpenTrees {
         return stream;
     }
 
-    /** The list, the sorted set or the stream. */
     /** See {@link OpenStream#entriesVersion}. Empty if the key holds no stream. */
     public List<Long> entriesVersion(Key key) {
         boolean isThere = stream().open(key, OpenTree.Purpose.READ) == OpenCollection.Found.COLLECTION;
         return isThere ? stream().entriesVersion() : List.of();
     }
 
+    /** The list, the sorted set or the stream. */
     public OpenTree of(CollectionType type) {
         return switch (type) {
             case LIST -> list;

@@ -134,11 +134,7 @@ public final class WriterShares {
 
     public EntryBytes write(EntryBytes out) {
         for (int i = 0; i < count * stride; i++) {
-            long rest = numbers[i];
-            for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
-                out.addByte((int) rest | 0x80);
-            }
-            out.addByte((int) rest);
+            out.addVarint(numbers[i]);
         }
         return out;
     }

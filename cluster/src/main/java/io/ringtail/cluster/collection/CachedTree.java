@@ -270,7 +270,7 @@ final class CachedTree extends DeferredChange {
             header.detach();
         }
         isLive = header.isLive(nowMillis);
-        return CollectionWriter.tick(clock, nowMillis, header.maxHlc());
+        return CausalWrites.tick(clock, nowMillis, header.maxHlc());
     }
 
     // ---- changing
@@ -307,10 +307,7 @@ final class CachedTree extends DeferredChange {
         stage = stage == Stage.OPENED ? Stage.OVERTAKEN : stage;
         kept.forget();
         if (mayBeUndone) {
-            unsavedHeader.clear();
-            if (!header.isEmpty()) {
-                unsavedHeader.copyOf(header);
-            }
+            unsavedHeader.copyOf(header);
             isHeaderSaved = true;
         }
         pages.beginSave(sink);
@@ -328,10 +325,7 @@ final class CachedTree extends DeferredChange {
         tree.rollBack(state);
         if (isHeaderSaved) {
             isHeaderSaved = false;
-            header.clear();
-            if (!unsavedHeader.isEmpty()) {
-                header.copyOf(unsavedHeader);
-            }
+            header.copyOf(unsavedHeader);
         }
     }
 

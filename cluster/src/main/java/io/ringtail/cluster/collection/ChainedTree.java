@@ -8,6 +8,7 @@ import io.ringtail.cluster.view.Pause;
 import io.ringtail.engine.record.Chain;
 import io.ringtail.engine.record.Chain.Link;
 import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Delta;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -47,7 +48,7 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
     private final CollectionType type;
     private final long actor;
     private final ChainHandle handle;
-    private final ChainCatchUp catchUp;
+    private final ChainReader reader;
     private final ChainedHeader header;
     private final DeltaDraft draft = new DeltaDraft();
     private final Key key = new Key();
@@ -76,7 +77,7 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
         this.type = type;
         this.actor = elements.node.store.actor();
         this.handle = new ChainHandle(overlay.residents(), this, this);
-        this.catchUp = new ChainCatchUp(elements, handle);
+        this.reader = new ChainReader(elements);
         this.header = new ChainedHeader(type);
     }
 
@@ -121,7 +122,7 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
         }
         key.setEncoded(found.key().bytes(), 0, found.key().size());
         readBytes = 0;
-        if (!catchUp.reach(key, header)) {
+        if (!catchUp()) {
             return null;
         }
         handle.used(header.chain(), overlay.commit().isAtomic());
@@ -145,6 +146,84 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
         readBytes = 0;
         DeltaDraft ignored = draft.clear();
         return hlc == 0 ? handle.read() : handle.change(hlc, draft);
+    }
+
+    // ---- catching up
+
+    /**
+     * Brings the resident to the header that the command has read. Returns false if the command has to do without a
+     * resident. May restart the command.
+     *
+     * <p>Any replica replays a short stretch of the chain for a read. A long one is replayed only under the lock of the
+     * key, so that one node does it once, and the read goes there. So does a read that finds the resident ahead: an
+     * entry of the key is under way.
+     */
+    private boolean catchUp() {
+        Chain chain = header.chain();
+        boolean isLed = overlay.commit().isAtomic();
+        for (boolean isFirst = true; ; isFirst = false) {
+            switch (handle.find(key, chain)) {
+                case CURRENT -> {
+                    return !handle.isOverdrawn() || limits.isLong(chain);
+                }
+                case ABSENT -> {
+                    if (!admit()) {
+                        return false;
+                    }
+                }
+                case BEHIND -> {
+                    if (isFirst && !handle.isReplaying() && rules.has(Flaw.STALE_RESIDENT_USED)) {
+                        return true;
+                    }
+                    replay();
+                }
+                case AHEAD -> {
+                    if (isLed && !handle.isReplaying() && rules.has(Flaw.VOID_DELTA_KEPT)) {
+                        return true;
+                    }
+                    rules.maybeTakeLock(key, limits.isLong(chain));
+                    if (!isLed && !limits.isLong(chain)) {
+                        return false;
+                    }
+                    handle.drop();
+                }
+            }
+        }
+    }
+
+    private boolean admit() {
+        Chain chain = header.chain();
+        boolean isReplica = rules.isReplica(key);
+        // A root that is only staged may be taken back, and be made again with the same version and other entries.
+        if (chain.isEmpty()
+                && (!isReplica || (!header.isChained() && overlay.changes().touch(key)))) {
+            return false;
+        }
+        // Without room to keep the resident, each read here would replay the chain again.
+        if (limits.isLong(chain) || !isReplica || (!chain.isEmpty() && !handle.hasSpareRoom())) {
+            rules.maybeTakeLock(key, limits.isLong(chain));
+        }
+        return (handle.hasRoom() || limits.isLong(chain)) && handle.admit(key, header.root(), chain.mark(), actor);
+    }
+
+    private void replay() {
+        Chain chain = header.chain();
+        int bytes = handle.lackingBytes(chain);
+        if (handle.isReplaying() || bytes > limits.shortBytes()) {
+            rules.maybeTakeLock(key, limits.isLong(chain));
+        }
+        if (!handle.isReplaying()) {
+            List<Delta> deltas = reader.behind(key, chain, handle.tip(), bytes);
+            if (deltas == null) {
+                handle.drop();
+                return;
+            }
+            handle.beginReplay(deltas, chain, header.head().summary());
+        }
+        if (!handle.replay(limits.replayedCount())) {
+            // Other clients of the loop have their turn before the next step.
+            throw Pause.BUSY.restart();
+        }
     }
 
     // ---- what the resident asks for
@@ -173,10 +252,6 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
             throw rules.restartWithPages();
         }
     }
-
-    /** A large value is a record of its own at once, whatever its size. */
-    @Override
-    public void addsValue(int size) {}
 
     // ---- changing
 

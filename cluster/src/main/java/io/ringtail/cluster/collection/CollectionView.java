@@ -9,7 +9,6 @@ import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.ElementTracker;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.engine.Spill;
-import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -39,21 +38,11 @@ public final class CollectionView implements ElementTracker {
     final PageSource pages;
     final InodeRules inodes;
     final ChainRules chains;
-    final CountedFields fields;
+    final CollectionWriter writer;
 
     private final CriticalSection section;
     private final KnownMembers known;
-    private final CollectionWriter writer;
-    private final Growth growth;
-    private final CollectionWriter.Place place = new OverlayPlace();
     private final Record probe = new Record();
-    /** The header that is being changed, when it need not be read again. */
-    private @Nullable Record knownHeader;
-
-    /** The same of the record of the only element that is being changed. */
-    private @Nullable Record knownElement;
-
-    private boolean mayLeaveHeader;
 
     public CollectionView(
             NodeCollections node, Overlay overlay, PageSource pages, InodeRules inodes, ChainRules chains) {
@@ -63,10 +52,8 @@ public final class CollectionView implements ElementTracker {
         this.inodes = inodes;
         this.chains = chains;
         this.section = overlay.section();
-        this.fields = new CountedFields(node.fieldCounts, section, overlay);
         this.known = node.knownMembers();
-        this.writer = new CollectionWriter(node.clock, node.store.actor(), node.heldMax);
-        this.growth = new Growth(node, section, overlay);
+        this.writer = new CollectionWriter(node, overlay);
     }
 
     /** Sends a command to the background that is about to walk a set or a hash, if that may be long. */
@@ -205,14 +192,14 @@ public final class CollectionView implements ElementTracker {
 
     @Override
     public boolean areGone(Key key, Record header) {
-        FieldCount.Tally counted = fields.known(key, header);
+        FieldCount.Tally counted = node.fieldCounts.known(overlay, key, header);
         if (counted != null) {
             return counted.count() == 0;
         }
         boolean isEmpty = gather(key, header, ThreadLocalRandom.current().nextLong(), 1, false)
                 .isEmpty();
         if (isEmpty) {
-            fields.foundEmpty(key, header);
+            node.fieldCounts.foundEmpty(overlay, key, header);
         }
         return isEmpty;
     }
@@ -261,124 +248,61 @@ public final class CollectionView implements ElementTracker {
      * @param begins whether there was no such collection: whatever else was there is void, and elements are only added
      */
     public void change(Key key, @Nullable Record read, ElementChanges changes, boolean begins) {
-        change(key, read, null, changes, begins);
-    }
-
-    /** @param element what the command has read of the only element that changes, used up; null to read it again */
-    void change(Key key, @Nullable Record read, @Nullable Record element, ElementChanges changes, boolean begins) {
-        boolean mayHold = overlay.commit().mayHoldElements(changes.type());
-        overlay.commit().checkState(key);
-        mayLeaveHeader = overlay.isAlone() || (!begins && growth.moveOut(key, read, place));
-        knownHeader = isAsHeld(key) ? read : null;
-        knownElement = knownHeader == null ? null : element;
-        writer.change(section.nowMillis(), key, changes, begins, mayHold, place);
-        if (overlay.isAlone()) {
-            // Should the change be dropped, no header has the new version, and what is known counts for nothing.
-            known.changed(key, writer.headerBeforeHlc(), writer.headerHlc(), changes, begins);
-        }
-    }
-
-    /** Whether what the command has read of a key is all that this node holds of it. */
-    private boolean isAsHeld(Key key) {
-        if (overlay.isAlone()) {
-            return overlay.isUnchanged();
-        }
-        return overlay.commit().holdsOnlyWhatWasRead(key) && !overlay.changes().touch(key);
+        writer.change(key, read, null, changes, begins);
     }
 
     @Override
     public void expire(Key key, Record header, Runnable change) {
         long before = header.maxHlc();
-        FieldCount counted = fields.beginExpire(key, header);
+        FieldCount counted = node.fieldCounts.beginExpire(overlay, key, header);
         change.run();
-        CountedFields.end(counted, header);
+        FieldCounts.end(counted, header);
         known.keep(key, before, header.maxHlc());
-    }
-
-    /**
-     * Announces the reads of the elements that a command changes. A worker of a cluster keeps no record that it has
-     * read, so it would wait for each one again. An event loop has them all.
-     */
-    void expect(Key key, ElementChanges changes) {
-        if (section.mayBlock() && !overlay.isAlone() && changes.count() > 1) {
-            Key element = new Key();
-            for (int i = 0; i < changes.count(); i++) {
-                boolean ignored = overlay.expect(changes.key(i, element, key));
-            }
-        }
     }
 
     KeptHeader newKeptHeader() {
         return new KeptHeader(overlay, node.store.changes());
     }
 
-    /** The header as the last change has left it. */
-    Record changedHeader() {
-        return writer.header();
-    }
+    /** {@link SortedElements} as the records of a collection, from a hash on. Confined to one thread. */
+    private static final class PackedMembers implements PausingCursor {
+        private final SortedElements elements;
+        private final Key collection;
+        private final int type;
+        private final long fromHash;
+        private final Key key = new Key();
+        private final Record record = new Record();
 
-    private final class OverlayPlace implements CollectionWriter.Place {
-        @Override
-        public Record readHeader(Key key, Context seen, Record spare) {
-            return readUnlessKnown(knownHeader, key, seen, spare);
+        /** @param collection not to be changed before this is closed */
+        PackedMembers(SortedElements elements, Key collection, int type, long fromHash) {
+            this.elements = elements;
+            this.collection = collection;
+            this.type = type;
+            this.fromHash = fromHash;
         }
 
         @Override
-        public Record readElement(Key key, Context seen, Record spare) {
-            return readUnlessKnown(knownElement, key, seen, spare);
-        }
-
-        private Record readUnlessKnown(@Nullable Record known, Key key, Context seen, Record spare) {
-            if (known == null) {
-                read(key, seen, spare);
-                return spare;
+        public boolean next() {
+            if (!elements.next(fromHash)) {
+                return false;
             }
-            seen.of(known);
-            return known;
+            MemberKeys.set(key, collection, type, elements.array(), elements.nameOffset(), elements.nameSize());
+            // Nobody looks at the version: a command that changes an element reads its record.
+            record.setValue(1, 1, 0, elements.array(), elements.valueOffset(), elements.valueSize());
+            return true;
         }
 
         @Override
-        public void read(Key key, Context seen, Record state) {
-            overlay.read(key, state, ValuePart.ALL);
-            seen.of(state);
-            Record held = overlay.commit().heldBeside(key);
-            if (held != null) {
-                state.merge(held).detach();
-            }
+        public Key key() {
+            return key;
         }
 
         @Override
-        public void write(Key key, Record record, boolean isWhole) {
-            // Only then is the store still as it was read, and need not merge.
-            boolean isAsRead = overlay.isAlone()
-                    ? overlay.commitsAtOnce()
-                    : overlay.commit().isAtomic() && !overlay.changes().touch(key);
-            overlay.write(key, record, isWhole && isAsRead);
+        public Record record() {
+            return record;
         }
 
         @Override
-        public void expect(Key key, ElementChanges changes) {
-            CollectionView.this.expect(key, changes);
-        }
-
-        @Override
-        public void writeHeader(Key key, Record whole) {
-            overlay.write(key, whole, true);
-        }
-
-        @Override
-        public void put(Key key, Record element) {
-            if (overlay.commitsAtOnce()) {
-                write(key, element, false);
-            } else if (overlay.isAlone()) {
-                overlay.read(key, probe, ValuePart.ALL);
-                write(key, probe.merge(element), false);
-            }
-        }
-
-        @Override
-        public boolean takesHeld() {
-            return mayLeaveHeader;
-        }
+        public void close() {}
     }
 }

@@ -1,12 +1,13 @@
 package io.ringtail.cluster.collection;
 
-import io.ringtail.cluster.quorum.QuorumException;
-import io.ringtail.cluster.replica.NodeClock;
+import io.ringtail.cluster.view.Overlay;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
+import io.ringtail.engine.record.ValuePart;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes what a change of elements leaves of a collection. The caller is in the exclusive section. Confined to its
@@ -27,93 +28,115 @@ public final class CollectionWriter {
     /** Bytes of a header that holds elements: it is written whole with each change. */
     public static final int HELD_BYTES_MAX = 2048;
 
-    private final NodeClock clock;
+    private final NodeCollections node;
+    private final Overlay overlay;
+    private final Growth growth;
     private final long actor;
-    private final int heldMax;
     private final Record ownHeader = new Record();
     private Record header = ownHeader;
     private final Record ownElement = new Record();
     private Record element = ownElement;
     private final Record held = new Record();
     private final Record moved = new Record();
+    private final Record probe = new Record();
     private final Key elementKey = new Key();
     private final Context seenOfHeader = new Context();
     private final Context seenOfElement = new Context();
     private final Context seenOfMoved = new Context();
     private final ShownElements shown = new ShownElements();
-    private long headerBeforeHlc;
 
-    /** @param heldMax elements that a header holds itself */
-    CollectionWriter(NodeClock clock, long actor, int heldMax) {
-        this.heldMax = heldMax;
-        this.clock = clock;
-        this.actor = actor;
-    }
+    /** The record of the only element that is being changed, when it need not be read again. */
+    private @Nullable Record knownElement;
 
-    /** The way to what is held, and to where it is written. */
-    interface Place {
-        /**
-         * Has {@code seen} be the context of what the command has read of a key, and {@code state} that with all that
-         * is held here.
-         */
-        void read(Key key, Context seen, Record state);
+    /** Whether later readers find the elements that are moved out now, whatever becomes of this change. */
+    private boolean mayLeaveHeader;
 
-        /** The records of these elements are about to be read, in this order. */
-        void expect(Key key, ElementChanges changes);
-
-        /** @param isWhole whether the record has all of the state that {@link #read} has found */
-        void write(Key key, Record record, boolean isWhole);
-
-        /** {@link #read} of the header; which record has it now. */
-        Record readHeader(Key key, Context seen, Record spare);
-
-        /** The same of an element, before anything is written. */
-        Record readElement(Key key, Context seen, Record spare);
-
-        /** Writes a header that was made of the state that {@link #readHeader} has found. */
-        void writeHeader(Key key, Record whole);
-
-        /** Sees to it that an element has a record of its own. */
-        void put(Key key, Record element);
-
-        /** Whether later readers find the elements that are {@link #put} now, whatever becomes of this change. */
-        boolean takesHeld();
+    CollectionWriter(NodeCollections node, Overlay overlay) {
+        this.node = node;
+        this.overlay = overlay;
+        this.growth = new Growth(node, overlay);
+        this.actor = node.store.actor();
     }
 
     /**
-     * @param begins whether the collection begins with these elements, of which none is removed
-     * @param mayHold whether all nodes can read a header that holds elements
+     * See {@link CollectionView#change}.
+     *
+     * @param sole what the command has read of the only element that changes, used up; null to read it again
      */
-    void change(long nowMillis, Key key, ElementChanges changes, boolean begins, boolean mayHold, Place place) {
-        header = place.readHeader(key, seenOfHeader, ownHeader);
-        headerBeforeHlc = header.maxHlc();
-        long latest = later(header.maxHlc(), seenOfHeader.maxHlc());
+    void change(Key key, @Nullable Record read, @Nullable Record sole, ElementChanges changes, boolean begins) {
+        boolean mayHold = overlay.commit().mayHoldElements(changes.type());
+        overlay.commit().checkState(key);
+        mayLeaveHeader = overlay.isAlone() || (!begins && growth.moveOut(key, read));
+        Record knownHeader = isAsHeld(key) ? read : null;
+        knownElement = knownHeader == null ? null : sole;
+        long nowMillis = overlay.section().nowMillis();
+        header = readUnlessKnown(knownHeader, key, seenOfHeader, ownHeader);
+        long beforeHlc = header.maxHlc();
+        long latest = later(beforeHlc, seenOfHeader.maxHlc());
         boolean holds = mayHold || (header.isCollection() && header.causal().tellsOfElements());
         if (holds && fits(header, changes, begins)) {
-            header.changeElements(tick(clock, nowMillis, latest), actor, changes, seenOfHeader, begins, nowMillis);
-            place.writeHeader(key, header);
+            long hlc = CausalWrites.tick(node.clock, nowMillis, latest);
+            header.changeElements(hlc, actor, changes, seenOfHeader, begins, nowMillis);
+            overlay.write(key, header, true);
         } else {
-            changeOutside(nowMillis, latest, key, changes, begins, holds, place);
+            changeOutside(nowMillis, latest, key, changes, begins, holds);
         }
+        if (overlay.isAlone()) {
+            // Should the change be dropped, no header has the new version, and what is known counts for nothing.
+            node.knownMembers().changed(key, beforeHlc, header.maxHlc(), changes, begins);
+        }
+    }
+
+    /** Whether what the command has read of a key is all that this node holds of it. */
+    private boolean isAsHeld(Key key) {
+        if (overlay.isAlone()) {
+            return overlay.isUnchanged();
+        }
+        return overlay.commit().holdsOnlyWhatWasRead(key) && !overlay.changes().touch(key);
+    }
+
+    /**
+     * Announces the reads of the elements that a command changes. A worker of a cluster keeps no record that it has
+     * read, so it would wait for each one again. An event loop has them all.
+     */
+    void expect(Key key, ElementChanges changes) {
+        if (overlay.section().mayBlock() && !overlay.isAlone() && changes.count() > 1) {
+            Key element = new Key();
+            for (int i = 0; i < changes.count(); i++) {
+                boolean ignored = overlay.expect(changes.key(i, element, key));
+            }
+        }
+    }
+
+    private Record readUnlessKnown(@Nullable Record known, Key key, Context seen, Record spare) {
+        if (known == null) {
+            CausalWrites.read(overlay, key, seen, spare);
+            return spare;
+        }
+        seen.of(known);
+        return known;
+    }
+
+    /** @param isWhole whether the record has all of the state that was read */
+    private void write(Key key, Record record, boolean isWhole) {
+        // Only then is the store still as it was read, and need not merge.
+        boolean isAsRead = overlay.isAlone()
+                ? overlay.commitsAtOnce()
+                : overlay.commit().isAtomic() && !overlay.changes().touch(key);
+        overlay.write(key, record, isWhole && isAsRead);
     }
 
     private boolean fits(Record before, ElementChanges changes, boolean begins) {
         if (begins || !before.isCollection()) {
-            return changes.count() <= heldMax && changes.bytes() <= HELD_BYTES_MAX;
+            return changes.count() <= node.heldMax && changes.bytes() <= HELD_BYTES_MAX;
         }
         return !before.hasElementsOutside()
-                && before.causal().elementCount() + changes.added() <= heldMax
+                && before.causal().elementCount() + changes.added() <= node.heldMax
                 && before.size() + changes.bytes() <= HELD_BYTES_MAX;
     }
 
     private void changeOutside(
-            long nowMillis,
-            long latestOfHeader,
-            Key key,
-            ElementChanges changes,
-            boolean begins,
-            boolean holds,
-            Place place) {
+            long nowMillis, long latestOfHeader, Key key, ElementChanges changes, boolean begins, boolean holds) {
         boolean isThere = !begins && header.isLive(nowMillis) && header.showsCollection();
         boolean hasOutside = isThere && header.hasElementsOutside();
         int heldBefore = isThere ? shown.of(header, nowMillis).count() : 0;
@@ -122,20 +145,20 @@ public final class CollectionWriter {
         long latest = latestOfHeader;
         element = ownElement;
         if (hasOutside) {
-            place.expect(key, changes);
+            expect(key, changes);
             for (int i = 0; i < changes.count(); i++) {
-                element = place.readElement(changes.key(i, elementKey, key), seenOfElement, ownElement);
+                element = readUnlessKnown(knownElement, changes.key(i, elementKey, key), seenOfElement, ownElement);
                 latest = later(latest, element.maxHlc());
             }
         }
-        long hlc = tick(clock, nowMillis, latest);
+        long hlc = CausalWrites.tick(node.clock, nowMillis, latest);
         boolean counts = begins
                 || seenOfHeader.members().indexOf(actor) >= 0
                         && header.isCausal()
                         && header.causal().counts(actor);
-        boolean keepsHeld = heldBefore > 0 && !place.takesHeld();
+        boolean keepsHeld = heldBefore > 0 && !mayLeaveHeader;
         if (heldBefore > 0 && !keepsHeld) {
-            moveOut(key, place);
+            moveOut(key);
         }
         if (heldBefore > 0) {
             held.copyOf(header);
@@ -162,10 +185,10 @@ public final class CollectionWriter {
             header.changeMembers(hlc, actor, changes.type().id(), changes.leavesAny(), seenOfHeader, begins, nowMillis);
         }
         if (!counts) {
-            place.writeHeader(key, header);
+            overlay.write(key, header, true);
         }
         if (hasOutside) {
-            place.expect(key, changes);
+            expect(key, changes);
         }
         for (int i = 0; i < changes.count(); i++) {
             changes.key(i, elementKey, key);
@@ -173,7 +196,7 @@ public final class CollectionWriter {
             if (hasOutside) {
                 // A sole element has just been read.
                 if (changes.count() > 1 || heldBefore > 0) {
-                    place.read(elementKey, seenOfElement, element);
+                    CausalWrites.read(overlay, elementKey, seenOfElement, element);
                 }
                 int incrementers = element.incrementerCount();
                 isWhole = header.withoutVoidCounts(element).incrementerCount() == incrementers;
@@ -188,10 +211,10 @@ public final class CollectionWriter {
             }
             changeElement(hlc, changes, i);
             boolean isCrowded = element.isCausal() && element.causal().actorCount() > Record.MAX_ACTORS;
-            place.write(elementKey, isCrowded ? element.prune(Record.MAX_ACTORS) : element, isWhole && !isCrowded);
+            write(elementKey, isCrowded ? element.prune(Record.MAX_ACTORS) : element, isWhole && !isCrowded);
         }
         if (counts) {
-            place.writeHeader(key, header);
+            overlay.write(key, header, true);
         }
     }
 
@@ -206,21 +229,21 @@ public final class CollectionWriter {
 
     /** When the first of the elements ends that the header held; 0 when none does. */
     private long heldEnd(long nowMillis) {
-        long end = 0;
-        if (held.isCollection()) {
-            shown.of(held, nowMillis);
-            while (shown.next()) {
-                end = earlier(end, shown.endMillis());
-            }
-        }
-        return end;
+        long end = held.isCollection() ? shown.of(held, nowMillis).nextEndMillis() : Long.MAX_VALUE;
+        return end == Long.MAX_VALUE ? 0 : end;
     }
 
     /** Gives the elements that the header holds records of their own. */
-    private void moveOut(Key key, Place place) {
+    private void moveOut(Key key) {
         for (int i = 0; i < header.causal().elementCount(); i++) {
             if (element.ofElement(header, i)) {
-                place.put(header.causal().keyOfElement(i, elementKey, key), element);
+                header.causal().keyOfElement(i, elementKey, key);
+                if (overlay.commitsAtOnce()) {
+                    write(elementKey, element, false);
+                } else if (overlay.isAlone()) {
+                    overlay.read(elementKey, probe, ValuePart.ALL);
+                    write(elementKey, probe.merge(element), false);
+                }
             }
         }
     }
@@ -230,19 +253,9 @@ public final class CollectionWriter {
         return end == 0 || (other != 0 && other < end) ? other : end;
     }
 
-    /** The greatest time in the header as it was before the last change. */
-    long headerBeforeHlc() {
-        return headerBeforeHlc;
-    }
-
     /** The header as the last change has left it. */
     Record header() {
         return header;
-    }
-
-    /** The greatest time in the header since the last change. */
-    long headerHlc() {
-        return header.maxHlc();
     }
 
     private void changeElement(long hlc, ElementChanges changes, int index) {
@@ -259,19 +272,5 @@ public final class CollectionWriter {
 
     private static long later(long a, long b) {
         return Long.compareUnsigned(a, b) >= 0 ? a : b;
-    }
-
-    /** A new event is later than all that it may have seen. */
-    static long tick(NodeClock clock, long nowMillis, long latest) {
-        // The wall clock is read only if the turn's time, which may be a little old, leaves a doubt.
-        if (clock.isTooFarAhead(latest, nowMillis) && clock.isTooFarAhead(latest)) {
-            throw new QuorumException(
-                    "ERR the key was written by a clock that was far ahead, and cannot be written before that time has"
-                            + " come");
-        }
-        if (Long.compareUnsigned(latest, clock.nowHlc()) > 0) {
-            clock.observe(latest);
-        }
-        return clock.tick(nowMillis);
     }
 }

@@ -9,7 +9,6 @@ import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ValuePart;
 
 /**
  * Stores a new set or hash in place of whatever a key holds. A small one is gathered, and is an ordinary change. The
@@ -78,13 +77,8 @@ public final class ElementLoader {
             key = pointer.allocate(key, gathered.type(), 0);
         }
         overlay.commit().checkState(key);
-        overlay.read(key, header, ValuePart.ALL);
-        seen.of(header);
-        Record held = overlay.commit().heldBeside(key);
-        if (held != null) {
-            header.merge(held);
-        }
-        hlc = CollectionWriter.tick(
+        CausalWrites.read(overlay, key, seen, header);
+        hlc = CausalWrites.tick(
                 elements.node.clock,
                 overlay.section().nowMillis(),
                 header.detach().maxHlc());

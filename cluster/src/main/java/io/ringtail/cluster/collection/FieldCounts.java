@@ -1,20 +1,26 @@
 package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.message.Digest;
+import io.ringtail.cluster.view.Overlay;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link FieldCount}s of the large hashes that were counted last. The header of a large hash knows its count only
  * until the first field expires. Without these, every {@code HLEN} after that would scan all fields.
  *
- * <p>One for each node. Safe for concurrent use. Any count may be forgotten at any time.
+ * <p>One for each node. Safe for concurrent use: each caller brings the overlay of its own thread. Any count may be forgotten at any time.
  */
 final class FieldCounts {
     private static final int HASHES_MAX = 64;
@@ -29,12 +35,11 @@ final class FieldCounts {
     private volatile boolean isUsed;
 
     /** Differs for any two states of a header, also for those that nodes have written at the same time. */
-    static long versionOf(Record header) {
+    private static long versionOf(Record header) {
         return new Digest().set(header).hash(0);
     }
 
-    @Nullable
-    FieldCount of(Key key) {
+    private @Nullable FieldCount of(Key key) {
         if (!isUsed) {
             return null;
         }
@@ -43,21 +48,85 @@ final class FieldCounts {
         }
     }
 
-    /** Returns null if the hash has to be scanned. */
-    FieldCount.@Nullable Tally tally(Key key, Record header, long nowMillis) {
-        FieldCount known = of(key);
-        return known == null ? null : known.tally(versionOf(header), nowMillis);
+    /** Returns null if the hash would have to be scanned. */
+    FieldCount.@Nullable Tally known(Overlay overlay, Key key, Record header) {
+        FieldCount count = of(key);
+        return count == null
+                ? null
+                : count.tally(versionOf(header), overlay.section().nowMillis());
+    }
+
+    /** Has the hash scanned unless its count is known. */
+    FieldCount.Tally tally(Overlay overlay, Key key, Record header, Consumer<FieldCount> scan) {
+        FieldCount.Tally known = known(overlay, key, header);
+        return known != null ? known : count(overlay, key, header, scan);
+    }
+
+    /** A scan has found no element. The next command need not pass all expired fields again. */
+    void foundEmpty(Overlay overlay, Key key, Record header) {
+        if (header.collectionType() == CollectionType.HASH && header.hasEnds()) {
+            FieldCount.Tally ignored = count(overlay, key, header, _ -> {});
+        }
+    }
+
+    /**
+     * Called before the changes of a large collection are written. Returns the count that {@link #end} takes.
+     *
+     * @param expiryOf the expiry of a field before the changes, or {@link FieldCount#ABSENT}
+     */
+    @Nullable
+    FieldCount beginChange(
+            Overlay overlay, Key key, Record header, ElementChanges made, ToLongFunction<byte[]> expiryOf) {
+        FieldCount count = of(key);
+        if (count == null) {
+            return null;
+        }
+        // The new header will also have what this node holds beside the header that was read.
+        Record held = overlay.commit().heldBeside(key);
+        if (!overlay.source().gathersAll(key) || (held != null && !header.covers(held))) {
+            forget(key, count);
+            return null;
+        }
+        List<FieldCount.Change> changes = new ArrayList<>(made.count());
+        for (int i = 0; i < made.count(); i++) {
+            byte[] name = made.name(i);
+            long before = made.isThere(i) ? expiryOf.applyAsLong(name) : FieldCount.ABSENT;
+            long after = switch (made.kind(i)) {
+                case PUT -> made.endMillis(i);
+                case REMOVE -> FieldCount.ABSENT;
+                case ADD -> before == FieldCount.ABSENT ? 0 : before;
+            };
+            changes.add(new FieldCount.Change(MemberKeys.hash(name, 0, name.length), before, after));
+        }
+        return change(overlay, key, count, header, changes) ? count : null;
+    }
+
+    /** The same before the key itself gets another expiry, which changes the header and no field. */
+    @Nullable
+    FieldCount beginExpire(Overlay overlay, Key key, Record header) {
+        FieldCount count = of(key);
+        return count != null && change(overlay, key, count, header, List.of()) ? count : null;
+    }
+
+    /** The change has been staged, with this header. */
+    static void end(@Nullable FieldCount count, Record header) {
+        if (count != null) {
+            count.written(versionOf(header));
+        }
     }
 
     /** Has a hash scanned, and keeps the count unless another thread is scanning the same hash. */
-    FieldCount.Tally count(Key key, Record header, long nowMillis, Consumer<FieldCount> scan) {
-        FieldCount count = new FieldCount(versionOf(header), nowMillis);
-        synchronized (this) {
-            isUsed = true;
-            counts.merge(
-                    ByteBuffer.wrap(Arrays.copyOf(key.bytes(), key.size())),
-                    count,
-                    (known, _) -> known.isScanning() ? known : count);
+    private FieldCount.Tally count(Overlay overlay, Key key, Record header, Consumer<FieldCount> scan) {
+        FieldCount count = new FieldCount(versionOf(header), overlay.section().nowMillis());
+        // A scan that may miss fields must not answer for other clients.
+        if (overlay.source().gathersAll(key)) {
+            synchronized (this) {
+                isUsed = true;
+                counts.merge(
+                        ByteBuffer.wrap(Arrays.copyOf(key.bytes(), key.size())),
+                        count,
+                        (known, _) -> known.isScanning() ? known : count);
+            }
         }
         try {
             scan.accept(count);
@@ -71,8 +140,9 @@ final class FieldCounts {
     }
 
     /** See {@link FieldCount#change}. Forgets a count that cannot follow. */
-    boolean change(Key key, FieldCount count, Record before, List<FieldCount.Change> changes, long nowMillis) {
-        boolean follows = count.change(versionOf(before), changes, nowMillis);
+    private boolean change(Overlay overlay, Key key, FieldCount count, Record before, List<FieldCount.Change> changes) {
+        boolean follows =
+                count.change(versionOf(before), changes, overlay.section().nowMillis());
         if (!follows) {
             forget(key, count);
         }
@@ -80,7 +150,7 @@ final class FieldCounts {
         return follows;
     }
 
-    synchronized void forget(Key key, FieldCount count) {
+    private synchronized void forget(Key key, FieldCount count) {
         counts.remove(ByteBuffer.wrap(key.bytes(), 0, key.size()), count);
     }
 

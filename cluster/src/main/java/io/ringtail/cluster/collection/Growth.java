@@ -1,6 +1,5 @@
 package io.ringtail.cluster.collection;
 
-import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Context;
@@ -26,13 +25,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A copy keeps the versions of its element, so that concurrent changes supersede it. Replicas refuse versions as old
  * as these may be. So the copy also gets a tombstone of the present time, which supersedes nothing.
  *
- * <p>Belongs to a {@link CollectionView}; confined to its thread.
+ * <p>Belongs to a {@link CollectionWriter}; confined to its thread.
  */
 final class Growth {
     private static final Context NOTHING = new Context();
 
     private final NodeCollections node;
-    private final CriticalSection section;
     private final Overlay overlay;
     private final Record header = new Record();
     private final Record held = new Record();
@@ -41,14 +39,14 @@ final class Growth {
     private final Context seen = new Context();
     private final ShownElements shown = new ShownElements();
 
-    Growth(NodeCollections node, CriticalSection section, Overlay overlay) {
+    Growth(NodeCollections node, Overlay overlay) {
         this.node = node;
-        this.section = section;
         this.overlay = overlay;
     }
 
     private boolean isGrowing(Record read) {
-        return read.hasElementsOutside() && shown.of(read, section.nowMillis()).next();
+        return read.hasElementsOutside()
+                && shown.of(read, overlay.section().nowMillis()).next();
     }
 
     /**
@@ -56,7 +54,7 @@ final class Growth {
      *
      * @param read the header, if the command has it at hand
      */
-    boolean moveOut(Key key, @Nullable Record read, CollectionWriter.Place place) {
+    boolean moveOut(Key key, @Nullable Record read) {
         if ((read != null && !isGrowing(read)) || overlay.changes().touch(key)) {
             return false;
         }
@@ -64,14 +62,14 @@ final class Growth {
         if (!isGrowing(header) || !overlay.commit().allAgree(key)) {
             return false;
         }
-        place.read(key, seen, header);
+        CausalWrites.read(overlay, key, seen, header);
         if (!header.isCollection()) {
             return false;
         }
         if (!ofAllHeld(key, () -> overlay.expect(element))) {
             throw Reroute.FETCH.restart();
         }
-        return ofAllHeld(key, () -> ensureCopy(place));
+        return ofAllHeld(key, this::ensureCopy);
     }
 
     /** Asks about each held element in turn, whatever the answers are; whether all are true. */
@@ -87,17 +85,17 @@ final class Growth {
     }
 
     /** Returns whether a quorum has shown a copy of the element. Makes one if not. */
-    private boolean ensureCopy(CollectionWriter.Place place) {
+    private boolean ensureCopy() {
         overlay.read(element, own, ValuePart.ALL);
         if (own.covers(held)) {
             return true;
         }
-        place.read(element, seen, own);
+        CausalWrites.read(overlay, element, seen, own);
         own.merge(held);
         // What a clock far ahead has written stays in the header.
         if (!node.clock.isTooFarAhead(own.maxHlc())) {
             long hlc = node.clock.tickAbove(own.maxHlc());
-            place.write(element, own.addTombstone(hlc, node.store.actor(), NOTHING), false);
+            overlay.write(element, own.addTombstone(hlc, node.store.actor(), NOTHING), false);
         }
         return false;
     }

@@ -114,7 +114,7 @@ final class InPlaceTree implements ResidentUse {
             residents.writeBack(of, false);
             return null;
         }
-        hlc = CollectionWriter.tick(node.clock, section.nowMillis(), handle.latestHlc());
+        hlc = CausalWrites.tick(node.clock, section.nowMillis(), handle.latestHlc());
         if (handle.endMillis() != 0 && HybridLogicalClock.millis(hlc) >= handle.endMillis()) {
             // The hybrid time is ahead of the clock. The header has to say that the expiry ends this change too.
             section.checkMayWait();

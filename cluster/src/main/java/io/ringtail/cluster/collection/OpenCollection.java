@@ -3,6 +3,7 @@ package io.ringtail.cluster.collection;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.cluster.view.DataView;
+import io.ringtail.cluster.view.Overlay;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Inodes;
@@ -28,6 +29,8 @@ public final class OpenCollection {
 
     private final DataView data;
     private final CollectionView elements;
+    private final Overlay overlay;
+    private final FieldCounts fieldCounts;
     private final KeptHeader kept;
     private final Record header;
     private final Pointer pointer;
@@ -54,6 +57,8 @@ public final class OpenCollection {
     public OpenCollection(DataView data, CollectionView elements) {
         this.elements = elements;
         this.data = data;
+        this.overlay = elements.overlay;
+        this.fieldCounts = elements.node.fieldCounts;
         this.kept = elements.newKeptHeader();
         this.header = kept.record;
         this.pointer = new Pointer(data, elements);
@@ -112,7 +117,7 @@ public final class OpenCollection {
 
     /** The same for names that {@link #some} has given. An event loop has got their records with them. */
     public void expectGathered(List<byte[]> names) {
-        if (hasOutside && elements.overlay.section().mayBlock() && !elements.overlay.isAlone()) {
+        if (hasOutside && overlay.section().mayBlock() && !overlay.isAlone()) {
             Key[] keys = names.stream()
                     .map(name -> MemberKeys.set(new Key(), key, type.id(), name, 0, name.length))
                     .toArray(Key[]::new);
@@ -206,7 +211,8 @@ public final class OpenCollection {
     }
 
     private FieldCount.Tally tally() {
-        return elements.fields.tally(
+        return fieldCounts.tally(
+                overlay,
                 key,
                 header,
                 count -> forEach(
@@ -357,14 +363,14 @@ public final class OpenCollection {
         boolean begins = begins();
         if (!maybeMoveToInode(begins)) {
             if (hasOutside && !begins) {
-                elements.expect(key, changes);
+                elements.writer.expect(key, changes);
             }
             FieldCount counted =
-                    hasOutside && !begins ? elements.fields.beginChange(key, header, changes, expiryOf) : null;
+                    hasOutside && !begins ? fieldCounts.beginChange(overlay, key, header, changes, expiryOf) : null;
             boolean hasElement = isElementAsRead && changes.areOnlyOf(elementKey);
             isElementAsRead = false;
-            elements.change(key, header, hasElement ? element : null, changes, begins);
-            CountedFields.end(counted, elements.changedHeader());
+            elements.writer.change(key, header, hasElement ? element : null, changes, begins);
+            FieldCounts.end(counted, elements.writer.header());
         }
         pointer.changed(begins);
     }
@@ -401,7 +407,7 @@ public final class OpenCollection {
         long outside = held.outside();
         return outside >= 0
                 && outside + held.count() <= changes.removed()
-                && elements.overlay.source().gathersAll(key);
+                && overlay.source().gathersAll(key);
     }
 
     /**
@@ -413,7 +419,7 @@ public final class OpenCollection {
                 || ((header.expireAtMillis() != 0 || pointer.endMillis() != 0)
                         && !header.isSurelyFilled()
                         // Who cannot be sure keeps what may be there.
-                        && elements.overlay.source().gathersAll(key)
+                        && overlay.source().gathersAll(key)
                         && data.isEmptied(key, header));
     }
 }

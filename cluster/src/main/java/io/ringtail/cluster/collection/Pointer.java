@@ -184,14 +184,9 @@ public final class Pointer {
             overlay.defer(dirty, true);
             return;
         }
-        overlay.read(name, header, ValuePart.ALL);
-        seen.of(header);
-        Record held = overlay.commit().heldBeside(name);
-        if (held != null) {
-            header.merge(held).detach();
-        }
+        CausalWrites.read(overlay, name, seen, header);
         long nowMillis = data.nowMillis();
-        long hlc = CollectionWriter.tick(elements.node.clock, nowMillis, header.maxHlc());
+        long hlc = CausalWrites.tick(elements.node.clock, nowMillis, header.maxHlc());
         header.changeElements(hlc, elements.node.store.actor(), change.point(type, bytes), seen, replaces, nowMillis);
         if (replaces) {
             overlay.write(name, header, true);

@@ -42,9 +42,6 @@ public final class DeltaReplay implements AutoCloseable {
 
         @Override
         public void spends(int bytes) {}
-
-        @Override
-        public void addsValue(int size) {}
     }
 
     /** Deltas in a block, each behind its size. */

@@ -85,7 +85,7 @@ final class ElementPacker {
         }
         Resident found = residents.find(key);
         if (found instanceof KeptElements kept
-                && kept.hasVersions == residents.hasPeers()
+                && kept.hasVersions == residents.all.hasPeers()
                 && kept.visibility == header.causal().visibilityHash()) {
             kept.isUsed = true;
             if (kept.state == State.PACKED && (kept.changed == null || refresh(kept, key, header))) {

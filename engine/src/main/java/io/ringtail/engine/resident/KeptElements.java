@@ -57,7 +57,7 @@ final class KeptElements extends Resident {
         visibility = header.causal().visibilityHash();
         headerHlc = header.maxHlc();
         generation = residents.generation();
-        hasVersions = residents.hasPeers();
+        hasVersions = residents.all.hasPeers();
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.ringtail.engine.resident;
 
+import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.engine.tree.ResidentCursor;
+import io.ringtail.engine.tree.ResidentTree;
 import io.ringtail.engine.tree.TreeJournal;
 import org.jspecify.annotations.Nullable;
 
@@ -89,13 +91,26 @@ public final class ResidentSession implements ResidentCursor.Meter {
         }
     }
 
-    /** See {@link ResidentStripe#showLastChange}. The header shows what is live at a moment afterwards. */
+    /**
+     * Gives a header that was read from the store the time of the last change of its tree. The root in it stays the
+     * stored one. The header shows what is live at a moment afterwards.
+     */
     public void showLastChange(Key of, Record header, long nowMillis) {
         ResidentStripe residents = all.of(of);
-        if (residents.dirty.mayHaveAny() && TreeHeader.hasSoleRoot(header)) {
-            residents.showLastChange(of, header);
-            boolean ignored = header.isLive(nowMillis);
+        if (!residents.dirty.mayHaveAny() || !TreeHeader.hasSoleRoot(header)) {
+            return;
         }
+        residents.lock();
+        try {
+            if (residents.find(of) instanceof KeptTree kept
+                    && kept.tree.hlc() != kept.storedHlc
+                    && kept.continues(header)) {
+                TreeHeader.replaceRoot(header, kept.tree.hlc(), TreeHeader.root(header));
+            }
+        } finally {
+            residents.unlock();
+        }
+        boolean ignored = header.isLive(nowMillis);
     }
 
     /**
@@ -229,6 +244,42 @@ public final class ResidentSession implements ResidentCursor.Meter {
         }
         if (dirty != null) {
             residents.dirty.writeBack(dirty);
+        }
+    }
+
+    /**
+     * Brings the residents of some keys into the processor's caches, each step for all keys before the next. It takes no
+     * lock, so it reads only objects on the heap, and what it reads may be stale. Confined to one thread.
+     */
+    private static final class ResidentPrefetch {
+        private final @Nullable Resident[] residents = new Resident[Memtable.PREFETCH_MAX];
+        private final @Nullable ResidentTree[] trees = new ResidentTree[Memtable.PREFETCH_MAX];
+
+        @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
+        private long touched;
+
+        void run(Residents all, Key[] keys, int keyCount) {
+            int count = 0;
+            for (int i = 0; i < keyCount; i++) {
+                if (i == 0 || keys[i].token() != keys[i - 1].token()) {
+                    residents[count++] = all.of(keys[i]).table.guess(keys[i].token());
+                }
+            }
+            for (int i = 0; i < count; i++) {
+                trees[i] = residents[i] instanceof KeptTree kept ? kept.tree : null;
+            }
+            long sum = 0;
+            for (int step = 0; step < ResidentTree.TOUCH_STEPS; step++) {
+                for (int i = 0; i < count; i++) {
+                    sum += trees[i] instanceof ResidentTree tree ? tree.touch(step) : 0;
+                }
+            }
+            for (int i = 0; i < count; i++) {
+                sum += residents[i] instanceof Resident resident ? resident.keySize() : 0;
+                residents[i] = null;
+                trees[i] = null;
+            }
+            touched = sum;
         }
     }
 }

@@ -2,12 +2,10 @@ package io.ringtail.engine.resident;
 
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.engine.resident.Residents.Maintenance;
 import io.ringtail.engine.tree.TreeMemory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +40,9 @@ final class ResidentStripe {
     /** The other stripes may be mistaken about this one by so small a part of the budget. */
     private static final int UNREPORTED_SHARE = 2048;
 
+    final Residents all;
     final ResidentHost host;
+    final ResidentTable table;
     final TreeMemory memory;
     final DirtyTrees dirty;
     final OwnedChains owned;
@@ -51,10 +51,8 @@ final class ResidentStripe {
     /** Of the names that {@link KeptElements} have noted. */
     long changedBytes;
 
-    private final Residents all;
     private final long stripe;
     private final long budgetBytes;
-    private final ResidentTable table;
 
     /** Residents that have ended, and that the running command may still be reading. */
     private final List<Resident> retired = new ArrayList<>();
@@ -114,12 +112,6 @@ final class ResidentStripe {
         return found;
     }
 
-    /** See {@link ResidentTable#guess}. */
-    @Nullable
-    Resident guess(long token) {
-        return table.guess(token);
-    }
-
     private boolean isCleared(Resident resident) {
         return resident.isClearedBy(host.floor(resident.database()));
     }
@@ -170,36 +162,6 @@ final class ResidentStripe {
         host.wake();
     }
 
-    /**
-     * Gives a header that was read from the store the time of the last change of its tree. The root in it stays the
-     * stored one. Takes the lock.
-     */
-    void showLastChange(Key key, Record header) {
-        lock();
-        try {
-            if (find(key) instanceof KeptTree kept && kept.tree.hlc() != kept.storedHlc && kept.continues(header)) {
-                TreeHeader.replaceRoot(header, kept.tree.hlc(), TreeHeader.root(header));
-            }
-        } finally {
-            unlock();
-        }
-    }
-
-    /**
-     * The {@linkplain SortedElements#hasDigest digest} of a set or a hash, if its elements are packed. Takes the lock.
-     *
-     * @param header live at that moment, and with elements that have records of their own
-     */
-    OptionalLong digestOf(Key key, Record header, long nowMillis) {
-        lock();
-        try {
-            KeptElements kept = packer.find(key, header, nowMillis);
-            return kept == null ? OptionalLong.empty() : kept.knownDigest();
-        } finally {
-            unlock();
-        }
-    }
-
     // ---- the budget
 
     /** Of all stripes. */
@@ -245,15 +207,6 @@ final class ResidentStripe {
             hasWoken = true;
             host.wake();
         }
-    }
-
-    boolean hasPeers() {
-        return all.hasPeers();
-    }
-
-    /** Whether trees may be changed in place. */
-    boolean takesChanges() {
-        return all.takesChanges();
     }
 
     /** Any thread may ask. */

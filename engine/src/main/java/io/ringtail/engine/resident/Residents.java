@@ -89,7 +89,14 @@ public final class Residents implements AutoCloseable {
      * @param header live at that moment, and with elements that have records of their own
      */
     public OptionalLong digestOf(Key key, Record header, long nowMillis) {
-        return of(key).digestOf(key, header, nowMillis);
+        ResidentStripe stripe = of(key);
+        stripe.lock();
+        try {
+            KeptElements kept = stripe.packer.find(key, header, nowMillis);
+            return kept == null ? OptionalLong.empty() : kept.knownDigest();
+        } finally {
+            stripe.unlock();
+        }
     }
 
     /** Whether trees may be changed with no more than a delta in the log. */

@@ -64,7 +64,7 @@ public final class TreeHandle {
         if (residents().find(key) instanceof KeptChain ofCluster) {
             residents().remove(ofCluster);
         }
-        if (!residents().takesChanges()
+        if (!residents().all.takesChanges()
                 || !residents().hasRoom()
                 || !TreeHeader.hasSoleRoot(header)
                 || residents().find(key) != null) {
@@ -96,7 +96,7 @@ public final class TreeHandle {
 
     /** Whether an actor may change the tree in place. An actor's first change has to make it known to the header. */
     public boolean takesChangesBy(long actor) {
-        return residents().takesChanges() && kept().tree.actor() == actor;
+        return residents().all.takesChanges() && kept().tree.actor() == actor;
     }
 
     public Tree read() {

@@ -67,4 +67,10 @@ final class Entries {
         int head = head(entry, offset);
         return isExternal(head) ? EntryBytes.longAt(entry, offset + storedSize(head)) : 0;
     }
+
+    static void checkKeySize(int size) {
+        if (size > Run.KEY_SIZE_MAX) {
+            throw new IllegalArgumentException("key of " + size + " bytes, limit " + Run.KEY_SIZE_MAX);
+        }
+    }
 }

@@ -81,7 +81,7 @@ public final class EntryBytes {
     }
 
     /** Seven bits in each byte, the lowest first. The highest bit says that another byte follows. */
-    EntryBytes addVarint(long value) {
+    public EntryBytes addVarint(long value) {
         makeRoom(VARINT_SIZE_MAX);
         long rest = value;
         for (; (rest & ~0x7FL) != 0; rest >>>= 7) {

@@ -36,8 +36,7 @@ public final class EntrySorter implements AutoCloseable {
                 : Arrays.compareUnsigned(a.bytes, 0, a.keySize, b.bytes, 0, b.keySize);
 
         static Entry of(byte[] bytes, int keySize) {
-            byte[] first = keySize >= Long.BYTES ? bytes : Arrays.copyOf(Arrays.copyOf(bytes, keySize), Long.BYTES);
-            return new Entry(EntryBytes.longAt(first, 0), bytes, keySize);
+            return new Entry(Inner.prefixOf(bytes, 0, keySize), bytes, keySize);
         }
     }
 

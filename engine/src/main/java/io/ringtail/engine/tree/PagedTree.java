@@ -341,40 +341,18 @@ public final class PagedTree extends Tree {
     }
 
     @Override
-    public byte[] keyArray() {
+    byte[] entry() {
         return run.bytes;
     }
 
     @Override
-    public int keyOffset() {
-        return run.keyOffset(index);
+    int entryOffset() {
+        return run.size(0, index);
     }
 
     @Override
-    public int keySize() {
-        return run.keySize(index);
-    }
-
-    @Override
-    public byte[] key() {
-        return run.key(index);
-    }
-
-    @Override
-    public byte[] valueArray() {
-        return run.has(index, Run.EXTERNAL) ? draft.value(run, index) : run.bytes;
-    }
-
-    @Override
-    public int valueOffset() {
-        return run.has(index, Run.EXTERNAL) ? 0 : run.valueOffset(index);
-    }
-
-    @Override
-    public int valueSize() {
-        return run.has(index, Run.EXTERNAL)
-                ? EntryBytes.intAt(run.bytes, run.valueOffset(index) + Integer.BYTES)
-                : run.valueSize(index);
+    byte[] readLargeValue() {
+        return draft.value(run, index);
     }
 
     @Override
@@ -386,16 +364,6 @@ public final class PagedTree extends Tree {
         return of.has(at, Run.EXTERNAL)
                 ? draft.value(of, at)
                 : Arrays.copyOfRange(of.bytes, of.valueOffset(at), of.valueOffset(at) + of.valueSize(at));
-    }
-
-    @Override
-    public long entrySize() {
-        return (long) run.size(index, index + 1) + (run.has(index, Run.EXTERNAL) ? valueSize() : 0);
-    }
-
-    @Override
-    public long entryHlc() {
-        return run.hlc(index);
     }
 
     // ---- changing
@@ -465,9 +433,7 @@ public final class PagedTree extends Tree {
     }
 
     private void write(int flags, byte[] key, int keyOffset, int keySize, byte[] value, int offset, int size) {
-        if (keySize > KEY_SIZE_MAX) {
-            throw new IllegalArgumentException("key of " + keySize + " bytes, limit " + KEY_SIZE_MAX);
-        }
+        Entries.checkKeySize(keySize);
         if (size > shape.valueBytes()) {
             changed();
             entry.clear().addInt(Run.head(flags | Run.EXTERNAL, keySize, Long.BYTES)).add(key, keyOffset, keySize);

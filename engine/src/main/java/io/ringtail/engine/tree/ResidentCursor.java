@@ -18,8 +18,8 @@ public final class ResidentCursor<T> extends Tree {
     public interface Meter {
         void spends(int bytes);
 
-        /** The command adds a value of so many bytes. */
-        void addsValue(int size);
+        /** The command adds a value of so many bytes. In a chain a large value is a record at once, whatever its size. */
+        default void addsValue(int size) {}
     }
 
     /** A range of more entries than a leaf can have is left to a {@link Removal}. */
@@ -195,43 +195,21 @@ public final class ResidentCursor<T> extends Tree {
 
     // ---- the entry that it stands at
 
-    private byte[] entry() {
+    @Override
+    byte[] entry() {
         if (current.size() == 0) {
             meter.spends(leaf().copy(index, current));
         }
         return current.array();
     }
 
-    private boolean isExternal() {
-        return Entries.isExternal(Entries.head(entry(), 0));
+    @Override
+    int entryOffset() {
+        return 0;
     }
 
     @Override
-    public byte[] keyArray() {
-        return entry();
-    }
-
-    @Override
-    public int keyOffset() {
-        return Entries.HEAD_SIZE;
-    }
-
-    @Override
-    public int keySize() {
-        return Entries.keySize(Entries.head(entry(), 0));
-    }
-
-    @Override
-    public byte[] key() {
-        return Arrays.copyOfRange(entry(), keyOffset(), keyOffset() + keySize());
-    }
-
-    @Override
-    public byte[] valueArray() {
-        return isExternal() ? readLargeValue() : entry();
-    }
-
-    private byte[] readLargeValue() {
+    byte[] readLargeValue() {
         int size = valueSize();
         meter.spends(size);
         largeValue.clear().makeRoom(size);
@@ -253,28 +231,8 @@ public final class ResidentCursor<T> extends Tree {
     }
 
     @Override
-    public int valueOffset() {
-        return isExternal() ? 0 : Entries.valueOffset(entry(), 0);
-    }
-
-    @Override
-    public int valueSize() {
-        return Entries.valueSize(entry(), 0);
-    }
-
-    @Override
     public byte[] value() {
         return Arrays.copyOfRange(valueArray(), valueOffset(), valueOffset() + valueSize());
-    }
-
-    @Override
-    public long entrySize() {
-        return (long) Entries.storedSize(Entries.head(entry(), 0)) + (isExternal() ? valueSize() : 0);
-    }
-
-    @Override
-    public long entryHlc() {
-        return Entries.hlc(entry(), 0);
     }
 
     // ---- changing
@@ -298,9 +256,7 @@ public final class ResidentCursor<T> extends Tree {
 
     @Override
     public void add(EntryBytes key, byte[] value, int offset, int size) {
-        if (key.size() > KEY_SIZE_MAX) {
-            throw new IllegalArgumentException("key of " + key.size() + " bytes, limit " + KEY_SIZE_MAX);
-        }
+        Entries.checkKeySize(key.size());
         meter.addsValue(size);
         meter.spends(key.size() + size);
         if (find(key)) {

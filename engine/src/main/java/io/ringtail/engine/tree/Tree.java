@@ -1,5 +1,7 @@
 package io.ringtail.engine.tree;
 
+import java.util.Arrays;
+
 /**
  * A sorted map of bytes to bytes with ranks: what lists, sorted sets and streams are made of. It is either a
  * {@link PagedTree}, whose changes become new pages, or the {@link ResidentCursor} of a tree that is changed in place.
@@ -39,30 +41,61 @@ public abstract class Tree {
 
     // ---- the entry that it stands at
 
-    public abstract byte[] keyArray();
+    /** The array that has the entry, in the layout of {@link Entries}. */
+    abstract byte[] entry();
 
-    public abstract int keyOffset();
+    abstract int entryOffset();
 
-    public abstract int keySize();
+    /** Returns an array that begins with the value of an external entry. */
+    abstract byte[] readLargeValue();
 
-    public abstract byte[] key();
+    private int head() {
+        return Entries.head(entry(), entryOffset());
+    }
+
+    public final byte[] keyArray() {
+        return entry();
+    }
+
+    public final int keyOffset() {
+        return entryOffset() + Entries.HEAD_SIZE;
+    }
+
+    public final int keySize() {
+        return Entries.keySize(head());
+    }
+
+    public final byte[] key() {
+        return Arrays.copyOfRange(entry(), keyOffset(), keyOffset() + keySize());
+    }
 
     /** Each call reads a large value anew. */
-    public abstract byte[] valueArray();
+    public final byte[] valueArray() {
+        return Entries.isExternal(head()) ? readLargeValue() : entry();
+    }
 
-    public abstract int valueOffset();
+    public final int valueOffset() {
+        int head = head();
+        return Entries.isExternal(head) ? 0 : keyOffset() + Entries.keySize(head);
+    }
 
     /** Known without reading a large value. */
-    public abstract int valueSize();
+    public final int valueSize() {
+        return Entries.valueSize(entry(), entryOffset());
+    }
 
     /** The value in an array that stays as it is. */
     public abstract byte[] value();
 
     /** Bytes that the entry takes, with its value. */
-    public abstract long entrySize();
+    public final long entrySize() {
+        return (long) Entries.storedSize(head()) + (Entries.isExternal(head()) ? valueSize() : 0);
+    }
 
     /** The time of the change that wrote the entry. */
-    public abstract long entryHlc();
+    public final long entryHlc() {
+        return Entries.hlc(entry(), entryOffset());
+    }
 
     // ---- changing
 

@@ -141,9 +141,7 @@ public final class TreeBuilder {
 
     /** Adds an entry whose key is greater than all before. */
     public void add(byte[] key, int keyOffset, int keySize, byte[] value, int offset, int size) {
-        if (keySize > Tree.KEY_SIZE_MAX) {
-            throw new IllegalArgumentException("key of " + keySize + " bytes, limit " + Tree.KEY_SIZE_MAX);
-        }
+        Entries.checkKeySize(keySize);
         if (size > shape.valueBytes()) {
             entry.clear().addInt(Run.head(Run.EXTERNAL, keySize, Long.BYTES)).add(key, keyOffset, keySize);
             entry.addInt(draft.writeValue(Arrays.copyOfRange(value, offset, offset + size)))

@@ -71,8 +71,7 @@ final class Window {
         int first = 0;
         int end = seen.count;
         for (; child + 1 < children.length; child++) {
-            byte[] high = children[child + 1].low();
-            int next = seen.ceiling(first, high, high.length);
+            int next = level.page.endOfChanges(seen, child, first);
             long count = children[child].count() + seen.added(first, next);
             if (rank - before < count) {
                 end = next;
