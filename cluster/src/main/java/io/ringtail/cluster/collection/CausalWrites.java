@@ -9,12 +9,16 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 
 /**
- * The steps with which a write of a causal record begins: it reads what it supersedes, and takes a later version. Stateless.
+ * The steps with which a write of a causal record begins: it reads what it supersedes, and takes a later version.
+ * Stateless.
  */
 final class CausalWrites {
     private CausalWrites() {}
 
-    /** Sets {@code seen} to the context of what the command reads at a key. {@code state} also gets all that this node holds. */
+    /**
+     * Sets {@code seen} to the context of what the command reads at a key. {@code state} also gets all that this node
+     * holds.
+     */
     static void read(Overlay overlay, Key key, Context seen, Record state) {
         overlay.read(key, state, ValuePart.ALL);
         seen.of(state);

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The {@link FieldCount}s of the large hashes that were counted last. The header of a large hash knows its count only
  * until the first field expires. Without these, every {@code HLEN} after that would scan all fields.
  *
- * <p>One for each node. Safe for concurrent use: each caller brings the overlay of its own thread. Any count may be forgotten at any time.
+ * <p>One for each node. Safe for concurrent use: each caller brings the overlay of its own thread. Any count may be
+ * forgotten at any time.
  */
 final class FieldCounts {
     private static final int HASHES_MAX = 64;

@@ -1,7 +1,9 @@
 package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.view.DataView;
+import io.ringtail.cluster.view.DeferredChange;
 import io.ringtail.cluster.view.Overlay;
+import io.ringtail.cluster.view.RecordSink;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.ElementChanges;
@@ -104,8 +106,8 @@ public final class Pointer {
         if (!(overlay.deferred(at) instanceof PointerWrite dirty) || !dirty.shows(of, data.nowMillis())) {
             return null;
         }
-        follow(at, of, dirty.pointer(), dirty.endMillis());
-        return inode.setEncoded(dirty.inode().bytes(), 0, dirty.inode().size());
+        follow(at, of, dirty.pointer, dirty.endMillis);
+        return inode.setEncoded(dirty.inode.bytes(), 0, dirty.inode.size());
     }
 
     private void follow(Key at, CollectionType of, byte[] pointer, long expireAtMillis) {
@@ -205,5 +207,79 @@ public final class Pointer {
         }
         pool.add(new PointerWrite());
         return pool.getLast();
+    }
+
+    /**
+     * The next version of a {@link Pointer}, which stands for all changes that a group makes in the inode. The commands
+     * of the group find the inode here, and neither read nor write the name. It has one state. Reused for other names;
+     * confined to its thread.
+     */
+    private static final class PointerWrite extends DeferredChange {
+        /** About what the record takes beside its key and the bytes of the pointer. */
+        private static final int HEADER_BYTES = 100;
+
+        private final Record header = new Record();
+
+        private final Key name = new Key();
+        private final Key inode = new Key();
+        private CollectionType type = CollectionType.SET;
+        private byte[] pointer = {};
+
+        /** When the collection expires; 0 is never. */
+        private long endMillis;
+
+        boolean isFree() {
+            return isIdle();
+        }
+
+        void begin(Key at, Key target, Record changed, CollectionType of, byte[] bytes, long expireAtMillis) {
+            header.copyOf(changed);
+            name.setEncoded(at.bytes(), 0, at.size());
+            inode.setEncoded(target.bytes(), 0, target.size());
+            type = of;
+            pointer = bytes;
+            endMillis = expireAtMillis;
+        }
+
+        /** Whether the name has a collection of a type at a moment. */
+        boolean shows(CollectionType wanted, long nowMillis) {
+            return type == wanted && (endMillis == 0 || endMillis > nowMillis);
+        }
+
+        @Override
+        protected void write(RecordSink sink, boolean mayBeUndone) {
+            sink.write(name, header, true);
+        }
+
+        @Override
+        protected Key key() {
+            return name;
+        }
+
+        @Override
+        protected long bytes() {
+            return (long) name.size() + HEADER_BYTES + pointer.length;
+        }
+
+        @Override
+        protected boolean isInUse() {
+            return false;
+        }
+
+        @Override
+        protected boolean hasUnnamedState() {
+            return false;
+        }
+
+        @Override
+        protected int nameState() {
+            return 0;
+        }
+
+        @Override
+        protected void restore(int state) {}
+
+        @Override
+        protected void forgetStates() {}
     }
 }

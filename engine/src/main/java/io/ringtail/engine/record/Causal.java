@@ -1012,7 +1012,7 @@ public final class Causal {
         context.counts.dropThrough(throughHlc, actor);
         context.members.dropThrough(throughHlc, actor);
         cleared.dropThrough(throughHlc, actor);
-        elements().forgetThrough(throughHlc);
+        elements().forgetThrough(throughHlc, null);
         context.reduce();
         if (hasExpiry && Long.compareUnsigned(expiryHlc, throughHlc) <= 0) {
             hasExpiry = false;
@@ -1041,7 +1041,7 @@ public final class Causal {
             }
         }
         elements().dropVoid(cleared, context);
-        elements().dropUnlessHeld(throughHlc, held.elements());
+        elements().forgetThrough(throughHlc, held.elements());
         int kept = 0;
         for (int i = 0; i < count; i++) {
             Sibling sibling = siblings[i];

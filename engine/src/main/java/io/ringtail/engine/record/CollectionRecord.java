@@ -3,8 +3,9 @@ package io.ringtail.engine.record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@link Record} that serves collections: it changes and reads a header, and relates members to their header.
- * {@link Causal} explains headers, and {@link Elements} the elements that they hold. Confined to one thread at a time.
+ * The part of a {@link Record} that serves collections: it changes and reads a header, and relates members to their
+ * header. {@link Causal} explains headers, and {@link Elements} the elements that they hold. Confined to one thread at
+ * a time.
  */
 public abstract sealed class CollectionRecord extends EncodedRecord permits Record {
     /** A collection that is a set. */

@@ -161,22 +161,11 @@ final class Elements {
         truncate(kept);
     }
 
-    /** Leaves out what is not later than a time. */
-    void forgetThrough(long throughHlc) {
+    /** Leaves out what is not later than a time, unless {@code held} is given and has it. */
+    void forgetThrough(long throughHlc, @Nullable Elements held) {
         int kept = 0;
         for (int i = 0; i < count; i++) {
-            if (Long.compareUnsigned(all[i].hlc, throughHlc) > 0) {
-                keep(kept++, i);
-            }
-        }
-        truncate(kept);
-    }
-
-    /** Leaves out what is not later than a time and not in {@code held} either. */
-    void dropUnlessHeld(long throughHlc, Elements held) {
-        int kept = 0;
-        for (int i = 0; i < count; i++) {
-            if (Long.compareUnsigned(all[i].hlc, throughHlc) > 0 || held.indexOf(all[i], i) >= 0) {
+            if (Long.compareUnsigned(all[i].hlc, throughHlc) > 0 || (held != null && held.indexOf(all[i], i) >= 0)) {
                 keep(kept++, i);
             }
         }

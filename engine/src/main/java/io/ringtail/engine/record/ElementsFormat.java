@@ -1,5 +1,7 @@
 package io.ringtail.engine.record;
 
+import org.jspecify.annotations.Nullable;
+
 import static io.ringtail.engine.record.ContextFormat.check;
 import static io.ringtail.engine.record.Numbers.putLong;
 import static io.ringtail.engine.record.Numbers.putVarint;
@@ -207,7 +209,7 @@ final class ElementsFormat {
     }
 
     private static Element checkElement(
-            Causal header, int index, Element element, @org.jspecify.annotations.Nullable Element before, int flags) {
+            Causal header, int index, Element element, @Nullable Element before, int flags) {
         boolean isKnown = header.context.members.covers(element.hlc, element.actor);
         check(flags(header, index) == flags && isKnown, "an element that could be said in fewer words");
         check(
@@ -218,8 +220,7 @@ final class ElementsFormat {
         return element;
     }
 
-    private static void readEvent(
-            Causal header, Element element, @org.jspecify.annotations.Nullable Element before, int flags, ByteSource in) {
+    private static void readEvent(Causal header, Element element, @Nullable Element before, int flags, ByteSource in) {
         if ((flags & SAME_EVENT) != 0) {
             check(before != null, "the event of no element");
             if (before != null) {
@@ -237,7 +238,7 @@ final class ElementsFormat {
         element.actor = members.actor(index);
     }
 
-    private static long readPosition(@org.jspecify.annotations.Nullable Element before, int flags, ByteSource in) {
+    private static long readPosition(@Nullable Element before, int flags, ByteSource in) {
         long first = before == null || before.kind == Element.OUTSIDE ? 0 : before.position + 1;
         long position = (flags & NEXT) != 0 ? first : first + in.varlong();
         check(position >= 0, "the place of an element");

@@ -13,8 +13,8 @@ import static io.ringtail.engine.record.Numbers.LONG;
  * </pre>
  *
  * <p>Integers are big endian. An expire-at of 0 means "does not expire", which {@code PERSIST} writes. {@code EXPIRE}
- * writes a record without VALUE: it changes when the key expires, and never what the key holds. {@link CausalFormat} has
- * the bytes of a causal record. Confined to one thread at a time.
+ * writes a record without VALUE: it changes when the key expires, and never what the key holds. {@link CausalFormat}
+ * has the bytes of a causal record. Confined to one thread at a time.
  */
 public abstract sealed class EncodedRecord extends VisibleRecord permits CollectionRecord {
     /** The kind byte of a last-write-wins register. */

@@ -3,8 +3,8 @@ package io.ringtail.engine.record;
 import java.util.Arrays;
 
 /**
- * The name, the value and the expiry of an element. Name and value are slices of arrays that may belong to somebody else.
- * Reusable and mutable; confined to one thread at a time.
+ * The name, the value and the expiry of an element. Name and value are slices of arrays that may belong to somebody
+ * else. Reusable and mutable; confined to one thread at a time.
  */
 public abstract class NamedValue {
     private static final byte[] EMPTY = new byte[0];

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What is stored under a key: a last-write-wins register with an expiry that has a version of its own, or a
- * {@link Causal} state that keeps conflicts and counts. This class has the writes and the merge. Each superclass adds one
- * job, so that a record stays a single object:
+ * {@link Causal} state that keeps conflicts and counts. This class has the writes and the merge. Each superclass adds
+ * one job, so that a record stays a single object:
  *
  * <ul>
  *   <li>{@link Register} has the fields of a register.
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link CollectionRecord} changes and reads the header of a collection.
  * </ul>
  *
- * <p>{@link #merge} is the only way in which two records become one. It takes the value with the greater (HLC, actor), and
- * likewise the expiry. An expiry that is older than the value is void. The merge is commutative, associative and
- * idempotent, and never shows anything older than either side did. Two registers of one version should be equal. If they
- * are not, a tombstone beats a value and greater bytes beat smaller ones, so the laws still hold. If one side is causal,
- * the register counts as a causal state too, and {@link Causal#merge} decides.
+ * <p>{@link #merge} is the only way in which two records become one. It takes the value with the greater (HLC, actor),
+ * and likewise the expiry. An expiry that is older than the value is void. The merge is commutative, associative and
+ * idempotent, and never shows anything older than either side did. Two registers of one version should be equal. If
+ * they are not, a tombstone beats a value and greater bytes beat smaller ones, so the laws still hold. If one side is
+ * causal, the register counts as a causal state too, and {@link Causal#merge} decides.
  *
  * <p>Reusable and mutable, so that a request allocates nothing. The value is a slice of an array that may belong to
  * somebody else: it is valid as long as that array is left alone. Confined to one thread at a time.

@@ -3,8 +3,8 @@ package io.ringtail.engine.record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a {@link Record} that is a last-write-wins register: a value or a tombstone with its version, and an expiry
- * with a version of its own. A causal record keeps in the same fields what a plain reader sees of it.
+ * The fields of a {@link Record} that is a last-write-wins register: a value or a tombstone with its version, and an
+ * expiry with a version of its own. A causal record keeps in the same fields what a plain reader sees of it.
  *
  * <p>{@link Causal} and {@link Context} read a record through this class, so they do not depend on the classes that are
  * built on them. Confined to one thread at a time.

@@ -305,9 +305,10 @@ final class DirtyTrees {
     }
 
     /**
-     * Writes the tombstones of the pages that a write-back has replaced. They may be hundreds of thousands, so the memtable
-     * gets them in steps. After a crash nobody would know these pages any more. So the log also gets all of them together
-     * with the new header, which costs far less. A burial may outlive its tree. Guarded by the tree's stripe.
+     * Writes the tombstones of the pages that a write-back has replaced. They may be hundreds of thousands, so the
+     * memtable gets them in steps. After a crash nobody would know these pages any more. So the log also gets all of
+     * them together with the new header, which costs far less. A burial may outlive its tree. Guarded by the tree's
+     * stripe.
      */
     private static final class Burial {
         private final Key collection;

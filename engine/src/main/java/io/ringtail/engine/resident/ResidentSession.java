@@ -248,8 +248,8 @@ public final class ResidentSession implements ResidentCursor.Meter {
     }
 
     /**
-     * Brings the residents of some keys into the processor's caches, each step for all keys before the next. It takes no
-     * lock, so it reads only objects on the heap, and what it reads may be stale. Confined to one thread.
+     * Brings the residents of some keys into the processor's caches, each step for all keys before the next. It takes
+     * no lock, so it reads only objects on the heap, and what it reads may be stale. Confined to one thread.
      */
     private static final class ResidentPrefetch {
         private final @Nullable Resident[] residents = new Resident[Memtable.PREFETCH_MAX];

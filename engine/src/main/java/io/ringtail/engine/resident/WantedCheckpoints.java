@@ -2,9 +2,7 @@ package io.ringtail.engine.resident;
 
 import io.ringtail.engine.record.Key;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +17,7 @@ public final class WantedCheckpoints {
     /** @param markHlc of the chain that was too long. A checkpoint is wanted unless the mark is later by now */
     public record Wanted(Key key, long markHlc) {}
 
-    private final SequencedMap<ByteBuffer, Long> marks = new LinkedHashMap<>();
+    private final SequencedMap<ByteBuffer, Wanted> byKey = new LinkedHashMap<>();
     private volatile Runnable listener = () -> {};
 
     /** The listener is called on any thread, also under the store's write lock, when there is one to take again. */
@@ -31,9 +29,10 @@ public final class WantedCheckpoints {
     public void add(Key key, long markHlc) {
         boolean isFirst;
         synchronized (this) {
-            isFirst = marks.isEmpty();
-            if (marks.size() < COUNT_MAX) {
-                marks.put(ByteBuffer.wrap(Arrays.copyOf(key.bytes(), key.size())), markHlc);
+            isFirst = byKey.isEmpty();
+            if (byKey.size() < COUNT_MAX) {
+                Key copy = new Key().setEncoded(key.bytes(), 0, key.size());
+                byKey.put(ByteBuffer.wrap(copy.bytes(), 0, copy.size()), new Wanted(copy, markHlc));
             }
         }
         if (isFirst) {
@@ -42,15 +41,6 @@ public final class WantedCheckpoints {
     }
 
     public synchronized @Nullable Wanted take() {
-        Map.Entry<ByteBuffer, Long> first = marks.pollFirstEntry();
-        return first == null
-                ? null
-                : new Wanted(
-                        new Key()
-                                .setEncoded(
-                                        first.getKey().array(),
-                                        0,
-                                        first.getKey().limit()),
-                        first.getValue());
+        return byKey.isEmpty() ? null : byKey.pollFirstEntry().getValue();
     }
 }

@@ -18,7 +18,9 @@ public final class ResidentCursor<T> extends Tree {
     public interface Meter {
         void spends(int bytes);
 
-        /** The command adds a value of so many bytes. In a chain a large value is a record at once, whatever its size. */
+        /**
+         * The command adds a value of so many bytes. In a chain a large value is a record at once, whatever its size.
+         */
         default void addsValue(int size) {}
     }
 

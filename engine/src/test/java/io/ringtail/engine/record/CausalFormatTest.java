@@ -43,7 +43,8 @@ class CausalFormatTest {
     private static Causal decode(boolean collection, Object... parts) {
         byte[] bytes = bytes(parts);
         Causal record = new Causal();
-        CausalFormat.decode(record, new ByteSource().set(bytes, 0, bytes.length), collection ? Record.KIND_COLLECTION : Record.KIND_CAUSAL, false);
+        int kind = collection ? Record.KIND_COLLECTION : Record.KIND_CAUSAL;
+        CausalFormat.decode(record, new ByteSource().set(bytes, 0, bytes.length), kind, false);
         return record;
     }
 
