@@ -70,14 +70,15 @@ public final class Causal {
     }
 
     /** Makes this what a last-write-wins record is. */
-    Causal fromRegister(Versioned record) {
+    Causal fromRegister(Register record) {
         clear();
-        if (record.hasValue()) {
-            context.raiseFloor(record.hlc(), record.actor());
-            append().set(record.hlc(), record.actor(), record.isTombstone(), record.valueArray(), record.valueOffset(), record.valueSize());
+        if (record.has(Register.FLAG_VALUE)) {
+            context.raiseFloor(record.hlc, record.actor);
+            boolean isTombstone = record.has(Register.FLAG_TOMBSTONE);
+            append().set(record.hlc, record.actor, isTombstone, record.value, record.valueOffset, record.valueSize);
         }
-        if (record.hasExpiry()) {
-            raiseExpiry(record.expireAtMillis(), record.expiryHlc(), record.expiryActor());
+        if (record.has(Register.FLAG_EXPIRY)) {
+            raiseExpiry(record.expireAtMillis, record.expiryHlc, record.expiryActor);
         }
         return this;
     }
@@ -248,8 +249,7 @@ public final class Causal {
         VersionVector members = context.members;
         int latest = -1;
         for (int i = 0; i < members.size(); i++) {
-            boolean later = latest < 0
-                    || Versions.compare(members.hlc(i), members.actor(i), members.hlc(latest), members.actor(latest)) > 0;
+            boolean later = latest < 0 || members.compare(i, members.hlc(latest), members.actor(latest)) > 0;
             if (later && !isVoid(members.hlc(i), members.actor(i), end, nowMillis)) {
                 latest = i;
             }
@@ -516,16 +516,12 @@ public final class Causal {
         if (context.members.covers(hlc, actor) && !cleared.covers(hlc, actor)) {
             return true;
         }
-        int counted = context.counts.indexOf(actor);
-        if (indexOf(hlc, actor) >= 0 || (counted >= 0 && context.counts.hlc(counted) == hlc)) {
+        if (indexOf(hlc, actor) >= 0 || context.counts.find(hlc, actor) >= 0) {
             return true;
         }
         for (int i = 0; i < count; i++) {
-            Expiries expiries = siblings[i].expiries;
-            for (int entry = 0; entry < expiries.size(); entry++) {
-                if (expiries.hlc(entry) == hlc && expiries.actor(entry) == actor) {
-                    return true;
-                }
+            if (siblings[i].expiries.find(hlc, actor) >= 0) {
+                return true;
             }
         }
         return false;
@@ -540,9 +536,7 @@ public final class Causal {
         for (int i = 0; i < count; i++) {
             Sibling sibling = siblings[i];
             boolean later = Versions.compare(sibling.hlc, sibling.actor, hlc, actor) > 0;
-            if (!later
-                    && (sibling.expiries.size() == 0
-                            || Versions.compare(sibling.expiries.hlc(0), sibling.expiries.actor(0), hlc, actor) <= 0)) {
+            if (!later && (sibling.expiries.isEmpty() || sibling.expiries.compare(0, hlc, actor) <= 0)) {
                 return false;
             }
         }
@@ -645,7 +639,7 @@ public final class Causal {
      * A new event is later than all that it may have seen, so the greatest version of a record is that of the event
      * that made it.
      */
-    private void checkNewest(long hlc, long seenMaxHlc) {
+    void checkNewest(long hlc, long seenMaxHlc) {
         if (Long.compareUnsigned(hlc, maxHlc()) <= 0 || Long.compareUnsigned(hlc, seenMaxHlc) <= 0) {
             throw new IllegalArgumentException("a write at " + Long.toUnsignedString(hlc) + " over what is as late: "
                     + Long.toUnsignedString(maxHlc()) + ", " + Long.toUnsignedString(seenMaxHlc));
@@ -728,62 +722,6 @@ public final class Causal {
         return kept;
     }
 
-    /** Makes a change of a member known. */
-    void change(long hlc, long actor, int newType, boolean adds) {
-        checkNewest(hlc, 0);
-        context.type = newType | (adds ? Context.ADDS : 0);
-        context.members.raise(actor, hlc);
-        elements().noteSome(hlc, actor);
-    }
-
-    /**
-     * Makes a change of members known, and puts in order what is seen beside it. A collection that begins takes the
-     * place of all that {@code seen} has seen; one that is there keeps its members and its end, and takes the place of
-     * values and deletions that were written at the same time as it.
-     */
-    void changeMembers(long hlc, long actor, int newType, boolean adds, Context seen, boolean begins, long nowMillis) {
-        changeCollection(hlc, actor, newType, adds, seen, begins, nowMillis);
-        elements().noteSome(hlc, actor);
-    }
-
-    /** The same of elements that this holds itself. */
-    void changeElements(long hlc, long actor, ElementChanges changes, Context seen, boolean begins, long nowMillis) {
-        changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
-        elements().apply(hlc, actor, changes, seen, nowMillis, true);
-    }
-
-    /** Replaces elements that this holds itself, and nothing else. The event need not be the newest. */
-    void changeElementsLate(long hlc, long actor, ElementChanges changes) {
-        elements().apply(hlc, actor, changes, context, Long.MIN_VALUE, true);
-        context.members.raise(actor, hlc);
-    }
-
-    /**
-     * The same of elements that have records of their own.
-     *
-     * @param keepsHeld whether those that this holds stay here, too
-     * @param outside how many there are now that this does not hold; {@link Element#UNKNOWN} when that is not known
-     * @param endMillis when the first of them ends; 0 when none does
-     */
-    void changeOutside(
-            long hlc,
-            long actor,
-            ElementChanges changes,
-            Context seen,
-            boolean begins,
-            long nowMillis,
-            boolean keepsHeld,
-            long outside,
-            long endMillis) {
-        changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
-        if (keepsHeld) {
-            elements().apply(hlc, actor, changes, seen, nowMillis, false);
-        } else {
-            elements().keepNotesOnly();
-        }
-        elements().noteOutside(hlc, actor, changes.type().id(), outside, endMillis, seen);
-    }
-
     /**
      * Whether {@link #changeCollection} would only make this change known, and the writer has seen all elements. For
      * a collection that does not begin with the change.
@@ -798,7 +736,8 @@ public final class Causal {
                 && seen.members.isSameAs(context.members);
     }
 
-    private void changeCollection(
+    /** See {@link CollectionRecord#changeMembers}. The caller changes the elements and their notes. */
+    void changeCollection(
             long hlc, long actor, int newType, boolean adds, Context seen, boolean begins, long nowMillis) {
         checkNewest(hlc, seen.maxHlc());
         long end = collectionEndMillis();
@@ -981,7 +920,8 @@ public final class Causal {
         for (int i = 0; i < count; i++) {
             Sibling sibling = siblings[i];
             if ((!sibling.tombstone || context.counts.differsFrom(sibling.superseded)) && !isEnded(endMillis(i), nowMillis)) {
-                sibling.expiries.clear().add(endMillis, hlc, actor);
+                sibling.expiries.clear();
+                sibling.expiries.add(endMillis, hlc, actor);
             }
         }
         boolean begins = latestChange(nowMillis) >= 0 && !hasBegun(nowMillis);
@@ -1031,10 +971,10 @@ public final class Causal {
         if (context.isFloor(hlc, actor)) {
             context.floorHlc = newHlc;
         }
-        context.vector.rename(actor, hlc, newHlc);
-        context.members.rename(actor, hlc, newHlc);
+        context.vector.rename(hlc, actor, newHlc);
+        context.members.rename(hlc, actor, newHlc);
         elements().rename(hlc, actor, newHlc);
-        context.counts.rename(actor, hlc, newHlc);
+        context.counts.rename(hlc, actor, newHlc);
         for (int i = 0; i < count; i++) {
             Sibling sibling = siblings[i];
             if (sibling.hlc == hlc && sibling.actor == actor) {
@@ -1072,7 +1012,7 @@ public final class Causal {
         context.counts.dropThrough(throughHlc, actor);
         context.members.dropThrough(throughHlc, actor);
         cleared.dropThrough(throughHlc, actor);
-        elements().forgetThrough(throughHlc);
+        elements().forgetThrough(throughHlc, null);
         context.reduce();
         if (hasExpiry && Long.compareUnsigned(expiryHlc, throughHlc) <= 0) {
             hasExpiry = false;
@@ -1101,7 +1041,7 @@ public final class Causal {
             }
         }
         elements().dropVoid(cleared, context);
-        elements().dropUnlessHeld(throughHlc, held.elements());
+        elements().forgetThrough(throughHlc, held.elements());
         int kept = 0;
         for (int i = 0; i < count; i++) {
             Sibling sibling = siblings[i];
@@ -1122,8 +1062,7 @@ public final class Causal {
         while (vector.size() > maxActors) {
             int oldest = -1;
             for (int i = 0; i < vector.size(); i++) {
-                boolean older = oldest < 0
-                        || Versions.compare(vector.hlc(i), vector.actor(i), vector.hlc(oldest), vector.actor(oldest)) < 0;
+                boolean older = oldest < 0 || vector.compare(i, vector.hlc(oldest), vector.actor(oldest)) < 0;
                 if (older && !isNeeded(vector.actor(i))) {
                     oldest = i;
                 }

@@ -39,30 +39,11 @@ public final class ClearFloors {
         return new ClearFloors(raised);
     }
 
-    /** The greater of both, database by database. */
-    public ClearFloors merge(ClearFloors other) {
-        ClearFloors merged = this;
-        for (int database = 0; database < other.floors.length; database++) {
-            merged = merged.raise(database, other.floors[database]);
-        }
-        return merged;
-    }
-
     /** Takes from a record what the floor of its database makes void: what its key holds, when it ends, or both. */
     public void apply(int database, Record record) {
         if (database < floors.length && floors[database] != 0) {
             record.forgetThrough(floors[database]);
         }
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof ClearFloors that && Arrays.equals(floors, that.floors);
-    }
-
-    @Override
-    public int hashCode() {
-        return Arrays.hashCode(floors);
     }
 
     @Override

@@ -87,14 +87,19 @@ final class Elements {
     /** They are nearly in order. */
     void sort() {
         for (int i = 1; i < count; i++) {
-            Element moved = all[i];
-            int at = i;
-            while (at > 0 && all[at - 1].compareTo(moved) > 0) {
-                all[at] = all[at - 1];
-                at--;
-            }
-            all[at] = moved;
+            moveIntoPlace(i);
         }
+    }
+
+    /** The elements before the index are in order. */
+    private void moveIntoPlace(int index) {
+        Element moved = all[index];
+        int at = index;
+        while (at > 0 && all[at - 1].compareTo(moved) > 0) {
+            all[at] = all[at - 1];
+            at--;
+        }
+        all[at] = moved;
     }
 
     // ---- merge
@@ -156,22 +161,11 @@ final class Elements {
         truncate(kept);
     }
 
-    /** Leaves out what is not later than a time. */
-    void forgetThrough(long throughHlc) {
+    /** Leaves out what is not later than a time, unless {@code held} is given and has it. */
+    void forgetThrough(long throughHlc, @Nullable Elements held) {
         int kept = 0;
         for (int i = 0; i < count; i++) {
-            if (Long.compareUnsigned(all[i].hlc, throughHlc) > 0) {
-                keep(kept++, i);
-            }
-        }
-        truncate(kept);
-    }
-
-    /** Leaves out what is not later than a time and not in {@code held} either. */
-    void dropUnlessHeld(long throughHlc, Elements held) {
-        int kept = 0;
-        for (int i = 0; i < count; i++) {
-            if (Long.compareUnsigned(all[i].hlc, throughHlc) > 0 || held.indexOf(all[i], i) >= 0) {
+            if (Long.compareUnsigned(all[i].hlc, throughHlc) > 0 || (held != null && held.indexOf(all[i], i) >= 0)) {
                 keep(kept++, i);
             }
         }
@@ -233,23 +227,13 @@ final class Elements {
                 append().set(hlc, actor, adds ? Element.ADDEND : Element.VALUE, type, place, end, adds ? sum : 0)
                         .name(change.nameArray, change.nameOffset, change.nameSize)
                         .value(change.valueArray, change.valueOffset, change.valueSize);
-                sortLast();
+                moveIntoPlace(count - 1);
             }
         }
     }
 
     private long nextPosition() {
         return count == 0 || all[count - 1].kind == Element.OUTSIDE ? 0 : all[count - 1].position + 1;
-    }
-
-    private void sortLast() {
-        int at = count - 1;
-        Element moved = all[at];
-        while (at > 0 && all[at - 1].compareTo(moved) > 0) {
-            all[at] = all[at - 1];
-            at--;
-        }
-        all[at] = moved;
     }
 
     private void dropEnded(Context seen, long nowMillis) {
