@@ -243,7 +243,7 @@ class ArchitectureTest {
                             "cluster.view", "server.collection", "server.session")),
             Map.entry("server.command.dump", OF_TYPES),
             Map.entry("server.command.module", OF_MODULE_TYPES),
-            Map.entry("server.command.filter", OF_TYPES),
+            Map.entry("server.command.filter", OF_MODULE_TYPES),
             Map.entry("server.command.bloom", OF_FILTERS),
             Map.entry("server.command.cuckoo", OF_FILTERS),
             Map.entry("server.command.json", OF_JSON),

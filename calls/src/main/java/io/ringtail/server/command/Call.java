@@ -328,18 +328,6 @@ public final class Call {
         return isFound(into.open(key(index), purpose));
     }
 
-    /** Opens for a change the first of the keys {@code [first, end)} that has elements. Returns which, or -1. */
-    public int openFirstFilled(OpenTree into, int first, int end) {
-        for (int index = first; index < end; index++) {
-            if (open(into, index, OpenTree.Purpose.CHANGE) && into.size() > 0) {
-                return index;
-            }
-            // Two nodes may have emptied it between them.
-            into.commit();
-        }
-        return -1;
-    }
-
     /** What trees are opened with. */
     public OpenTrees trees() {
         return trees;
@@ -489,6 +477,15 @@ public final class Call {
             throw new CommandException(error);
         }
         return integer(index);
+    }
+
+    /** {@link #integer(int)} with an error of its own for a number that is too small. */
+    public long integerAtLeast(int index, long least, String error) {
+        long value = integer(index);
+        if (value < least) {
+            throw new CommandException(error);
+        }
+        return value;
     }
 
     /** Argument {@code index} as a double that is a number. */

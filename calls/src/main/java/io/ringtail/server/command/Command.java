@@ -1,10 +1,8 @@
 package io.ringtail.server.command;
 
 import io.ringtail.engine.record.CollectionType;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +15,6 @@ public final class Command {
     private final String name;
     private final int arity;
     private final CommandHandler handler;
-    private final Set<CommandFlag> flags = EnumSet.noneOf(CommandFlag.class);
     private long flagMask;
     private String fullName;
     private int index = -1;
@@ -32,7 +29,7 @@ public final class Command {
     private @Nullable Taking taking;
     private @Nullable CollectionType moduleType;
     private String moduleCategory = "";
-    private String group = "generic";
+    private String group;
     private String since = "1.0.0";
     private String complexity = "O(1)";
     private String summary = "";
@@ -42,7 +39,8 @@ public final class Command {
      * @param name in lower case; of a subcommand, its own name only
      * @param arity arguments with the name (and the container's name) included; negative: at least so many
      */
-    Command(String name, int arity, CommandHandler handler) {
+    Command(String name, int arity, CommandHandler handler, String group) {
+        this.group = group;
         this.name = name;
         this.fullName = name;
         this.arity = arity;
@@ -58,7 +56,6 @@ public final class Command {
 
     public Command flags(CommandFlag... more) {
         for (CommandFlag flag : more) {
-            flags.add(flag);
             flagMask |= 1L << flag.ordinal();
         }
         return this;
@@ -132,8 +129,7 @@ public final class Command {
      * @param syntax the arguments in the usual notation, from which the documentation of each is derived, for example
      *     {@code key value [NX|XX] [GET] [EX seconds|PX milliseconds|KEEPTTL]} or {@code key [key ...]}
      */
-    public Command docs(String group, String since, String complexity, String summary, String syntax) {
-        this.group = group;
+    public Command docs(String since, String complexity, String summary, String syntax) {
         this.since = since;
         this.complexity = complexity;
         this.summary = summary;
@@ -141,11 +137,16 @@ public final class Command {
         return this;
     }
 
+    /** The same for a command that is not of the group that it was {@linkplain CommandTable#addGroup added with}. */
+    public Command docs(String group, String since, String complexity, String summary, String syntax) {
+        this.group = group;
+        return docs(since, complexity, summary, syntax);
+    }
+
     /** Adds a subcommand and returns it. */
     public Command subcommand(String subcommandName, int subcommandArity, CommandHandler subcommandHandler) {
-        Command subcommand = new Command(subcommandName, subcommandArity, subcommandHandler);
+        Command subcommand = new Command(subcommandName, subcommandArity, subcommandHandler, group);
         subcommand.fullName = name + "|" + subcommandName;
-        subcommand.group = group;
         subcommand.since = since;
         if (subcommands.put(subcommandName, subcommand) != null) {
             throw new IllegalStateException("two subcommands " + name + " " + subcommandName);
@@ -196,10 +197,6 @@ public final class Command {
 
     public CommandHandler handler() {
         return handler;
-    }
-
-    public Set<CommandFlag> flags() {
-        return flags;
     }
 
     public boolean has(CommandFlag flag) {

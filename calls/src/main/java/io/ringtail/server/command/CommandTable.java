@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +18,45 @@ import org.jspecify.annotations.Nullable;
 public final class CommandTable implements ExpectedKeys.Commands {
     private final Map<String, Command> commands = new LinkedHashMap<>();
 
+    /** Of the commands that are being added. */
+    private String group = "generic";
+
+    /** Has a family add its commands, which {@code COMMAND DOCS} lists under a group. */
+    public void addGroup(String name, Consumer<CommandTable> family) {
+        String outer = group;
+        group = name;
+        family.accept(this);
+        group = outer;
+    }
+
     /** Adds a command and returns it, to have its metadata set. */
     public Command add(String name, int arity, CommandHandler handler) {
-        Command command = new Command(name, arity, handler);
+        Command command = new Command(name, arity, handler, group);
         if (commands.put(name, command) != null) {
             throw new IllegalStateException("two commands " + name);
         }
         return command;
+    }
+
+    /** Adds a command that only reads. Its key is argument 1, unless {@link Command#keys} says otherwise. */
+    public Command addRead(String name, int arity, CommandHandler handler) {
+        return add(name, arity, handler).flags(CommandFlag.READONLY).keys(1, 1, 1);
+    }
+
+    /** The same for a command that writes. */
+    public Command addWrite(String name, int arity, CommandHandler handler) {
+        return add(name, arity, handler).flags(CommandFlag.WRITE).keys(1, 1, 1);
+    }
+
+    /** The same for a command that {@linkplain CommandFlag#CHANGES_COLLECTION changes a collection}. */
+    public Command addChange(String name, int arity, CommandHandler handler) {
+        return addWrite(name, arity, handler).flags(CommandFlag.CHANGES_COLLECTION);
+    }
+
+    /** The same for a command that stores at its first key a collection that it makes of its other keys. */
+    public Command addStore(String name, int arity, CommandHandler handler) {
+        return addChange(name, arity, handler)
+                .flags(CommandFlag.DENYOOM, CommandFlag.KEYWISE, CommandFlag.FIRST_KEY, CommandFlag.MAY_TAKE_LONG);
     }
 
     public Collection<Command> all() {

@@ -64,8 +64,8 @@ public record CommandTraits(List<String> flags, Set<String> categories, List<Str
 
     private static CommandTraits derived(Command command) {
         List<String> flags = new ArrayList<>();
-        for (CommandFlag flag : command.flags()) {
-            if (flag.ordinal() < CommandFlag.EXCLUSIVE.ordinal()) {
+        for (CommandFlag flag : CommandFlag.values()) {
+            if (command.has(flag) && flag.ordinal() < CommandFlag.EXCLUSIVE.ordinal()) {
                 flags.add(flag.name().toLowerCase(Locale.ROOT));
             }
         }
@@ -86,13 +86,14 @@ public record CommandTraits(List<String> flags, Set<String> categories, List<Str
     public List<String> doneTo(Command command, Request request, int index) {
         switch (command.name()) {
             case "set" -> {
-                return hasWord(request, 3, "get") ? List.of("RW", "access", "update") : OVERWRITES;
+                return hasWord(request, 3, "GET") ? List.of("RW", "access", "update") : OVERWRITES;
             }
             case "sort" -> {
                 return index == 1 ? READS : OVERWRITES;
             }
             case "bitfield" -> {
-                return hasWord(request, 2, "set") || hasWord(request, 2, "incrby") || request.count() < 5 ? List.of("RW", "access", "update") : READS;
+                return hasWord(request, 2, "SET") || hasWord(request, 2, "INCRBY") || request.count() < 5
+                        ? List.of("RW", "access", "update") : READS;
             }
             default -> {
                 return keys.stream()
@@ -106,7 +107,7 @@ public record CommandTraits(List<String> flags, Set<String> categories, List<Str
 
     private static boolean hasWord(Request request, int from, String word) {
         for (int i = from; i < request.count(); i++) {
-            if (request.size(i) == word.length() && word.equalsIgnoreCase(new String(request.bytes(i), StandardCharsets.ISO_8859_1))) {
+            if (request.is(i, word)) {
                 return true;
             }
         }

@@ -1,5 +1,7 @@
 package io.ringtail.server.command;
 
+import io.ringtail.cluster.collection.OpenTree;
+
 /**
  * The arguments of {@code LMPOP}, {@code ZMPOP} and their blocking forms.
  *
@@ -27,5 +29,29 @@ public record CountedPop(int firstKey, int endKey, boolean fromStart, long count
             long ignored = Timeouts.ofSeconds(call.request(), 1);
         }
         return new CountedPop(firstKey, endKey, call.is(endKey, start), count);
+    }
+
+    /** Opens for a change the first of the keys {@code [first, end)} that has elements. Returns which, or -1. */
+    public static int openFirstFilled(Call call, OpenTree into, int first, int end) {
+        for (int index = first; index < end; index++) {
+            if (call.open(into, index, OpenTree.Purpose.CHANGE) && into.size() > 0) {
+                return index;
+            }
+            // Two nodes may have emptied it between them.
+            into.commit();
+        }
+        return -1;
+    }
+
+    /** Opens the key to take from, and begins a reply of so many items with its name. Else answers null: returns -1. */
+    public int beginReply(Call call, OpenTree into, int itemCount) {
+        int key = openFirstFilled(call, into, firstKey, endKey);
+        if (key < 0) {
+            call.reply().nullArray();
+        } else {
+            call.reply().arrayHeader(itemCount);
+            call.reply().bulk(call.bytes(key));
+        }
+        return key;
     }
 }

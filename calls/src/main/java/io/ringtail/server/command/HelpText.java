@@ -23,7 +23,7 @@ public final class HelpText {
     /** What a container does that was named alone, which the dispatcher's check of its arity keeps from happening. */
     public static CommandHandler containerAlone(String name) {
         return call -> {
-            throw new CommandException("ERR wrong number of arguments for '" + name + "' command");
+            throw CommandException.wrongArity(name);
         };
     }
 

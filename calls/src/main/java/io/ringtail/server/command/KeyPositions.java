@@ -27,12 +27,17 @@ public final class KeyPositions {
     /** Finds the keys that follow their number, which is argument {@code index}. */
     public static Command.KeyFinder countedAt(int index) {
         return (request, keys) -> {
-            boolean isNumber = Numbers.isLong(request.array(), request.offset(index), request.size(index));
-            long count = isNumber ? Numbers.parseLong(request.array(), request.offset(index), request.size(index)) : 0;
+            long count = Numbers.longOr(request, index, 0);
             for (int i = 1; i <= count && count < request.count() - index; i++) {
                 keys.accept(index + i);
             }
         };
+    }
+
+    /** Finds a destination in argument 1, and the sources that follow their number behind it. */
+    public static void findStoredAndCounted(Request request, IntConsumer keys) {
+        keys.accept(1);
+        countedAt(2).find(request, keys);
     }
 
     /** Whether the command can have keys at all. */

@@ -25,7 +25,7 @@ public record ManyStrings(int end, Condition condition, int expiry) {
 
     /** Throws the error of the command if the request is malformed. */
     public static ManyStrings of(Request request) {
-        long count = count(request);
+        long count = Numbers.longOr(request, 1, 0);
         if (count < 1 || count > Integer.MAX_VALUE) {
             throw new CommandException("ERR invalid numkeys value");
         }
@@ -51,7 +51,9 @@ public record ManyStrings(int end, Condition condition, int expiry) {
             }
         }
         ManyStrings arguments = new ManyStrings(end, condition, expiry);
-        if (arguments.hasTime(request) && integer(request, expiry + 1) <= 0) {
+        int time = expiry + 1;
+        if (arguments.hasTime(request)
+                && Numbers.parseLong(request.array(), request.offset(time), request.size(time)) <= 0) {
             throw new CommandException("ERR invalid expire time in 'msetex' command");
         }
         return arguments;
@@ -59,18 +61,10 @@ public record ManyStrings(int end, Condition condition, int expiry) {
 
     /** Finds no keys if there are fewer pairs than the request says. */
     public static void keys(Request request, IntConsumer keys) {
-        long count = count(request);
+        long count = Numbers.longOr(request, 1, 0);
         for (int i = 0; i < count && count <= (request.count() - FIRST) / 2; i++) {
             keys.accept(FIRST + 2 * i);
         }
-    }
-
-    private static long count(Request request) {
-        return Numbers.isLong(request.array(), request.offset(1), request.size(1)) ? integer(request, 1) : 0;
-    }
-
-    private static long integer(Request request, int index) {
-        return Numbers.parseLong(request.array(), request.offset(index), request.size(index));
     }
 
     private static String expiryAt(Request request, int index) {

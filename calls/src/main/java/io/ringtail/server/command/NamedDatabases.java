@@ -45,10 +45,7 @@ public final class NamedDatabases {
 
     /** The number that an argument is; negative if it is none. */
     public static int at(Request request, int index) {
-        if (index >= request.count() || !Numbers.isLong(request.array(), request.offset(index), request.size(index))) {
-            return -1;
-        }
-        long number = Numbers.parseLong(request.array(), request.offset(index), request.size(index));
+        long number = index < request.count() ? Numbers.longOr(request, index, -1) : -1;
         return number == (int) number ? (int) number : -1;
     }
 }

@@ -4,7 +4,6 @@ import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.protocol.Request;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -19,27 +18,17 @@ public record NamedElements(CollectionType type, int first, int step) {
     /** Bytes of its key's name that the records of all elements have which one command names. */
     private static final long MAX_KEY_BYTES = 64 << 20;
 
-    private static final byte[] FIELDS = "fields".getBytes(StandardCharsets.US_ASCII);
-
     /** The first argument that names an element; behind the last when none does. */
     int first(Request request) {
         if (first > 0) {
             return first;
         }
         for (int i = 2; i < request.count() - 1; i++) {
-            if (isFields(request, i)) {
+            if (request.is(i, "FIELDS")) {
                 return i + 2;
             }
         }
         return request.count();
-    }
-
-    private static boolean isFields(Request request, int index) {
-        boolean isSame = request.size(index) == FIELDS.length;
-        for (int i = 0; isSame && i < FIELDS.length; i++) {
-            isSame = (request.array()[request.offset(index) + i] | 0x20) == FIELDS[i];
-        }
-        return isSame;
     }
 
     /** Makes the key of each named element of a collection in a key from {@code empty}, and hands it over. */

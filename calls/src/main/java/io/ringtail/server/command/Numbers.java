@@ -1,5 +1,8 @@
 package io.ringtail.server.command;
 
+import io.ringtail.protocol.Decimal;
+import io.ringtail.protocol.Request;
+
 /** Numbers as Redis reads and writes them. Pure. */
 public final class Numbers {
     /** Bytes of the longest decimal 64-bit integer. */
@@ -14,54 +17,24 @@ public final class Numbers {
      * @throws CommandException {@link CommandException#NOT_AN_INTEGER}
      */
     public static long parseLong(byte[] array, int offset, int size) {
-        if (size == 0 || size > 20) {
+        long value = Decimal.parse(array, offset, offset + size);
+        if (value == Decimal.INVALID && !Decimal.isMinLong(array, offset, offset + size)) {
             throw CommandException.NOT_AN_INTEGER;
-        }
-        int at = offset;
-        int end = offset + size;
-        boolean negative = array[at] == '-';
-        if (negative) {
-            at++;
-            if (at == end) {
-                throw CommandException.NOT_AN_INTEGER;
-            }
-        }
-        if (array[at] == '0' && (size > 1)) {
-            throw CommandException.NOT_AN_INTEGER;
-        }
-        // Accumulates negatively, because the negative range is the larger one.
-        long value = 0;
-        while (at < end) {
-            int digit = array[at++] - '0';
-            if (digit < 0 || digit > 9 || value < Long.MIN_VALUE / 10) {
-                throw CommandException.NOT_AN_INTEGER;
-            }
-            value = value * 10;
-            if (value < Long.MIN_VALUE + digit) {
-                throw CommandException.NOT_AN_INTEGER;
-            }
-            value -= digit;
-        }
-        if (!negative) {
-            if (value == Long.MIN_VALUE) {
-                throw CommandException.NOT_AN_INTEGER;
-            }
-            value = -value;
         }
         return value;
     }
 
     /** Whether the bytes are an integer as {@link #parseLong} reads it. */
     public static boolean isLong(byte[] array, int offset, int size) {
-        if (size == 0 || size > MAX_LONG_DIGITS || (array[offset] != '-' && (array[offset] < '0' || array[offset] > '9'))) {
-            return false;
-        }
-        try {
-            parseLong(array, offset, size);
-            return true;
-        } catch (CommandException notAnInteger) {
-            return false;
-        }
+        return Decimal.parse(array, offset, offset + size) != Decimal.INVALID
+                || Decimal.isMinLong(array, offset, offset + size);
+    }
+
+    /** The integer that an argument is; {@code otherwise} if it is none. */
+    public static long longOr(Request request, int index, long otherwise) {
+        int offset = request.offset(index);
+        int size = request.size(index);
+        return isLong(request.array(), offset, size) ? parseLong(request.array(), offset, size) : otherwise;
     }
 
     /** Writes the decimal digits of {@code value} to the beginning of {@code into}; returns how many bytes that are. */

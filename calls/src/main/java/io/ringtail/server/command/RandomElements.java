@@ -16,6 +16,9 @@ public final class RandomElements {
     /** Elements that one command takes out, all in one moment. */
     public static final int MAX_TAKEN = 1 << 16;
 
+    /** Elements that one command answers when it may answer one twice. */
+    private static final int MAX_REPEATED = 1 << 24;
+
     private RandomElements() {}
 
     /** The names of random elements, each once: as many as wanted, or all. */
@@ -29,6 +32,13 @@ public final class RandomElements {
             near.set(i, chosen);
         }
         return near.subList(0, count);
+    }
+
+    /** @param what names the elements in the error */
+    public static void checkRepeated(long count, String what) {
+        if (count > MAX_REPEATED) {
+            throw new CommandFailure("ERR at most " + MAX_REPEATED + " " + what + " are answered at a time");
+        }
     }
 
     private static int candidates(long wanted) {

@@ -19,7 +19,6 @@ public final class Sessions {
     private final List<Session> monitors = new CopyOnWriteArrayList<>();
     private final AtomicLong lastId = new AtomicLong();
     private final AtomicInteger count = new AtomicInteger();
-    private volatile int monitorCount;
 
     public long nextId() {
         return lastId.incrementAndGet();
@@ -69,7 +68,6 @@ public final class Sessions {
         if (!session.isMonitor()) {
             session.monitor(true);
             monitors.add(session);
-            monitorCount = monitors.size();
         }
     }
 
@@ -77,13 +75,12 @@ public final class Sessions {
         if (session.isMonitor()) {
             session.monitor(false);
             monitors.remove(session);
-            monitorCount = monitors.size();
         }
     }
 
     /** Whether anybody watches; one volatile read. */
     public boolean isMonitored() {
-        return monitorCount != 0;
+        return !monitors.isEmpty();
     }
 
     public List<Session> monitors() {

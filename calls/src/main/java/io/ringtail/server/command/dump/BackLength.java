@@ -28,7 +28,7 @@ public enum BackLength {
         if (!StreamDump.isStream(payload[0])) {
             return false;
         }
-        RdbReader in = reader(payload);
+        RdbReader in = RdbReader.ofValue(payload);
         for (long nodes = in.length(); nodes > 0; nodes--) {
             RdbReader ignoredId = in.string();
             PackedElements node = PackedElements.listpack(in.string());
@@ -57,7 +57,7 @@ public enum BackLength {
     }
 
     private RdbWriter rewrite(byte[] payload) {
-        RdbReader in = reader(payload);
+        RdbReader in = RdbReader.ofValue(payload);
         RdbWriter out = new RdbWriter(payload.length);
         out.type(payload[0]);
         long nodes = in.length();
@@ -71,9 +71,5 @@ public enum BackLength {
         }
         out.raw(Arrays.copyOfRange(payload, in.position(), payload.length - DumpPayload.FOOTER_SIZE));
         return out.finish();
-    }
-
-    private static RdbReader reader(byte[] payload) {
-        return new RdbReader(payload, 1, payload.length - DumpPayload.FOOTER_SIZE, _ -> {});
     }
 }

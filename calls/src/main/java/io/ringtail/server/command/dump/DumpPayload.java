@@ -3,12 +3,10 @@ package io.ringtail.server.command.dump;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.server.collection.OpenTrees;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFailure;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +47,7 @@ public final class DumpPayload {
     static final int MAX_VERSION = 80;
 
     static final int FIRST_VERSION_OF_VALKEY = 80;
-    public static final int FOOTER_SIZE = 10;
+    public static final int FOOTER_SIZE = RdbWriter.FOOTER_SIZE;
     static final int STRING = 0;
     public static final int SET = 2;
     public static final int HASH = 4;
@@ -65,9 +63,6 @@ public final class DumpPayload {
     static final int HASH_LISTPACK_WITH_ENDS = 25;
     /** The greatest type byte that is known to stand for a value. */
     private static final int MAX_TYPE = 28;
-
-    private static final VarHandle LONG_LE = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle SHORT_LE = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final int type;
     private final RdbReader string;
@@ -140,11 +135,9 @@ public final class DumpPayload {
             if (firstEnd != 0) {
                 out.length(elements.endMillis(i) == 0 ? 0 : elements.endMillis(i) - firstEnd + 1);
             }
-            byte[] name = elements.name(i);
-            out.string(name, 0, name.length);
+            out.string(elements.name(i));
             if (hasValues) {
-                byte[] value = elements.value(i);
-                out.string(value, 0, value.length);
+                out.string(elements.value(i));
             }
         }
         return out.finish();
@@ -159,18 +152,12 @@ public final class DumpPayload {
      * @throws CommandException saying what is wrong with it
      */
     public static DumpPayload parse(byte[] source, int offset, int size, LongConsumer sizeCheck) {
-        if (size < FOOTER_SIZE) {
+        if (!hasSoundFooter(source, offset, size)) {
             throw WRONG_CHECKSUM;
         }
         int end = offset + size - FOOTER_SIZE;
-        int version = (short) SHORT_LE.get(source, end) & 0xFFFF;
-        if (version > MAX_VERSION || (long) LONG_LE.get(source, end + 2) != Crc64.of(source, offset, size - 8)) {
-            throw WRONG_CHECKSUM;
-        }
         int type = offset < end ? source[offset] & 0xFF : MAX_TYPE + 1;
-        if (type > MAX_TYPE) {
-            throw RdbReader.BAD_FORMAT;
-        }
+        RdbReader.check(type <= MAX_TYPE);
         RdbReader in = new RdbReader(source, offset + 1, end, sizeCheck);
         if (type == MODULE || TreeDump.typeOf(type) != null) {
             return new DumpPayload(type, in, null);
@@ -182,7 +169,7 @@ public final class DumpPayload {
             case HASH -> elements = plain(in, CollectionType.HASH, false);
             case HASH_WITH_ENDS -> elements = plain(in, CollectionType.HASH, true);
             case HASH_OF_VALKEY -> {
-                if (version < FIRST_VERSION_OF_VALKEY) {
+                if (versionAt(source, end) < FIRST_VERSION_OF_VALKEY) {
                     throw unsupported(type);
                 }
                 elements = ofValkey(in);
@@ -199,9 +186,7 @@ public final class DumpPayload {
             default -> throw unsupported(type);
         }
         in.requireEnd();
-        if (elements != null && elements.count() == 0) {
-            throw RdbReader.BAD_FORMAT;
-        }
+        RdbReader.check(elements == null || elements.count() > 0);
         return new DumpPayload(type, in, elements);
     }
 
@@ -210,46 +195,32 @@ public final class DumpPayload {
                 "ERR RESTORE of values of this type is not supported (serialized type " + type + ")");
     }
 
+    /** Whether a payload ends with a version that is read, and with its checksum. */
+    static boolean hasSoundFooter(byte[] source, int offset, int size) {
+        int end = offset + size - FOOTER_SIZE;
+        return end >= offset
+                && versionAt(source, end) <= MAX_VERSION
+                && Long.reverseBytes(EntryBytes.longAt(source, end + 2)) == Crc64.of(source, offset, size - 8);
+    }
+
+    private static int versionAt(byte[] source, int at) {
+        return (source[at] & 0xFF) | (source[at + 1] & 0xFF) << 8;
+    }
+
     private static ElementChanges ofValkey(RdbReader in) {
-        long count = in.length();
         ElementChanges elements = new ElementChanges().begin(CollectionType.HASH);
-        for (long i = 0; i < count; i++) {
-            RdbReader name = in.string();
-            byte[] nameArray = name.array();
-            int nameOffset = name.offset();
-            int nameSize = name.size();
-            in.string();
-            byte[] value = in.array();
-            int offset = in.offset();
-            int size = in.size();
-            elements.put(nameArray, nameOffset, nameSize, value, offset, size, Math.max(0, in.millis()), false);
-            if (elements.count() <= i) {
-                throw RdbReader.BAD_FORMAT;
-            }
+        for (long left = in.length(); left > 0; left--) {
+            in.readElement(elements, in::string, () -> Math.max(0, in.millis()));
         }
         return elements;
     }
 
     private static ElementChanges plain(RdbReader in, CollectionType type, boolean withEnds) {
         long firstEnd = withEnds ? in.millis() : 0;
-        long count = in.length();
         ElementChanges elements = new ElementChanges().begin(type);
-        for (long i = 0; i < count; i++) {
+        for (long left = in.length(); left > 0; left--) {
             long end = withEnds ? in.length() : 0;
-            RdbReader name = in.string();
-            byte[] nameArray = name.array();
-            int nameOffset = name.offset();
-            int nameSize = name.size();
-            if (type.hasValues()) {
-                in.string();
-                elements.put(nameArray, nameOffset, nameSize, in.array(), in.offset(), in.size(), end == 0 ? 0 : firstEnd + end - 1, false);
-            } else {
-                elements.put(nameArray, nameOffset, nameSize, nameArray, nameOffset, 0, 0, false);
-            }
-            if (elements.count() <= i) {
-                // The same name twice.
-                throw RdbReader.BAD_FORMAT;
-            }
+            in.readElement(elements, in::string, () -> end == 0 ? 0 : firstEnd + end - 1);
         }
         return elements;
     }

@@ -1,5 +1,7 @@
 package io.ringtail.server.command.dump;
 
+import static io.ringtail.server.command.dump.RdbReader.check;
+
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.tree.Tree;
 import io.ringtail.server.collection.ModuleTree;
@@ -63,11 +65,5 @@ public final class EntryDump {
             check(restoration.add(key, value));
         }
         check(restoration.finish());
-    }
-
-    private static void check(boolean isSo) {
-        if (!isSo) {
-            throw ModuleReader.BAD_FORMAT;
-        }
     }
 }

@@ -1,13 +1,10 @@
 package io.ringtail.server.command.dump;
 
-import io.ringtail.server.command.CommandException;
-
 /**
- * Reads what {@link ModuleWriter} writes, from bytes that may be anything. A method throws {@link #BAD_FORMAT} if
+ * Reads what {@link ModuleWriter} writes, from bytes that may be anything. A method throws {@code BAD_FORMAT} if
  * another item comes than it was asked for. Made for one value and dropped with it.
  */
 public final class ModuleReader {
-    public static final CommandException BAD_FORMAT = RdbReader.BAD_FORMAT;
 
     private final RdbReader in;
     private final ModuleId id;
@@ -44,8 +41,6 @@ public final class ModuleReader {
     }
 
     private void expect(int tag) {
-        if (in.unsigned() != tag) {
-            throw BAD_FORMAT;
-        }
+        RdbReader.check(in.unsigned() == tag);
     }
 }

@@ -25,7 +25,7 @@ public final class OlderPayloads {
         if (payload[0] != StreamDump.WITH_ACTIVE_TIMES && !needsRedis88(payload)) {
             return payload;
         }
-        RdbReader in = new RdbReader(payload, 1, payload.length - DumpPayload.FOOTER_SIZE, _ -> {});
+        RdbReader in = RdbReader.ofValue(payload);
         RdbWriter out = new RdbWriter(payload.length);
         out.type(StreamDump.WITH_COUNTS);
         for (long nodes = in.length(); nodes > 0; nodes--) {

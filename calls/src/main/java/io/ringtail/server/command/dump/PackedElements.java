@@ -1,11 +1,10 @@
 package io.ringtail.server.command.dump;
 
+import static io.ringtail.server.command.dump.RdbReader.check;
+
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.server.command.Numbers;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -24,130 +23,70 @@ import java.util.Arrays;
  * Source: Redis' documentation of these formats. Made for one command and dropped with it.
  */
 final class PackedElements {
-    private static final VarHandle LONG_LE = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle INT_LE = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle SHORT_LE = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle INT_BE = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final int END = 0xFF;
 
     private final byte[] array;
-    private final int end;
-    private int at;
+
+    /** The string that it has read last is the current entry. */
+    private final RdbReader in;
+
     private boolean isZiplist;
-
-    /** The entry that was read last. */
-    private byte[] entry = {};
-
-    private int entryOffset;
-    private int entrySize;
 
     private PackedElements(RdbReader string) {
         array = string.array();
-        at = string.offset();
-        end = string.offset() + string.size();
-    }
-
-    private void need(int count) {
-        if (count < 0 || count > end - at) {
-            throw RdbReader.BAD_FORMAT;
-        }
-    }
-
-    static void check(boolean isSo) {
-        if (!isSo) {
-            throw RdbReader.BAD_FORMAT;
-        }
-    }
-
-    private int u8() {
-        need(1);
-        return array[at++] & 0xFF;
-    }
-
-    /** A signed number, little endian. */
-    private long number(int width) {
-        need(width);
-        long value =
-                switch (width) {
-                    case 1 -> array[at];
-                    case 2 -> (short) SHORT_LE.get(array, at);
-                    case 3 -> (array[at] & 0xFF) | (array[at + 1] & 0xFF) << 8 | array[at + 2] << 16;
-                    case 4 -> (int) INT_LE.get(array, at);
-                    default -> (long) LONG_LE.get(array, at);
-                };
-        at += width;
-        return value;
-    }
-
-    private void isNumber(long value) {
-        entry = new byte[Numbers.MAX_LONG_DIGITS];
-        entryOffset = 0;
-        entrySize = Numbers.formatLong(value, entry);
-    }
-
-    private void isString(int size) {
-        need(size);
-        entry = array;
-        entryOffset = at;
-        entrySize = size;
-        at += size;
+        in = new RdbReader(array, string.offset(), string.offset() + string.size(), _ -> {});
     }
 
     static ElementChanges ofIntset(RdbReader string) {
-        PackedElements in = new PackedElements(string);
+        RdbReader in = new PackedElements(string).in;
         int width = (int) in.number(4);
         long count = in.number(4);
-        check((width == 2 || width == 4 || width == 8) && count >= 0 && count * width == in.end - in.at);
+        check((width == 2 || width == 4 || width == 8) && count >= 0 && count * width == in.remaining());
         ElementChanges elements = new ElementChanges().begin(CollectionType.SET);
         for (int i = 0; i < count; i++) {
-            in.isNumber(in.number(width));
-            elements.put(in.entry, in.entryOffset, in.entrySize, in.entry, 0, 0, 0, false);
-            check(elements.count() == i + 1);
+            in.readElement(elements, () -> in.foundNumber(in.number(width)), () -> 0);
         }
         return elements;
     }
 
     static ElementChanges ofZipmap(RdbReader string) {
-        PackedElements in = new PackedElements(string);
+        PackedElements map = new PackedElements(string);
+        RdbReader in = map.in;
         int ignoredCount = in.u8();
         ElementChanges elements = new ElementChanges().begin(CollectionType.HASH);
-        while (in.hasNext()) {
-            in.isString(in.zipmapSize());
-            int nameOffset = in.entryOffset;
-            int nameSize = in.entrySize;
-            int size = in.zipmapSize();
+        while (map.hasNext()) {
+            in.stringOf(map.zipmapSize());
+            int size = map.zipmapSize();
             int unusedBytes = in.u8();
-            in.isString(size);
-            elements.put(in.array, nameOffset, nameSize, in.array, in.entryOffset, size, 0, false);
-            in.isString(unusedBytes);
+            elements.put(map.array, in.offset(), in.size(), map.array, in.skip(size), size, 0, false);
+            in.skip(unusedBytes);
         }
         return elements;
     }
 
     private int zipmapSize() {
-        int first = u8();
-        return first < 0xFE ? first : (int) number(4);
+        int first = in.u8();
+        return first < 0xFE ? first : (int) in.number(4);
     }
 
     static PackedElements ziplist(RdbReader string) {
-        PackedElements in = listpack(string);
+        PackedElements list = listpack(string);
         // The count of a listpack stands where a ziplist has half of an offset.
-        long ignored = in.number(4);
-        in.isZiplist = true;
-        return in;
+        list.in.skip(4);
+        list.isZiplist = true;
+        return list;
     }
 
     static PackedElements listpack(RdbReader string) {
-        PackedElements in = new PackedElements(string);
-        check(in.number(4) == string.size());
-        long ignoredCount = in.number(2);
-        return in;
+        PackedElements list = new PackedElements(string);
+        check(list.in.number(4) == string.size());
+        long ignoredCount = list.in.number(2);
+        return list;
     }
 
     boolean hasNext() {
-        need(1);
-        check(((array[at] & 0xFF) == END) == (at + 1 == end));
-        return at + 1 < end;
+        check((in.peek() == END) == (in.remaining() == 1));
+        return in.remaining() > 1;
     }
 
     private void step() {
@@ -160,70 +99,50 @@ final class PackedElements {
 
     byte[] next() {
         step();
-        return Arrays.copyOfRange(entry, entryOffset, entryOffset + entrySize);
+        return in.copy();
     }
 
     /** The next entry of a listpack as it stands there, without its back length. */
     byte[] nextEncoded() {
-        int begin = at;
+        int begin = in.position();
         return Arrays.copyOfRange(array, begin, begin + listpackEntry());
     }
 
     long nextLong() {
         step();
-        check(Numbers.isLong(entry, entryOffset, entrySize));
-        return Numbers.parseLong(entry, entryOffset, entrySize);
+        check(Numbers.isLong(in.array(), in.offset(), in.size()));
+        return Numbers.parseLong(in.array(), in.offset(), in.size());
     }
 
     /** All entries as those of a set or a hash. */
     ElementChanges elements(CollectionType type, boolean withEnds) {
         ElementChanges elements = new ElementChanges().begin(type);
         while (hasNext()) {
-            int before = elements.count();
-            step();
-            byte[] name = entry;
-            int nameOffset = entryOffset;
-            int nameSize = entrySize;
-            if (!type.hasValues()) {
-                elements.put(name, nameOffset, nameSize, name, 0, 0, 0, false);
-            } else {
-                step();
-                byte[] value = entry;
-                int valueOffset = entryOffset;
-                int valueSize = entrySize;
-                long endMillis = withEnds ? nextLong() : 0;
-                elements.put(name, nameOffset, nameSize, value, valueOffset, valueSize, endMillis, false);
-            }
-            check(elements.count() == before + 1);
+            in.readElement(elements, this::step, () -> withEnds ? nextLong() : 0);
         }
         return elements;
     }
 
     private void ziplistEntry() {
-        if (u8() == 0xFE) {
-            long ignored = number(4);
+        if (in.u8() == 0xFE) {
+            long ignored = in.number(4);
         }
-        int encoding = u8();
+        int encoding = in.u8();
         switch (encoding >> 6) {
-            case 0 -> isString(encoding & 0x3F);
-            case 1 -> isString((encoding & 0x3F) << 8 | u8());
-            case 2 -> {
-                need(4);
-                int size = (int) INT_BE.get(array, at);
-                at += 4;
-                isString(size);
-            }
-            default -> isNumber(ziplistNumber(encoding));
+            case 0 -> in.stringOf(encoding & 0x3F);
+            case 1 -> in.stringOf((encoding & 0x3F) << 8 | in.u8());
+            case 2 -> in.stringOf(in.bigEndianInt());
+            default -> in.foundNumber(ziplistNumber(encoding));
         }
     }
 
     private long ziplistNumber(int encoding) {
         return switch (encoding) {
-            case 0xC0 -> number(2);
-            case 0xD0 -> number(4);
-            case 0xE0 -> number(8);
-            case 0xF0 -> number(3);
-            case 0xFE -> number(1);
+            case 0xC0 -> in.number(2);
+            case 0xD0 -> in.number(4);
+            case 0xE0 -> in.number(8);
+            case 0xF0 -> in.number(3);
+            case 0xFE -> in.number(1);
             default -> {
                 check(encoding >= 0xF1 && encoding <= 0xFD);
                 yield (encoding & 0x0F) - 1;
@@ -233,32 +152,32 @@ final class PackedElements {
 
     /** Returns the size of the entry without its back length. */
     private int listpackEntry() {
-        int begin = at;
-        int first = u8();
+        int begin = in.position();
+        int first = in.u8();
         if (first < 0x80) {
-            isNumber(first);
+            in.foundNumber(first);
         } else if (first < 0xC0) {
-            isString(first & 0x3F);
+            in.stringOf(first & 0x3F);
         } else if (first < 0xE0) {
-            int value = (first & 0x1F) << 8 | u8();
-            isNumber(value >= 1 << 12 ? value - (1 << 13) : value);
+            int value = (first & 0x1F) << 8 | in.u8();
+            in.foundNumber(value >= 1 << 12 ? value - (1 << 13) : value);
         } else if (first < 0xF0) {
-            isString((first & 0x0F) << 8 | u8());
+            in.stringOf((first & 0x0F) << 8 | in.u8());
         } else {
             switch (first) {
-                case 0xF0 -> isString((int) number(4));
-                case 0xF1 -> isNumber(number(2));
-                case 0xF2 -> isNumber(number(3));
-                case 0xF3 -> isNumber(number(4));
-                case 0xF4 -> isNumber(number(8));
+                case 0xF0 -> in.stringOf((int) in.number(4));
+                case 0xF1 -> in.foundNumber(in.number(2));
+                case 0xF2 -> in.foundNumber(in.number(3));
+                case 0xF3 -> in.foundNumber(in.number(4));
+                case 0xF4 -> in.foundNumber(in.number(8));
                 default -> throw RdbReader.BAD_FORMAT;
             }
         }
-        int size = at - begin;
+        int size = in.position() - begin;
         int backwards = BackLength.NARROW.width(size);
-        need(backwards + 1);
+        check(in.remaining() > backwards);
         // Where the wide form differs, it has one byte more in front, which is 0.
-        at += array[at] == 0 ? backwards + 1 : backwards;
+        in.skip(in.peek() == 0 ? backwards + 1 : backwards);
         return size;
     }
 }

@@ -7,13 +7,13 @@ import static io.ringtail.server.command.dump.RdbWriter.LENGTH_32;
 import static io.ringtail.server.command.dump.RdbWriter.LENGTH_64;
 import static io.ringtail.server.command.dump.RdbWriter.LZF;
 
+import io.ringtail.engine.record.ElementChanges;
+import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.Numbers;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * Reads strings and lengths as {@link RdbWriter} writes them, from bytes that may be anything: everything is checked
@@ -24,12 +24,6 @@ import java.util.function.LongConsumer;
  */
 final class RdbReader {
     static final CommandException BAD_FORMAT = new CommandException("ERR Bad data format");
-
-    private static final VarHandle LONG_LE = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle INT_LE = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle SHORT_LE = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle LONG_BE = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle INT_BE = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] source;
     private final int end;
@@ -49,6 +43,11 @@ final class RdbReader {
         this.sizeCheck = sizeCheck;
     }
 
+    /** Reads the value of a payload whose sizes need no check. */
+    static RdbReader ofValue(byte[] payload) {
+        return new RdbReader(payload, 1, payload.length - RdbWriter.FOOTER_SIZE, _ -> {});
+    }
+
     byte[] array() {
         return array;
     }
@@ -66,16 +65,49 @@ final class RdbReader {
         return at;
     }
 
-    private void need(long count) {
-        if (count > end - at) {
+    static void check(boolean isSo) {
+        if (!isSo) {
             throw BAD_FORMAT;
         }
     }
 
+    int remaining() {
+        return end - at;
+    }
+
     void requireEnd() {
-        if (at != end) {
-            throw BAD_FORMAT;
+        check(at == end);
+    }
+
+    /** The next byte, which stays unread. */
+    int peek() {
+        check(at < end);
+        return source[at] & 0xFF;
+    }
+
+    /** Moves over bytes, and returns where they begin. */
+    int skip(long count) {
+        check(count >= 0 && count <= remaining());
+        at += (int) count;
+        return at - (int) count;
+    }
+
+    int u8() {
+        return source[skip(1)] & 0xFF;
+    }
+
+    /** A signed number of up to eight bytes, little endian. */
+    long number(int width) {
+        int from = skip(width);
+        long value = source[at - 1];
+        for (int i = at - 2; i >= from; i--) {
+            value = value << Byte.SIZE | source[i] & 0xFF;
         }
+        return value;
+    }
+
+    int bigEndianInt() {
+        return EntryBytes.intAt(source, skip(Integer.BYTES));
     }
 
     private void found(byte[] in, int from, int count) {
@@ -84,83 +116,86 @@ final class RdbReader {
         size = count;
     }
 
-    RdbReader string() {
-        need(1);
-        switch (source[at] & 0xFF) {
-            case INT8 -> integer(1);
-            case INT16 -> integer(2);
-            case INT32 -> integer(4);
-            case LZF -> compressed();
-            default -> plain();
-        }
-        return this;
-    }
-
-    private void integer(int width) {
-        at++;
-        need(width);
-        long number =
-                switch (width) {
-                    case 1 -> source[at];
-                    case 2 -> (short) SHORT_LE.get(source, at);
-                    default -> (int) INT_LE.get(source, at);
-                };
-        at += width;
+    /** Has the digits of a number count as the string that was read last. */
+    void foundNumber(long number) {
         byte[] digits = new byte[Numbers.MAX_LONG_DIGITS];
         found(digits, 0, Numbers.formatLong(number, digits));
     }
 
-    private void plain() {
-        long count = length();
-        need(count);
-        sizeCheck.accept(count);
-        found(source, at, (int) count);
-        at += (int) count;
+    /** Reads a string whose size is known. */
+    void stringOf(long count) {
+        found(source, skip(count), (int) count);
+    }
+
+    RdbReader string() {
+        switch (peek()) {
+            case INT8, INT16, INT32 -> foundNumber(number(1 << (u8() - INT8)));
+            case LZF -> compressed();
+            default -> {
+                stringOf(length());
+                sizeCheck.accept(size);
+            }
+        }
+        return this;
     }
 
     private void compressed() {
         at++;
         long compressedSize = length();
         long count = length();
-        need(compressedSize);
-        if (!Lzf.canExpand((int) compressedSize, count)) {
-            throw BAD_FORMAT;
-        }
+        int from = skip(compressedSize);
+        check(Lzf.canExpand((int) compressedSize, count));
         sizeCheck.accept(count);
         byte[] value = new byte[(int) count];
-        if (!Lzf.decompress(source, at, (int) compressedSize, value)) {
-            throw BAD_FORMAT;
-        }
-        at += (int) compressedSize;
+        check(Lzf.decompress(source, from, (int) compressedSize, value));
         found(value, 0, value.length);
     }
 
     long millis() {
-        need(8);
-        long time = (long) LONG_LE.get(source, at);
-        at += 8;
-        return time;
+        return Long.reverseBytes(EntryBytes.longAt(source, skip(Long.BYTES)));
     }
 
     /** A length, not below zero. */
     long length() {
         long length = unsigned();
-        if (length < 0) {
-            throw BAD_FORMAT;
-        }
+        check(length >= 0);
         return length;
     }
 
     byte[] stringCopy() {
-        string();
+        return string().copy();
+    }
+
+    /** Of the string that was read last. */
+    byte[] copy() {
         return Arrays.copyOfRange(array, offset, offset + size);
     }
 
     /** Bytes without a length before them. */
     byte[] raw(int count) {
-        need(count);
-        at += count;
-        return Arrays.copyOfRange(source, at - count, at);
+        return Arrays.copyOfRange(source, skip(count), at);
+    }
+
+    /**
+     * Reads an element of a set or a hash: its name, its value if the type has values, and its end. Refuses a name
+     * that has come before.
+     *
+     * @param nextString has this reader find the next string
+     */
+    void readElement(ElementChanges into, Runnable nextString, LongSupplier endMillis) {
+        int countBefore = into.count();
+        nextString.run();
+        byte[] name = array;
+        int nameOffset = offset;
+        int nameSize = size;
+        if (into.type().hasValues()) {
+            nextString.run();
+        } else {
+            size = 0;
+        }
+        // The end comes last, because reading it may replace the string that was read last.
+        into.put(name, nameOffset, nameSize, array, offset, size, endMillis.getAsLong(), false);
+        check(into.count() > countBefore);
     }
 
     /** Counts bytes that are made of the payload, which may be many more than it has. */
@@ -171,25 +206,14 @@ final class RdbReader {
 
     /** Any 64 bits in the form of a length. */
     long unsigned() {
-        need(1);
-        int first = source[at++] & 0xFF;
-        long length;
-        if (first < 0x40) {
-            return first;
-        } else if (first < 0x80) {
-            need(1);
-            length = (first & 0x3F) << 8 | source[at++] & 0xFF;
-        } else if (first == LENGTH_32) {
-            need(4);
-            length = (int) INT_BE.get(source, at) & 0xFFFFFFFFL;
-            at += 4;
-        } else if (first == LENGTH_64) {
-            need(8);
-            length = (long) LONG_BE.get(source, at);
-            at += 8;
-        } else {
-            throw BAD_FORMAT;
+        int first = u8();
+        if (first < LENGTH_32) {
+            return first < 0x40 ? first : (first & 0x3F) << 8 | u8();
         }
-        return length;
+        return switch (first) {
+            case LENGTH_32 -> Integer.toUnsignedLong(bigEndianInt());
+            case LENGTH_64 -> EntryBytes.longAt(source, skip(Long.BYTES));
+            default -> throw BAD_FORMAT;
+        };
     }
 }

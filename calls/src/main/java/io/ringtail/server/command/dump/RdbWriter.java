@@ -1,8 +1,7 @@
 package io.ringtail.server.command.dump;
 
 import io.ringtail.server.command.Numbers;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
@@ -27,58 +26,43 @@ public final class RdbWriter {
     static final int LENGTH_32 = 0x80;
     static final int LENGTH_64 = 0x81;
     static final int MAX_INTEGER_DIGITS = 11;
+    static final int FOOTER_SIZE = 10;
 
     private static final int WRITTEN_VERSION = 10;
     private static final int MIN_COMPRESSED_SIZE = 21;
     /** What a length, or an integer, takes at most. */
     private static final int MAX_PREFIX = 18;
 
-    private static final VarHandle LONG_LE = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle INT_LE = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle SHORT_LE = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle LONG_BE = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle INT_BE = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-
-    private byte[] out;
-    private int size;
+    private ByteBuffer out;
 
     /** @param room bytes that will probably be written */
     public RdbWriter(int room) {
-        out = new byte[Math.max(64, room)];
+        out = ByteBuffer.allocate(Math.max(64, room)).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    private void need(int count) {
-        if (count > out.length - size) {
-            out = Arrays.copyOf(out, (int) Math.min(Integer.MAX_VALUE - 8, Math.max((long) size + count, 2L * out.length)));
+    private ByteBuffer withRoom(int count) {
+        if (count > out.remaining()) {
+            long capacity = Math.min(Integer.MAX_VALUE - 8, Math.max((long) size() + count, 2L * out.capacity()));
+            out = ByteBuffer.allocate((int) capacity).order(ByteOrder.LITTLE_ENDIAN).put(out.flip());
         }
+        return out;
     }
 
     public void type(int type) {
-        need(1);
-        out[size++] = (byte) type;
+        withRoom(1).put((byte) type);
     }
 
     public void millis(long time) {
-        need(8);
-        LONG_LE.set(out, size, time);
-        size += 8;
+        withRoom(Long.BYTES).putLong(time);
     }
 
     public void length(long length) {
-        need(MAX_PREFIX);
-        if (length >= 0 && length <= Integer.MAX_VALUE) {
-            size = putLength((int) length, out, size);
-        } else {
-            out[size] = (byte) LENGTH_64;
-            LONG_BE.set(out, size + 1, length);
-            size += 9;
-        }
+        withRoom(MAX_PREFIX);
+        putLength(length);
     }
 
     void raw(byte[] bytes) {
-        need(bytes.length);
-        System.arraycopy(bytes, 0, out, size, bytes.length);
-        size += bytes.length;
+        withRoom(bytes.length).put(bytes);
     }
 
     public void string(byte[] value) {
@@ -86,11 +70,10 @@ public final class RdbWriter {
     }
 
     void string(byte[] value, int from, int count) {
-        need(MAX_PREFIX + count);
+        withRoom(MAX_PREFIX + count);
         if (!integer(value, from, count) && !compressed(value, from, count)) {
-            size = putLength(count, out, size);
-            System.arraycopy(value, from, out, size, count);
-            size += count;
+            putLength(count);
+            out.put(value, from, count);
         }
     }
 
@@ -101,16 +84,11 @@ public final class RdbWriter {
         }
         long number = Numbers.parseLong(value, from, count);
         if (number == (byte) number) {
-            out[size++] = (byte) INT8;
-            out[size++] = (byte) number;
+            out.put((byte) INT8).put((byte) number);
         } else if (number == (short) number) {
-            out[size++] = (byte) INT16;
-            SHORT_LE.set(out, size, (short) number);
-            size += 2;
+            out.put((byte) INT16).putShort((short) number);
         } else if (number == (int) number) {
-            out[size++] = (byte) INT32;
-            INT_LE.set(out, size, (int) number);
-            size += 4;
+            out.put((byte) INT32).putInt((int) number);
         } else {
             return false;
         }
@@ -127,45 +105,41 @@ public final class RdbWriter {
         if (compressedSize == 0) {
             return false;
         }
-        out[size] = (byte) LZF;
-        int end = putLength(count, out, putLength(compressedSize, out, size + 1));
-        System.arraycopy(compressed, 0, out, end, compressedSize);
-        size = end + compressedSize;
+        out.put((byte) LZF);
+        putLength(compressedSize);
+        putLength(count);
+        out.put(compressed, 0, compressedSize);
         return true;
     }
 
-    private static int putLength(int length, byte[] into, int at) {
-        if (length < 1 << 6) {
-            into[at] = (byte) length;
-            return at + 1;
+    private void putLength(long length) {
+        if (length < 0 || length > Integer.MAX_VALUE) {
+            out.put((byte) LENGTH_64).putLong(Long.reverseBytes(length));
+        } else if (length < 1 << 6) {
+            out.put((byte) length);
         } else if (length < 1 << 14) {
-            into[at] = (byte) (0x40 | length >>> 8);
-            into[at + 1] = (byte) length;
-            return at + 2;
+            out.put((byte) (0x40 | length >>> 8)).put((byte) length);
+        } else {
+            out.put((byte) LENGTH_32).putInt(Integer.reverseBytes((int) length));
         }
-        into[at] = (byte) LENGTH_32;
-        INT_BE.set(into, at + 1, length);
-        return at + 5;
     }
 
     /** Writes the footer; all that was written is {@code array()[0, size())}. */
     RdbWriter finish() {
-        need(10);
-        SHORT_LE.set(out, size, (short) WRITTEN_VERSION);
-        LONG_LE.set(out, size + 2, Crc64.of(out, 0, size + 2));
-        size += 10;
+        withRoom(FOOTER_SIZE).putShort((short) WRITTEN_VERSION);
+        out.putLong(Crc64.of(array(), 0, size()));
         return this;
     }
 
     public byte[] array() {
-        return out;
+        return out.array();
     }
 
     public int size() {
-        return size;
+        return out.position();
     }
 
     byte[] copy() {
-        return Arrays.copyOf(out, size);
+        return Arrays.copyOf(array(), size());
     }
 }

@@ -44,7 +44,7 @@ public final class Rebuilding {
 
     private void build(byte[] payload) {
         int type = payload[0];
-        RdbReader in = reader(payload);
+        RdbReader in = RdbReader.ofValue(payload);
         if (StreamDump.isStream(type)) {
             buildStream(type, payload);
         } else if (TreeDump.typeOf(type) == CollectionType.LIST) {
@@ -59,10 +59,6 @@ public final class Rebuilding {
             buildElements(Objects.requireNonNull(DumpPayload.parse(payload, 0, payload.length, _ -> {}).elements()));
         }
         emitGathered();
-    }
-
-    private static RdbReader reader(byte[] payload) {
-        return new RdbReader(payload, 1, payload.length - DumpPayload.FOOTER_SIZE, _ -> {});
     }
 
     private void buildElements(ElementChanges elements) {
@@ -83,7 +79,7 @@ public final class Rebuilding {
 
     /** Restores the groups with an empty stream, adds the entries, and sets the stream's ids and counts. */
     private void buildStream(int type, byte[] payload) {
-        RdbReader in = reader(payload);
+        RdbReader in = RdbReader.ofValue(payload);
         StreamDump.readEntries(in, (_, _) -> {});
         long ignoredLength = in.length();
         List<byte[]> counts = new ArrayList<>(List.of(text(StreamDump.readId(in))));
@@ -97,7 +93,7 @@ public final class Rebuilding {
         empty.raw(new byte[type >= StreamDump.WITH_COUNTS ? 9 : 4]);
         empty.raw(in.raw(payload.length - DumpPayload.FOOTER_SIZE - in.position()));
         emit("RESTORE", List.of(text(0), empty.finish().copy()));
-        StreamDump.readEntries(reader(payload), (id, fields) -> {
+        StreamDump.readEntries(RdbReader.ofValue(payload), (id, fields) -> {
             fields.addFirst(text(id));
             emit("XADD", fields);
         });

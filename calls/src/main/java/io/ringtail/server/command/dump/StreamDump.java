@@ -1,6 +1,6 @@
 package io.ringtail.server.command.dump;
 
-import static io.ringtail.server.command.dump.PackedElements.check;
+import static io.ringtail.server.command.dump.RdbReader.check;
 
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.protocol.Request;

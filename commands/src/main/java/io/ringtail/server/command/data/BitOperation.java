@@ -51,7 +51,6 @@ final class BitOperation {
                 .flags(WRITE, KEYWISE, FIRST_KEY, DENYOOM)
                 .keys(2, -1, 1)
                 .docs(
-                        "bitmap",
                         "2.6.0",
                         "O(N), N bytes of all values",
                         "Combines values bit by bit and stores the result.",

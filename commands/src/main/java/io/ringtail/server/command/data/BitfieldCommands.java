@@ -3,8 +3,6 @@ package io.ringtail.server.command.data;
 import static io.ringtail.server.command.CommandFlag.CHANGES_PART;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.READONLY;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
@@ -37,21 +35,17 @@ final class BitfieldCommands {
     private BitfieldCommands() {}
 
     static void register(CommandTable table) {
-        table.add("bitfield", -2, call -> bitfield(call, false))
-                .flags(WRITE, DENYOOM, CHANGES_PART)
-                .keys(1, 1, 1)
+        table.addWrite("bitfield", -2, call -> bitfield(call, false))
+                .flags(DENYOOM, CHANGES_PART)
                 .docs(
-                        "bitmap",
                         "3.2.0",
                         "O(N), N operations; with several nodes also the bytes of the value where a replica lacks it",
                         "Reads and changes integers of any width within a value.",
                         "key [GET encoding offset|[OVERFLOW <WRAP|SAT|FAIL>] <SET encoding offset value"
                                 + "|INCRBY encoding offset increment> ...]");
-        table.add("bitfield_ro", -2, call -> bitfield(call, true))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
+        table.addRead("bitfield_ro", -2, call -> bitfield(call, true))
+                .flags(FAST)
                 .docs(
-                        "bitmap",
                         "6.0.0",
                         "O(N), N operations",
                         "Reads integers of any width within a value.",

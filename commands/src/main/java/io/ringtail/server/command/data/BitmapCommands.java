@@ -3,9 +3,7 @@ package io.ringtail.server.command.data;
 import static io.ringtail.server.command.CommandFlag.CHANGES_PART;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -43,33 +41,24 @@ final class BitmapCommands {
     private BitmapCommands() {}
 
     static void register(CommandTable table) {
-        table.add("setbit", 4, BitmapCommands::setbit)
-                .flags(WRITE, DENYOOM, CHANGES_PART, READS_FIRST)
-                .keys(1, 1, 1)
+        table.addWrite("setbit", 4, BitmapCommands::setbit)
+                .flags(DENYOOM, CHANGES_PART, READS_FIRST)
                 .docs(
-                        "bitmap",
                         "2.2.0",
                         "O(1); with several nodes O(N) where a replica lacks the value, N its bytes",
                         "Sets or clears a bit, lengthening the value as far as needed; answers what it was.",
                         "key offset value");
-        table.add("getbit", 3, BitmapCommands::getbit)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("bitmap", "2.2.0", "O(1)", "Reads a bit of a value.", "key offset");
-        table.add("bitcount", -2, BitmapCommands::bitcount)
-                .flags(READONLY)
-                .keys(1, 1, 1)
+        table.addRead("getbit", 3, BitmapCommands::getbit)
+                .flags(FAST)
+                .docs("2.2.0", "O(1)", "Reads a bit of a value.", "key offset");
+        table.addRead("bitcount", -2, BitmapCommands::bitcount)
                 .docs(
-                        "bitmap",
                         "2.6.0",
                         "O(N), N bytes looked at",
                         "Counts the bits set in a value or a part of it.",
                         "key [start [end [BYTE|BIT]]]");
-        table.add("bitpos", -3, BitmapCommands::bitpos)
-                .flags(READONLY)
-                .keys(1, 1, 1)
+        table.addRead("bitpos", -3, BitmapCommands::bitpos)
                 .docs(
-                        "bitmap",
                         "2.8.7",
                         "O(N), N bytes looked at",
                         "Finds the first bit set, or the first clear, in a value or a part of it.",

@@ -2,7 +2,6 @@ package io.ringtail.server.command.data;
 
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.engine.record.ActorCounts;
 import io.ringtail.engine.record.Key;
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * {@code SATURATE} becomes that bound. Made for the command; confined to its thread.
  */
 final class BoundedIncrement {
+    private static final String NO_INTEGER = " is not an integer or out of range";
     private static final CommandException BOUNDS_CROSS =
             new CommandException("ERR LBOUND can't be greater than UBOUND");
 
@@ -40,11 +40,9 @@ final class BoundedIncrement {
     private long askedEndMillis;
 
     static void register(CommandTable table) {
-        table.add("increx", -2, call -> new BoundedIncrement(call).run())
-                .flags(WRITE, DENYOOM, FAST)
-                .keys(1, 1, 1)
+        table.addWrite("increx", -2, call -> new BoundedIncrement(call).run())
+                .flags(DENYOOM, FAST)
                 .docs(
-                        "string",
                         "8.8.0",
                         "O(1)",
                         "Adds to the number that a key holds, within bounds, and says when the key ends.",
@@ -74,7 +72,7 @@ final class BoundedIncrement {
             boolean hasValue = i + 1 < call.count();
             if (call.is(i, "BYINT") && hasValue && !hasStep) {
                 hasStep = true;
-                integerStep = integer(++i, "Increment");
+                integerStep = call.integer(++i, Long.MIN_VALUE, "ERR Increment" + NO_INTEGER);
             } else if (call.is(i, "BYFLOAT") && hasValue && !hasStep) {
                 hasStep = true;
                 floatStep = real(++i, "Increment");
@@ -91,16 +89,12 @@ final class BoundedIncrement {
                 keepsEarlierEnd = true;
             } else if (call.is(i, "PERSIST") && !keepsEarlierEnd && !persists && expiry == 0) {
                 persists = true;
-            } else if (namesExpiry(i) && hasValue && !persists && expiry == 0) {
+            } else if (ExpireTime.isNamed(call, i) && hasValue && !persists && expiry == 0) {
                 expiry = i++;
             } else {
                 throw CommandException.SYNTAX;
             }
         }
-    }
-
-    private boolean namesExpiry(int index) {
-        return call.is(index, "EX") || call.is(index, "PX") || call.is(index, "EXAT") || call.is(index, "PXAT");
     }
 
     /** Follows the checks of the bounds, so that a request with two mistakes gets the same error as from Redis. */
@@ -110,14 +104,6 @@ final class BoundedIncrement {
         } else if (keepsEarlierEnd) {
             throw new CommandException("ERR ENX flag requires an expiration");
         }
-    }
-
-    private long integer(int index, String name) {
-        Request request = call.request();
-        if (!Numbers.isLong(request.array(), request.offset(index), request.size(index))) {
-            throw new CommandException("ERR " + name + " is not an integer or out of range");
-        }
-        return call.integer(index);
     }
 
     private LongDouble real(int index, String name) {
@@ -132,8 +118,8 @@ final class BoundedIncrement {
     // ---- adding
 
     private void addInteger() {
-        long least = lower == 0 ? Long.MIN_VALUE : integer(lower, "LBOUND");
-        long most = upper == 0 ? Long.MAX_VALUE : integer(upper, "UBOUND");
+        long least = lower == 0 ? Long.MIN_VALUE : call.integer(lower, Long.MIN_VALUE, "ERR LBOUND" + NO_INTEGER);
+        long most = upper == 0 ? Long.MAX_VALUE : call.integer(upper, Long.MIN_VALUE, "ERR UBOUND" + NO_INTEGER);
         if (least > most) {
             throw BOUNDS_CROSS;
         }

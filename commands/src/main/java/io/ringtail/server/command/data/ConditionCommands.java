@@ -1,9 +1,6 @@
 package io.ringtail.server.command.data;
 
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.READONLY;
-import static io.ringtail.server.command.CommandFlag.WRITE;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -27,19 +24,16 @@ final class ConditionCommands {
     private ConditionCommands() {}
 
     static void register(CommandTable table) {
-        table.add("delex", -2, ConditionCommands::delex)
-                .flags(WRITE, FAST)
-                .keys(1, 1, 1)
-                .docs("string", "8.4.0", "O(N), N bytes of the value", "Deletes a key, on a condition if asked.",
+        table.addWrite("delex", -2, ConditionCommands::delex)
+                .flags(FAST)
+                .docs("8.4.0", "O(N), N bytes of the value", "Deletes a key, on a condition if asked.",
                         "key [IFEQ value|IFNE value|IFDEQ digest|IFDNE digest]");
-        table.add("delifeq", 3, ConditionCommands::delifeq)
-                .flags(WRITE, FAST)
-                .keys(1, 1, 1)
-                .docs("string", "9.0.0", "O(N), N bytes of the value", "Deletes a key if it has a value.", "key value");
-        table.add("digest", 2, ConditionCommands::digest)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("string", "8.4.0", "O(N), N bytes of the value", "The XXH3 hash of a string.", "key");
+        table.addWrite("delifeq", 3, ConditionCommands::delifeq)
+                .flags(FAST)
+                .docs("9.0.0", "O(N), N bytes of the value", "Deletes a key if it has a value.", "key value");
+        table.addRead("digest", 2, ConditionCommands::digest)
+                .flags(FAST)
+                .docs("8.4.0", "O(N), N bytes of the value", "The XXH3 hash of a string.", "key");
     }
 
     /** Which of the four conditions an argument names; -1 for none. */
@@ -78,7 +72,7 @@ final class ConditionCommands {
     private static void delex(Call call) {
         boolean hasCondition = call.count() == 4;
         if (!hasCondition && call.count() != 2) {
-            throw new CommandException("ERR wrong number of arguments for 'delex' command");
+            throw CommandException.wrongArity("delex");
         }
         boolean isFound = call.data().read(call.key(1), call.record(), hasCondition ? ValuePart.ALL : ValuePart.NONE);
         if (isFound && hasCondition && call.record().showsCollection()) {

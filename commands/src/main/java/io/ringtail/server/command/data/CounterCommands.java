@@ -3,11 +3,11 @@ package io.ringtail.server.command.data;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.engine.record.ActorCounts;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFailure;
@@ -33,33 +33,22 @@ final class CounterCommands {
     private CounterCommands() {}
 
     static void register(CommandTable table) {
-        table.add("incr", 2, call -> add(call, 1))
-                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
-                .keys(1, 1, 1)
-                .docs("string", "1.0.0", "O(1)", "Adds one to the integer a key holds; none counts as 0.", "key");
-        table.add("decr", 2, call -> add(call, -1))
-                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
-                .keys(1, 1, 1)
-                .docs("string", "1.0.0", "O(1)", "Takes one from the integer a key holds; none counts as 0.", "key");
-        table.add("incrby", 3, call -> add(call, call.integer(2)))
-                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
-                .keys(1, 1, 1)
-                .docs("string", "1.0.0", "O(1)", "Adds to the integer a key holds; none counts as 0.", "key increment");
-        table.add("decrby", 3, CounterCommands::decrby)
-                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
-                .keys(1, 1, 1)
-                .docs(
-                        "string",
-                        "1.0.0",
-                        "O(1)",
-                        "Subtracts from the integer a key holds; none counts as 0.",
-                        "key decrement");
+        table.addWrite("incr", 2, call -> add(call, 1))
+                .flags(DENYOOM, FAST, READS_FIRST)
+                .docs("1.0.0", "O(1)", "Adds one to the integer a key holds; none counts as 0.", "key");
+        table.addWrite("decr", 2, call -> add(call, -1))
+                .flags(DENYOOM, FAST, READS_FIRST)
+                .docs("1.0.0", "O(1)", "Takes one from the integer a key holds; none counts as 0.", "key");
+        table.addWrite("incrby", 3, call -> add(call, call.integer(2)))
+                .flags(DENYOOM, FAST, READS_FIRST)
+                .docs("1.0.0", "O(1)", "Adds to the integer a key holds; none counts as 0.", "key increment");
+        table.addWrite("decrby", 3, CounterCommands::decrby)
+                .flags(DENYOOM, FAST, READS_FIRST)
+                .docs("1.0.0", "O(1)", "Subtracts from the integer a key holds; none counts as 0.", "key decrement");
         BoundedIncrement.register(table);
-        table.add("incrbyfloat", 3, CounterCommands::incrbyfloat)
-                .flags(WRITE, DENYOOM, FAST)
-                .keys(1, 1, 1)
+        table.addWrite("incrbyfloat", 3, CounterCommands::incrbyfloat)
+                .flags(DENYOOM, FAST)
                 .docs(
-                        "string",
                         "2.6.0",
                         "O(1)",
                         "Adds to the floating-point number a key holds; none counts as 0.",
@@ -83,10 +72,7 @@ final class CounterCommands {
             value = Numbers.parseLong(record.valueArray(), record.valueOffset(), record.valueSize());
             expireAtMillis = record.expireAtMillis();
         }
-        long sum = value + increment;
-        if (((value ^ sum) & (increment ^ sum)) < 0) {
-            throw OVERFLOW;
-        }
+        long sum = sum(value, increment);
         call.changed(KeyEvent.INCRBY, 1);
         if (call.data().keepsSiblings(key) && ActorCounts.mayCount(value, sum)) {
             call.data().increment(key, increment, record);
@@ -96,6 +82,22 @@ final class CounterCommands {
         byte[] digits = call.strings().scratch(Numbers.MAX_LONG_DIGITS);
         call.data().write(key, digits, 0, Numbers.formatLong(sum, digits), expireAtMillis);
         call.reply().integer(sum);
+    }
+
+    static long sum(long value, long increment) {
+        try {
+            return Math.addExact(value, increment);
+        } catch (ArithmeticException e) {
+            throw OVERFLOW;
+        }
+    }
+
+    static byte[] sumAsText(LongDouble value, LongDouble increment) {
+        LongDouble sum = value.plus(increment);
+        if (!sum.isFinite()) {
+            throw NOT_FINITE;
+        }
+        return sum.toText().getBytes(StandardCharsets.US_ASCII);
     }
 
     static void checkCountsFractions(Call call, Key key) {
@@ -114,12 +116,9 @@ final class CounterCommands {
             value = LongDouble.parse(record.valueArray(), record.valueOffset(), record.valueSize());
             expireAtMillis = record.expireAtMillis();
         }
-        LongDouble sum = value.plus(
-                LongDouble.parse(call.request().array(), call.request().offset(2), call.request().size(2)));
-        if (!sum.isFinite()) {
-            throw NOT_FINITE;
-        }
-        byte[] text = sum.toText().getBytes(StandardCharsets.US_ASCII);
+        Request request = call.request();
+        LongDouble increment = LongDouble.parse(request.array(), request.offset(2), request.size(2));
+        byte[] text = sumAsText(value, increment);
         call.data().write(key, text, 0, text.length, expireAtMillis);
         call.changed(KeyEvent.INCRBYFLOAT, 1);
         call.reply().bulk(text);

@@ -10,24 +10,24 @@ public final class DataCommands {
     private DataCommands() {}
 
     public static void register(CommandTable table) {
-        StringCommands.register(table);
-        ConditionCommands.register(table);
-        CounterCommands.register(table);
-        LcsCommands.register(table);
-        BitmapCommands.register(table);
-        BitfieldCommands.register(table);
+        table.addGroup("string", StringCommands::register);
+        table.addGroup("string", ConditionCommands::register);
+        table.addGroup("string", CounterCommands::register);
+        table.addGroup("string", LcsCommands::register);
+        table.addGroup("bitmap", BitmapCommands::register);
+        table.addGroup("bitmap", BitfieldCommands::register);
         KeyCommands.register(table);
-        SwapCommand.register(table);
+        table.addGroup("server", SwapCommand::register);
         ExpiryCommands.register(table);
-        SetCommands.register(table);
-        SetWalkCommands.register(table);
-        HashCommands.register(table);
-        FieldExpiryCommands.register(table);
-        ListCommands.register(table);
-        SortedSetCommands.register(table);
-        StreamCommands.register(table);
-        HyperLogLogCommands.register(table);
-        ElementScan.register(table);
+        table.addGroup("set", SetCommands::register);
+        table.addGroup("set", SetWalkCommands::register);
+        table.addGroup("hash", HashCommands::register);
+        table.addGroup("hash", FieldExpiryCommands::register);
+        table.addGroup("list", ListCommands::register);
+        table.addGroup("sorted-set", SortedSetCommands::register);
+        table.addGroup("stream", StreamCommands::register);
+        table.addGroup("hyperloglog", HyperLogLogCommands::register);
+        table.addGroup("sorted-set", ElementScan::register);
         ScanCommands.register(table);
         SerializationCommands.register(table);
         InspectionCommands.register(table);

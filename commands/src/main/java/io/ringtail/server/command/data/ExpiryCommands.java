@@ -1,9 +1,7 @@
 package io.ringtail.server.command.data;
 
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.Key;
@@ -29,52 +27,41 @@ final class ExpiryCommands {
 
     static void register(CommandTable table) {
         String options = " [NX|XX|GT|LT]";
-        table.add("expire", -3, call -> expire(call, true, true, "expire"))
-                .flags(WRITE, FAST, READS_FIRST)
-                .keys(1, 1, 1)
-                .docs("generic", "1.0.0", "O(1)", "Has a key end after some seconds.", "key seconds" + options);
-        table.add("pexpire", -3, call -> expire(call, false, true, "pexpire"))
-                .flags(WRITE, FAST, READS_FIRST)
-                .keys(1, 1, 1)
-                .docs("generic", "2.6.0", "O(1)", "Has a key end after some milliseconds.", "key milliseconds" + options);
-        table.add("expireat", -3, call -> expire(call, true, false, "expireat"))
-                .flags(WRITE, FAST, READS_FIRST)
-                .keys(1, 1, 1)
+        table.addWrite("expire", -3, call -> expire(call, true, true, "expire"))
+                .flags(FAST, READS_FIRST)
+                .docs("1.0.0", "O(1)", "Has a key end after some seconds.", "key seconds" + options);
+        table.addWrite("pexpire", -3, call -> expire(call, false, true, "pexpire"))
+                .flags(FAST, READS_FIRST)
+                .docs("2.6.0", "O(1)", "Has a key end after some milliseconds.", "key milliseconds" + options);
+        table.addWrite("expireat", -3, call -> expire(call, true, false, "expireat"))
+                .flags(FAST, READS_FIRST)
                 .docs(
-                        "generic",
                         "1.2.0",
                         "O(1)",
                         "Has a key end at a time, in seconds since 1970.",
                         "key unix-time-seconds" + options);
-        table.add("pexpireat", -3, call -> expire(call, false, false, "pexpireat"))
-                .flags(WRITE, FAST, READS_FIRST)
-                .keys(1, 1, 1)
+        table.addWrite("pexpireat", -3, call -> expire(call, false, false, "pexpireat"))
+                .flags(FAST, READS_FIRST)
                 .docs(
-                        "generic",
                         "2.6.0",
                         "O(1)",
                         "Has a key end at a time, in milliseconds since 1970.",
                         "key unix-time-milliseconds" + options);
-        table.add("ttl", 2, call -> remaining(call, true, true))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("generic", "1.0.0", "O(1)", "Answers after how many seconds a key ends.", "key");
-        table.add("pttl", 2, call -> remaining(call, false, true))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("generic", "2.6.0", "O(1)", "Answers after how many milliseconds a key ends.", "key");
-        table.add("expiretime", 2, call -> remaining(call, true, false))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("generic", "7.0.0", "O(1)", "Answers when a key ends, in seconds since 1970.", "key");
-        table.add("pexpiretime", 2, call -> remaining(call, false, false))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("generic", "7.0.0", "O(1)", "Answers when a key ends, in milliseconds since 1970.", "key");
-        table.add("persist", 2, ExpiryCommands::persist)
-                .flags(WRITE, FAST)
-                .keys(1, 1, 1)
-                .docs("generic", "2.2.0", "O(1)", "Takes a key's expiry away.", "key");
+        table.addRead("ttl", 2, call -> remaining(call, true, true))
+                .flags(FAST)
+                .docs("1.0.0", "O(1)", "Answers after how many seconds a key ends.", "key");
+        table.addRead("pttl", 2, call -> remaining(call, false, true))
+                .flags(FAST)
+                .docs("2.6.0", "O(1)", "Answers after how many milliseconds a key ends.", "key");
+        table.addRead("expiretime", 2, call -> remaining(call, true, false))
+                .flags(FAST)
+                .docs("7.0.0", "O(1)", "Answers when a key ends, in seconds since 1970.", "key");
+        table.addRead("pexpiretime", 2, call -> remaining(call, false, false))
+                .flags(FAST)
+                .docs("7.0.0", "O(1)", "Answers when a key ends, in milliseconds since 1970.", "key");
+        table.addWrite("persist", 2, ExpiryCommands::persist)
+                .flags(FAST)
+                .docs("2.2.0", "O(1)", "Takes a key's expiry away.", "key");
     }
 
     private static void expire(Call call, boolean seconds, boolean relative, String command) {

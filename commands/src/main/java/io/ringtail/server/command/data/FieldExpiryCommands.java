@@ -1,11 +1,8 @@
 package io.ringtail.server.command.data;
 
 import static io.ringtail.engine.record.CollectionType.HASH;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.READONLY;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.protocol.Request;
@@ -20,7 +17,6 @@ import java.util.function.IntToLongFunction;
  * been removed. Stateless; each handler is confined to the thread that runs its call.
  */
 final class FieldExpiryCommands {
-    private static final String GROUP = "hash";
     private static final String FIELDS = " FIELDS numfields field [field ...]";
     private static final long NO_FIELD = -2;
     private static final long NO_END = -1;
@@ -36,46 +32,41 @@ final class FieldExpiryCommands {
         remaining(table, "hpttl", false, true, "Answers after how many milliseconds fields end.");
         remaining(table, "hexpiretime", true, false, "Answers when fields end, in seconds since 1970.");
         remaining(table, "hpexpiretime", false, false, "Answers when fields end, in milliseconds since 1970.");
-        table.add("hpersist", -5, FieldExpiryCommands::persist)
-                .flags(WRITE, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+        table.addChange("hpersist", -5, FieldExpiryCommands::persist)
+                .flags(FAST)
                 .elements(HASH, 0, 1)
-                .docs(GROUP, "7.4.0", "O(N), N fields named", "Has fields end no more.", "key" + FIELDS);
-        table.add("hgetex", -5, FieldExpiryCommands::getAndExpire)
-                .flags(WRITE, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+                .docs("7.4.0", "O(N), N fields named", "Has fields end no more.", "key" + FIELDS);
+        table.addChange("hgetex", -5, FieldExpiryCommands::getAndExpire)
+                .flags(FAST)
                 .elements(HASH, 0, 1)
-                .docs(GROUP, "8.0.0", "O(N), N fields named", "Answers the values of fields, and says when they end.",
+                .docs("8.0.0", "O(N), N fields named", "Answers the values of fields, and says when they end.",
                         "key [EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds|PERSIST]" + FIELDS);
-        table.add("hsetex", -6, FieldExpiryCommands::setAndExpire)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+        table.addChange("hsetex", -6, FieldExpiryCommands::setAndExpire)
+                .flags(DENYOOM, FAST)
                 .elements(HASH, 0, 2)
-                .docs(GROUP, "8.0.0", "O(N), N fields named", "Sets fields, all or none, and says when they end.",
+                .docs("8.0.0", "O(N), N fields named", "Sets fields, all or none, and says when they end.",
                         "key [NX|XX] [FNX|FXX] [EX seconds|PX milliseconds"
                                 + "|EXAT unix-time-seconds|PXAT unix-time-milliseconds|KEEPTTL]"
                                 + " FIELDS numfields field value [field value ...]");
-        table.add("hgetdel", -5, FieldExpiryCommands::getAndRemove)
-                .flags(WRITE, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+        table.addChange("hgetdel", -5, FieldExpiryCommands::getAndRemove)
+                .flags(FAST)
                 .elements(HASH, 0, 1)
-                .docs(GROUP, "8.0.0", "O(N), N fields named", "Answers the values of fields and removes them.", "key" + FIELDS);
+                .docs("8.0.0", "O(N), N fields named", "Answers the values of fields and removes them.",
+                        "key" + FIELDS);
     }
 
     private static void expire(CommandTable table, String name, boolean seconds, boolean relative, String summary, String arguments) {
-        table.add(name, -6, call -> expire(call, seconds, relative, name))
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+        table.addChange(name, -6, call -> expire(call, seconds, relative, name))
+                .flags(DENYOOM, FAST)
                 .elements(HASH, 0, 1)
-                .docs(GROUP, "7.4.0", "O(N), N fields named", summary, arguments + " [NX|XX|GT|LT]" + FIELDS);
+                .docs("7.4.0", "O(N), N fields named", summary, arguments + " [NX|XX|GT|LT]" + FIELDS);
     }
 
     private static void remaining(CommandTable table, String name, boolean seconds, boolean relative, String summary) {
-        table.add(name, -5, call -> remaining(call, seconds, relative))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
+        table.addRead(name, -5, call -> remaining(call, seconds, relative))
+                .flags(FAST)
                 .elements(HASH, 0, 1)
-                .docs(GROUP, "7.4.0", "O(N), N fields named", summary, "key" + FIELDS);
+                .docs("7.4.0", "O(N), N fields named", summary, "key" + FIELDS);
     }
 
     /**
@@ -133,9 +124,7 @@ final class FieldExpiryCommands {
     }
 
     private static void expire(Call call, boolean seconds, boolean relative, String command) {
-        if (call.integer(2) < 0) {
-            throw new CommandException("ERR invalid expire time, must be >= 0");
-        }
+        long ignored = call.integerAtLeast(2, 0, "ERR invalid expire time, must be >= 0");
         long endMillis = ExpireTime.ofCommand(call, 2, seconds, relative, command);
         int options = ExpiryCommands.option(call, 3);
         int first = firstField(call, options == 0 ? 3 : 4, 1);
@@ -204,8 +193,10 @@ final class FieldExpiryCommands {
                 } else if (call.is(ends.at, keeps)) {
                     ends.endMillis = sets ? UNCHANGED : 0;
                     isGiven = true;
+                } else if (!ExpireTime.isNamed(call, ends.at) || ends.at + 1 == call.count()) {
+                    throw CommandException.SYNTAX;
                 } else {
-                    ends.readTime(call, command);
+                    ends.endMillis = ExpireTime.ofNamed(call, ends.at++, command);
                     isGiven = true;
                 }
                 ends.at++;
@@ -214,16 +205,6 @@ final class FieldExpiryCommands {
                 ends.endMillis = 0;
             }
             return ends;
-        }
-
-        private void readTime(Call call, String command) {
-            boolean inSeconds = call.is(at, "EX") || call.is(at, "EXAT");
-            boolean isRelative = call.is(at, "EX") || call.is(at, "PX");
-            if (!inSeconds && !isRelative && !call.is(at, "PXAT") || at + 1 == call.count()) {
-                throw CommandException.SYNTAX;
-            }
-            at++;
-            endMillis = ExpireTime.ofOption(call, at, inSeconds, isRelative, command);
         }
     }
 

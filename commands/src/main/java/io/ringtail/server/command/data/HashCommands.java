@@ -1,28 +1,24 @@
 package io.ringtail.server.command.data;
 
 import static io.ringtail.engine.record.CollectionType.HASH;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WALKS;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.engine.record.ActorCounts;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.resident.SortedElements;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
-import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Numbers;
 import io.ringtail.server.command.RandomElements;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -38,12 +34,7 @@ import java.util.stream.IntStream;
 final class HashCommands {
     private static final CommandException NOT_AN_INTEGER = new CommandException("ERR hash value is not an integer");
     private static final CommandException NOT_A_FLOAT = new CommandException("ERR hash value is not a float");
-    private static final CommandException OVERFLOW = new CommandException("ERR increment or decrement would overflow");
-    private static final CommandException NOT_FINITE = new CommandException("ERR increment would produce NaN or Infinity");
     private static final CommandException OUT_OF_RANGE = new CommandException("ERR value is out of range");
-    private static final String GROUP = "hash";
-    /** Fields that one command takes at random when it may take one twice. */
-    private static final int MAX_REPEATED = 1 << 24;
     /** Random fields whose values are read together. */
     private static final int PICKED_AT_ONCE = 128;
 
@@ -53,80 +44,69 @@ final class HashCommands {
     private HashCommands() {}
 
     static void register(CommandTable table) {
-        table.add("hset", -4, call -> call.reply().integer(set(call)))
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION, READS_FIRST)
-                .keys(1, 1, 1)
+        table.addChange("hset", -4, call -> call.reply().integer(set(call)))
+                .flags(DENYOOM, FAST, READS_FIRST)
                 .elements(HASH, 2, 2)
-                .docs(GROUP, "2.0.0", "O(N), N fields named", "Sets fields of a hash; creates the key if it holds none.", "key field value [field value ...]");
-        table.add("hmset", -4, HashCommands::hmset)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION, READS_FIRST)
-                .keys(1, 1, 1)
+                .docs("2.0.0", "O(N), N fields named", "Sets fields of a hash; creates the key if it holds none.",
+                        "key field value [field value ...]");
+        table.addChange("hmset", -4, HashCommands::hmset)
+                .flags(DENYOOM, FAST, READS_FIRST)
                 .elements(HASH, 2, 2)
-                .docs(GROUP, "2.0.0", "O(N), N fields named", "Sets fields of a hash; HSET does that, too.", "key field value [field value ...]");
-        table.add("hsetnx", 4, HashCommands::hsetnx)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+                .docs("2.0.0", "O(N), N fields named", "Sets fields of a hash; HSET does that, too.",
+                        "key field value [field value ...]");
+        table.addChange("hsetnx", 4, HashCommands::hsetnx)
+                .flags(DENYOOM, FAST)
                 .elements(HASH, 2, 2)
-                .docs(GROUP, "2.0.0", "O(1)", "Sets a field of a hash if it has none of that name.", "key field value");
-        table.add("hget", 3, HashCommands::hget)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
+                .docs("2.0.0", "O(1)", "Sets a field of a hash if it has none of that name.", "key field value");
+        table.addRead("hget", 3, HashCommands::hget)
+                .flags(FAST)
                 .elements(HASH, 2, 1)
-                .docs(GROUP, "2.0.0", "O(1)", "Answers the value of a field.", "key field");
-        table.add("hmget", -3, HashCommands::hmget)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
+                .docs("2.0.0", "O(1)", "Answers the value of a field.", "key field");
+        table.addRead("hmget", -3, HashCommands::hmget)
+                .flags(FAST)
                 .elements(HASH, 2, 1)
-                .docs(GROUP, "2.0.0", "O(N), N fields named", "Answers the values of fields.", "key field [field ...]");
-        table.add("hdel", -3, HashCommands::hdel)
-                .flags(WRITE, FAST, CHANGES_COLLECTION, READS_FIRST)
-                .keys(1, 1, 1)
+                .docs("2.0.0", "O(N), N fields named", "Answers the values of fields.", "key field [field ...]");
+        table.addChange("hdel", -3, call -> removeNamed(call, HASH, KeyEvent.HDEL))
+                .flags(FAST, READS_FIRST)
                 .elements(HASH, 2, 1)
-                .docs(GROUP, "2.0.0", "O(N), N fields named", "Removes fields; the last one takes the key with it.", "key field [field ...]");
-        table.add("hexists", 3, call -> call.reply().integer(call.open(HASH) && call.finds(2) ? 1 : 0))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
+                .docs("2.0.0", "O(N), N fields named", "Removes fields; the last one takes the key with it.",
+                        "key field [field ...]");
+        table.addRead("hexists", 3, call -> call.reply().integer(call.open(HASH) && call.finds(2) ? 1 : 0))
+                .flags(FAST)
                 .elements(HASH, 2, 1)
-                .docs(GROUP, "2.0.0", "O(1)", "Answers whether a hash has a field.", "key field");
-        table.add("hstrlen", 3, call -> call.reply().integer(call.open(HASH) && call.finds(2) ? call.collection().valueSize() : 0))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
+                .docs("2.0.0", "O(1)", "Answers whether a hash has a field.", "key field");
+        table.addRead("hstrlen", 3, call ->
+                call.reply().integer(call.open(HASH) && call.finds(2) ? call.collection().valueSize() : 0))
+                .flags(FAST)
                 .elements(HASH, 2, 1)
-                .docs(GROUP, "3.2.0", "O(1)", "Counts the bytes of a field's value.", "key field");
-        table.add("hlen", 2, call -> call.reply().integer(call.open(HASH) ? call.collection().size() : 0))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs(GROUP, "2.0.0", "O(1)", "Counts the fields of a hash.", "key");
-        table.add("hgetall", 2, call -> list(call, NAMES | VALUES))
-                .flags(READONLY, WALKS)
-                .keys(1, 1, 1)
-                .docs(GROUP, "2.0.0", "O(N), N fields", "Lists the fields of a hash with their values.", "key");
-        table.add("hkeys", 2, call -> list(call, NAMES))
-                .flags(READONLY, WALKS)
-                .keys(1, 1, 1)
-                .docs(GROUP, "2.0.0", "O(N), N fields", "Lists the names of a hash's fields.", "key");
-        table.add("hvals", 2, call -> list(call, VALUES))
-                .flags(READONLY, WALKS)
-                .keys(1, 1, 1)
-                .docs(GROUP, "2.0.0", "O(N), N fields", "Lists the values of a hash.", "key");
-        table.add("hincrby", 4, HashCommands::hincrby)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION, READS_FIRST)
-                .keys(1, 1, 1)
+                .docs("3.2.0", "O(1)", "Counts the bytes of a field's value.", "key field");
+        table.addRead("hlen", 2, call -> call.reply().integer(call.open(HASH) ? call.collection().size() : 0))
+                .flags(FAST)
+                .docs("2.0.0", "O(1)", "Counts the fields of a hash.", "key");
+        table.addRead("hgetall", 2, call -> list(call, NAMES | VALUES))
+                .flags(WALKS)
+                .docs("2.0.0", "O(N), N fields", "Lists the fields of a hash with their values.", "key");
+        table.addRead("hkeys", 2, call -> list(call, NAMES))
+                .flags(WALKS)
+                .docs("2.0.0", "O(N), N fields", "Lists the names of a hash's fields.", "key");
+        table.addRead("hvals", 2, call -> list(call, VALUES))
+                .flags(WALKS)
+                .docs("2.0.0", "O(N), N fields", "Lists the values of a hash.", "key");
+        table.addChange("hincrby", 4, HashCommands::hincrby)
+                .flags(DENYOOM, FAST, READS_FIRST)
                 .elements(HASH, 2, 2)
-                .docs(GROUP, "2.0.0", "O(1)", "Adds to the integer of a field; none counts as 0.", "key field increment");
-        table.add("hincrbyfloat", 4, HashCommands::hincrbyfloat)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+                .docs("2.0.0", "O(1)", "Adds to the integer of a field; none counts as 0.", "key field increment");
+        table.addChange("hincrbyfloat", 4, HashCommands::hincrbyfloat)
+                .flags(DENYOOM, FAST)
                 .elements(HASH, 2, 2)
-                .docs(GROUP, "2.6.0", "O(1)", "Adds to the floating-point number of a field; none counts as 0.", "key field increment");
-        table.add("hrandfield", -2, HashCommands::hrandfield)
-                .flags(READONLY, CommandFlag.PICKS)
-                .keys(1, 1, 1)
-                .docs(GROUP, "6.2.0", "O(N), N fields answered", "Answers random fields of a hash.", "key [count [WITHVALUES]]");
-        table.add("hscan", -3, call -> ElementScan.run(call, HASH, "HSCAN"))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs(GROUP, "2.8.0", "O(1) a call, O(N) for all N fields", "Walks the fields of a hash, a batch a call.",
+                .docs("2.6.0", "O(1)", "Adds to the floating-point number of a field; none counts as 0.",
+                        "key field increment");
+        table.addRead("hrandfield", -2, HashCommands::hrandfield)
+                .flags(CommandFlag.PICKS)
+                .docs("6.2.0", "O(N), N fields answered", "Answers random fields of a hash.",
+                        "key [count [WITHVALUES]]");
+        table.addRead("hscan", -3, call -> ElementScan.run(call, HASH, "HSCAN"))
+                .docs("2.8.0", "O(1) a call, O(N) for all N fields", "Walks the fields of a hash, a batch a call.",
                         "key cursor [MATCH pattern] [COUNT count] [NOVALUES]");
     }
 
@@ -143,7 +123,7 @@ final class HashCommands {
     /** @return how many fields were not there */
     private static int set(Call call) {
         if (call.count() % 2 != 0) {
-            throw new CommandException("ERR wrong number of arguments for '" + call.text(0).toLowerCase(java.util.Locale.ROOT) + "' command");
+            throw CommandException.wrongArity(call.text(0).toLowerCase(java.util.Locale.ROOT));
         }
         boolean found = call.open(HASH);
         Request request = call.request();
@@ -165,18 +145,21 @@ final class HashCommands {
         call.reply().integer(isThere ? 0 : set(call));
     }
 
-    private static void hdel(Call call) {
-        boolean found = call.open(HASH);
+    /** {@code HDEL} and {@code SREM}. */
+    static void removeNamed(Call call, CollectionType type, KeyEvent event) {
+        boolean found = call.open(type);
         Request request = call.request();
         for (int i = 2; found && i < call.count(); i++) {
             if (call.finds(i)) {
                 call.collection().remove(request.array(), request.offset(i), request.size(i));
-                call.changesField(i);
+                if (type == HASH) {
+                    call.changesField(i);
+                }
             }
         }
         call.collection().commit();
         if (call.collection().removed() > 0) {
-            call.removed(KeyEvent.HDEL, 1);
+            call.removed(event, 1);
         }
         call.reply().integer(call.collection().removed());
     }
@@ -192,10 +175,7 @@ final class HashCommands {
             }
             value = Numbers.parseLong(hash.valueArray(), hash.valueOffset(), hash.valueSize());
         }
-        long sum = value + increment;
-        if (((value ^ sum) & (increment ^ sum)) < 0) {
-            throw OVERFLOW;
-        }
+        long sum = CounterCommands.sum(value, increment);
         Request request = call.request();
         Call.checkElement(call.key(1), request.size(2));
         // Only other nodes can add at the same time. A plain value is smaller, and leaves a header packed.
@@ -229,11 +209,7 @@ final class HashCommands {
                 throw NOT_A_FLOAT;
             }
         }
-        LongDouble sum = value.plus(increment);
-        if (!sum.isFinite()) {
-            throw NOT_FINITE;
-        }
-        byte[] text = sum.toText().getBytes(StandardCharsets.US_ASCII);
+        byte[] text = CounterCommands.sumAsText(value, increment);
         put(call, 2, text, 0, text.length, found ? hash.endMillis() : 0, found);
         hash.commit();
         call.changed(KeyEvent.HINCRBYFLOAT, 1);
@@ -324,9 +300,7 @@ final class HashCommands {
         if (wanted < -Long.MAX_VALUE / 2 || wanted > Long.MAX_VALUE / 2) {
             throw OUT_OF_RANGE;
         }
-        if (-wanted > MAX_REPEATED) {
-            throw new CommandFailure("ERR at most " + MAX_REPEATED + " fields are answered at a time");
-        }
+        RandomElements.checkRepeated(-wanted, "fields");
         boolean found = call.open(HASH);
         List<byte[]> fields = !found || wanted == 0 ? List.of() : RandomElements.choose(call.collection(), Math.abs(wanted), false);
         ReplyWriter reply = call.reply();

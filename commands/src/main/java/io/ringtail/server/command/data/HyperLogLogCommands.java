@@ -6,7 +6,6 @@ import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.EXCLUSIVE;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 import static io.ringtail.server.command.CommandFlag.WRITE;
@@ -31,29 +30,26 @@ final class HyperLogLogCommands {
     private HyperLogLogCommands() {}
 
     static void register(CommandTable table) {
-        table.add("pfadd", -2, HyperLogLogAdd::pfadd)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_PART, READS_FIRST)
-                .keys(1, 1, 1)
-                .docs("hyperloglog", "2.8.9", "O(1) for each element", "Counts elements in.",
-                        "key [element [element ...]]");
-        table.add("pfcount", -2, HyperLogLogCommands::pfcount)
-                .flags(READONLY, EXCLUSIVE)
+        table.addWrite("pfadd", -2, HyperLogLogAdd::pfadd)
+                .flags(DENYOOM, FAST, CHANGES_PART, READS_FIRST)
+                .docs("2.8.9", "O(1) for each element", "Counts elements in.", "key [element [element ...]]");
+        table.addRead("pfcount", -2, HyperLogLogCommands::pfcount)
+                .flags(EXCLUSIVE)
                 .keys(1, -1, 1)
-                .docs("hyperloglog", "2.8.9", "O(K), K keys", "Estimates how many different elements were counted.",
-                        "key [key ...]");
-        table.add("pfmerge", -2, HyperLogLogCommands::pfmerge)
-                .flags(WRITE, DENYOOM, FIRST_KEY)
+                .docs("2.8.9", "O(K), K keys", "Estimates how many different elements were counted.", "key [key ...]");
+        table.addWrite("pfmerge", -2, HyperLogLogCommands::pfmerge)
+                .flags(DENYOOM, FIRST_KEY)
                 .keys(1, -1, 1)
-                .docs("hyperloglog", "2.8.9", "O(K), K keys", "Counts in what other keys have counted.",
+                .docs("2.8.9", "O(K), K keys", "Counts in what other keys have counted.",
                         "destkey [source [source ...]]");
         table.add("pfdebug", 3, HyperLogLogCommands::pfdebug)
                 .flags(WRITE, DENYOOM, ADMIN)
                 .keys(2, 2, 1)
-                .docs("hyperloglog", "2.8.9", "O(1)", "Shows or changes the form of a HyperLogLog.",
+                .docs("2.8.9", "O(1)", "Shows or changes the form of a HyperLogLog.",
                         "<GETREG|DECODE|ENCODING|TODENSE> key");
         table.add("pfselftest", 1, HyperLogLogCommands::pfselftest)
                 .flags(ADMIN, WORKER)
-                .docs("hyperloglog", "2.8.9", "O(1)", "Checks the estimates for up to a million elements.", "");
+                .docs("2.8.9", "O(1)", "Checks the estimates for up to a million elements.", "");
     }
 
     /** Leaves in {@link Call#record} what the key holds; that is empty if it holds nothing. */

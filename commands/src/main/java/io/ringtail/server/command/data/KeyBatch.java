@@ -1,5 +1,6 @@
 package io.ringtail.server.command.data;
 
+import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.CommandFailure;
 import java.util.Arrays;
@@ -29,6 +30,10 @@ final class KeyBatch {
 
     boolean hasRoomFor(int keySize) {
         return keySize <= MAX_BYTES - size;
+    }
+
+    void add(Key key) {
+        add(key.bytes(), key.userKeyOffset(), key.userKeySize());
     }
 
     void add(byte[] source, int offset, int keySize) {
@@ -74,10 +79,8 @@ final class KeyBatch {
     }
 
     void writeAll(ReplyWriter reply) {
-        int from = 0;
         for (int i = 0; i < count; i++) {
-            reply.bulk(bytes, from, ends[i] - from);
-            from = ends[i];
+            writeOneTo(reply, i);
         }
     }
 }

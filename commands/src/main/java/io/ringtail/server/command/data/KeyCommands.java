@@ -6,8 +6,6 @@ import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
-import static io.ringtail.server.command.CommandFlag.READONLY;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.cluster.collection.Pointer;
@@ -35,68 +33,60 @@ final class KeyCommands {
     private KeyCommands() {}
 
     static void register(CommandTable table) {
-        table.add("del", -2, KeyCommands::del)
-                .flags(WRITE, KEYWISE)
+        table.addWrite("del", -2, KeyCommands::del)
+                .flags(KEYWISE)
                 .keys(1, -1, 1)
-                .docs("generic", "1.0.0", "O(N), N keys", "Deletes keys and answers how many there were.", "key [key ...]");
-        table.add("unlink", -2, KeyCommands::del)
-                .flags(WRITE, KEYWISE, FAST)
+                .docs("1.0.0", "O(N), N keys", "Deletes keys and answers how many there were.", "key [key ...]");
+        table.addWrite("unlink", -2, KeyCommands::del)
+                .flags(KEYWISE, FAST)
                 .keys(1, -1, 1)
                 .docs(
-                        "generic",
                         "4.0.0",
                         "O(N), N keys",
                         "Deletes keys; their space is freed later, as with every delete.",
                         "key [key ...]");
-        table.add("exists", -2, KeyCommands::exists)
-                .flags(READONLY, FAST, EXCLUSIVE)
+        table.addRead("exists", -2, KeyCommands::exists)
+                .flags(FAST, EXCLUSIVE)
                 .keys(1, -1, 1)
                 .docs(
-                        "generic",
                         "1.0.0",
                         "O(N), N keys",
                         "Counts how many of the named keys exist, each as often as it is named.",
                         "key [key ...]");
-        table.add("touch", -2, KeyCommands::exists)
-                .flags(READONLY, FAST, EXCLUSIVE)
+        table.addRead("touch", -2, KeyCommands::exists)
+                .flags(FAST, EXCLUSIVE)
                 .keys(1, -1, 1)
-                .docs("generic", "3.2.1", "O(N), N keys", "Looks keys up and counts those that exist.", "key [key ...]");
-        table.add("type", 2, KeyCommands::type)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("generic", "1.0.0", "O(1)", "Names the type of the value a key holds.", "key");
-        table.add("rename", 3, KeyCommands::rename)
-                .flags(WRITE, FIRST_KEY, MAY_TAKE_LONG)
+                .docs("3.2.1", "O(N), N keys", "Looks keys up and counts those that exist.", "key [key ...]");
+        table.addRead("type", 2, KeyCommands::type)
+                .flags(FAST)
+                .docs("1.0.0", "O(1)", "Names the type of the value a key holds.", "key");
+        table.addWrite("rename", 3, call -> rename(call, false))
+                .flags(FIRST_KEY, MAY_TAKE_LONG)
                 .keys(1, 2, 1)
                 .docs(
-                        "generic",
                         "1.0.0",
                         "O(N), N bytes of the value",
                         "Gives a value another key, over any value that is there.",
                         "key newkey");
-        table.add("renamenx", 3, KeyCommands::renamenx)
-                .flags(WRITE, FAST, MAY_TAKE_LONG)
+        table.addWrite("renamenx", 3, call -> rename(call, true))
+                .flags(FAST, MAY_TAKE_LONG)
                 .keys(1, 2, 1)
                 .docs(
-                        "generic",
                         "1.0.0",
                         "O(N), N bytes of the value",
                         "Gives a value another key, if that one holds nothing.",
                         "key newkey");
-        table.add("copy", -3, KeyCommands::copy)
-                .flags(WRITE, DENYOOM, MAY_TAKE_LONG)
+        table.addWrite("copy", -3, KeyCommands::copy)
+                .flags(DENYOOM, MAY_TAKE_LONG)
                 .keys(1, 2, 1)
                 .docs(
-                        "generic",
                         "6.2.0",
                         "O(N), N bytes of the value",
                         "Copies a value and its expiry to another key, in another database if asked.",
                         "source destination [DB destination-db] [REPLACE]");
-        table.add("move", 3, KeyCommands::move)
-                .flags(WRITE, FAST, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
+        table.addWrite("move", 3, KeyCommands::move)
+                .flags(FAST, MAY_TAKE_LONG)
                 .docs(
-                        "generic",
                         "1.0.0",
                         "O(N), N bytes of the value",
                         "Moves a key to another database, if that does not have it.",
@@ -144,34 +134,20 @@ final class KeyCommands {
                 || Arrays.stream(CollectionType.values()).anyMatch(type -> type.title().equalsIgnoreCase(title));
     }
 
-    private static void rename(Call call) {
-        if (!call.data().readToCopy(call.key(1), call.record())) {
-            throw CommandException.NO_SUCH_KEY;
-        }
-        if (!sameKey(call)) {
-            Key to = call.key(2, call.otherKey());
-            moveTo(call, to);
-            call.changed(KeyEvent.RENAME_FROM, 1);
-            call.changed(KeyEvent.RENAME_TO, to);
-            call.data().deleteFound(call.key(1), call.record());
-        }
-        call.reply().ok();
-    }
-
-    private static void renamenx(Call call) {
+    private static void rename(Call call, boolean onlyIfNew) {
         if (!call.data().readToCopy(call.key(1), call.record())) {
             throw CommandException.NO_SUCH_KEY;
         }
         Key to = call.key(2, call.otherKey());
-        if (call.data().exists(to)) {
-            call.reply().integer(0);
-            return;
+        boolean moves = onlyIfNew ? !call.data().exists(to) : !sameKey(call);
+        if (moves) {
+            moveTo(call, to, KeyEvent.RENAME_FROM, KeyEvent.RENAME_TO);
         }
-        moveTo(call, to);
-        call.changed(KeyEvent.RENAME_FROM, 1);
-        call.changed(KeyEvent.RENAME_TO, to);
-        call.data().deleteFound(call.key(1), call.record());
-        call.reply().integer(1);
+        if (onlyIfNew) {
+            call.reply().integer(moves ? 1 : 0);
+        } else {
+            call.reply().ok();
+        }
     }
 
     private static void copy(Call call) {
@@ -210,19 +186,19 @@ final class KeyCommands {
             call.reply().integer(0);
             return;
         }
-        moveTo(call, to);
-        call.changed(KeyEvent.MOVE_FROM, 1);
-        call.changed(KeyEvent.MOVE_TO, to);
-        call.data().deleteFound(call.key(1), call.record());
+        moveTo(call, to, KeyEvent.MOVE_FROM, KeyEvent.MOVE_TO);
         call.reply().integer(1);
     }
 
-    /** {@link #transfer} for a caller that deletes the first key. An inode only gets its new name. */
-    private static void moveTo(Call call, Key to) {
+    /** Transfers the first key and deletes it. An inode only gets its new name. */
+    private static void moveTo(Call call, Key to, KeyEvent left, KeyEvent arrived) {
         Record record = call.record();
         if (!record.isPointer() || !new Pointer(call.data(), call.elements()).move(call.key(1), record, to)) {
             transfer(call, to);
         }
+        call.changed(left, 1);
+        call.changed(arrived, to);
+        call.data().deleteFound(call.key(1), record);
     }
 
     /** Writes what was read into the call's record, expiry and all, under another key. */

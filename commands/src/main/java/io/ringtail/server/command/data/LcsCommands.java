@@ -1,6 +1,5 @@
 package io.ringtail.server.command.data;
 
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
 import io.ringtail.engine.record.Record;
@@ -31,11 +30,10 @@ final class LcsCommands {
     private LcsCommands() {}
 
     static void register(CommandTable table) {
-        table.add("lcs", -3, LcsCommands::lcs)
-                .flags(READONLY, WORKER)
+        table.addRead("lcs", -3, LcsCommands::lcs)
+                .flags(WORKER)
                 .keys(1, 2, 1)
                 .docs(
-                        "string",
                         "7.0.0",
                         "O(N*M), N and M bytes of the values",
                         "Finds the longest sequence of bytes that two values have in common, gaps allowed.",

@@ -5,6 +5,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A number of the x87 80-bit format (64 bits of mantissa, 15 of exponent), which is what C calls {@code long double}
@@ -30,6 +32,11 @@ final class LongDouble {
     private static final int MAX_DECIMAL_EXPONENT = 5000;
 
     private static final int FRACTION_DIGITS_SHOWN = 17;
+
+    // The groups are the digits before the point, those behind it, and the exponent.
+    private static final Pattern DECIMAL = Pattern.compile("(?i)(\\d*+)\\.?+(\\d*+)(?:e([+-]?\\d++))?");
+    private static final Pattern HEXADECIMAL =
+            Pattern.compile("(?i)0x([\\da-f]*+)\\.?+([\\da-f]*+)(?:p([+-]?\\d++))?");
 
     static final LongDouble LARGEST = new LongDouble(
             new BigDecimal(BigInteger.ONE.shiftLeft(MANTISSA_BITS).subtract(BigInteger.ONE)
@@ -87,8 +94,49 @@ final class LongDouble {
             return sign == '-' ? INFINITE.negated() : INFINITE;
         }
         boolean hexadecimal = magnitude.regionMatches(true, 0, "0x", 0, 2);
-        LongDouble parsed = new Parser(hexadecimal ? magnitude.substring(2) : magnitude, hexadecimal).parse();
+        LongDouble parsed = ofNumeral((hexadecimal ? HEXADECIMAL : DECIMAL).matcher(magnitude), hexadecimal);
         return sign == '-' ? parsed.negated() : parsed;
+    }
+
+    /** Reads one number without a sign. */
+    private static LongDouble ofNumeral(Matcher numeral, boolean hexadecimal) {
+        String digits = numeral.matches() ? numeral.group(1) + numeral.group(2) : "";
+        if (digits.isEmpty()) {
+            throw CommandException.NOT_A_FLOAT;
+        }
+        BigInteger mantissa = new BigInteger(digits, hexadecimal ? 16 : 10);
+        if (mantissa.signum() == 0) {
+            return ZERO;
+        }
+        int fractionDigits = numeral.group(2).length();
+        // The exponent is clamped far outside of what the format holds.
+        long exponent = numeral.group(3) == null ? 0 : (long) Math.clamp(Double.valueOf(numeral.group(3)), -1e6, 1e6);
+        LongDouble number = hexadecimal
+                ? ofBinary(mantissa, exponent - 4L * fractionDigits)
+                : ofDecimalParts(mantissa, exponent - fractionDigits);
+        if (!number.finite || number.value.signum() == 0) {
+            throw CommandException.NOT_A_FLOAT;
+        }
+        return number;
+    }
+
+    private static LongDouble ofDecimalParts(BigInteger mantissa, long exponent) {
+        BigDecimal exact = new BigDecimal(mantissa);
+        long leading = exact.precision() + exponent;
+        if (leading > MAX_DECIMAL_EXPONENT || leading < -MAX_DECIMAL_EXPONENT) {
+            throw CommandException.NOT_A_FLOAT;
+        }
+        return ofDecimal(exact.scaleByPowerOfTen((int) exponent));
+    }
+
+    private static LongDouble ofBinary(BigInteger mantissa, long exponent) {
+        long leading = mantissa.bitLength() + exponent;
+        if (leading > EXPONENT_LIMIT || leading < -MAX_FRACTION_BITS) {
+            throw CommandException.NOT_A_FLOAT;
+        }
+        return exponent >= 0
+                ? ofRatio(mantissa.shiftLeft((int) exponent), BigInteger.ONE)
+                : ofRatio(mantissa, BigInteger.ONE.shiftLeft((int) -exponent));
     }
 
     private static LongDouble ofDecimal(BigDecimal exact) {
@@ -135,97 +183,5 @@ final class LongDouble {
         return fractionBits >= 0
                 ? numerator.shiftLeft(fractionBits).divideAndRemainder(denominator)
                 : numerator.divideAndRemainder(denominator.shiftLeft(-fractionBits));
-    }
-
-    /** Reads one number without a sign. Used once. */
-    private static final class Parser {
-        private final String text;
-        private final boolean hexadecimal;
-        private int at;
-
-        Parser(String text, boolean hexadecimal) {
-            this.text = text;
-            this.hexadecimal = hexadecimal;
-        }
-
-        LongDouble parse() {
-            StringBuilder digits = new StringBuilder(text.length());
-            takeDigits(digits);
-            int fractionDigits = 0;
-            if (at < text.length() && text.charAt(at) == '.') {
-                at++;
-                int whole = digits.length();
-                takeDigits(digits);
-                fractionDigits = digits.length() - whole;
-            }
-            if (digits.isEmpty()) {
-                throw CommandException.NOT_A_FLOAT;
-            }
-            long exponent = takeExponent();
-            if (at != text.length()) {
-                throw CommandException.NOT_A_FLOAT;
-            }
-            BigInteger mantissa = new BigInteger(digits.toString(), hexadecimal ? 16 : 10);
-            if (mantissa.signum() == 0) {
-                return ZERO;
-            }
-            LongDouble number = hexadecimal
-                    ? ofBinary(mantissa, exponent - 4L * fractionDigits)
-                    : ofDecimalParts(mantissa, exponent - fractionDigits);
-            if (!number.finite || number.value.signum() == 0) {
-                throw CommandException.NOT_A_FLOAT;
-            }
-            return number;
-        }
-
-        private static LongDouble ofDecimalParts(BigInteger mantissa, long exponent) {
-            BigDecimal exact = new BigDecimal(mantissa);
-            long leading = exact.precision() + exponent;
-            if (leading > MAX_DECIMAL_EXPONENT || leading < -MAX_DECIMAL_EXPONENT) {
-                throw CommandException.NOT_A_FLOAT;
-            }
-            return ofDecimal(exact.scaleByPowerOfTen((int) exponent));
-        }
-
-        private static LongDouble ofBinary(BigInteger mantissa, long exponent) {
-            long leading = mantissa.bitLength() + exponent;
-            if (leading > EXPONENT_LIMIT || leading < -MAX_FRACTION_BITS) {
-                throw CommandException.NOT_A_FLOAT;
-            }
-            return exponent >= 0
-                    ? ofRatio(mantissa.shiftLeft((int) exponent), BigInteger.ONE)
-                    : ofRatio(mantissa, BigInteger.ONE.shiftLeft((int) -exponent));
-        }
-
-        private void takeDigits(StringBuilder into) {
-            while (at < text.length() && isDigit(text.charAt(at))) {
-                into.append(text.charAt(at++));
-            }
-        }
-
-        private boolean isDigit(char c) {
-            return (c >= '0' && c <= '9') || (hexadecimal && ((c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F')));
-        }
-
-        /** The exponent, clamped far outside of what the format holds. */
-        private long takeExponent() {
-            if (at == text.length() || Character.toLowerCase(text.charAt(at)) != (hexadecimal ? 'p' : 'e')) {
-                return 0;
-            }
-            at++;
-            boolean negative = at < text.length() && text.charAt(at) == '-';
-            if (negative || (at < text.length() && text.charAt(at) == '+')) {
-                at++;
-            }
-            int from = at;
-            long exponent = 0;
-            while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
-                exponent = Math.min(exponent * 10 + (text.charAt(at++) - '0'), 1_000_000);
-            }
-            if (at == from) {
-                throw CommandException.NOT_A_FLOAT;
-            }
-            return negative ? -exponent : exponent;
-        }
     }
 }

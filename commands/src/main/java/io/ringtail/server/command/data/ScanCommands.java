@@ -16,8 +16,9 @@ import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.ToLongFunction;
 
 /**
  * Whole databases: walked, counted and emptied. Stateless; each handler is confined to the thread that runs its call.
@@ -28,13 +29,9 @@ import org.jspecify.annotations.Nullable;
  * more, and may answer none.
  */
 final class ScanCommands {
-    static final CommandException NOVALUES_OF_NO_HASH =
-            new CommandException("ERR NOVALUES option can only be used in HSCAN");
     private static final CommandException INVALID_CURSOR = new CommandException("ERR invalid cursor");
-    /** Keys that one SCAN looks at, whatever COUNT asks for. */
-    private static final int MAX_COUNT = 1 << 20;
-    /** A SCAN stops once its keys are so many bytes. */
-    private static final int MAX_SCAN_BYTES = KeyBatch.MAX_BYTES / 4;
+    /** A call stops once its keys or elements are so many bytes. */
+    static final int MAX_SCAN_BYTES = KeyBatch.MAX_BYTES / 4;
 
     /** Deleted, ended and cleared keys that one call passes over at least, and for each key asked for. */
     static final int PASSED_MIN = 4096;
@@ -60,7 +57,6 @@ final class ScanCommands {
         table.add("scan", -2, ScanCommands::scan)
                 .flags(READONLY, WORKER)
                 .docs(
-                        "generic",
                         "2.8.0",
                         "O(1) a call, O(N) for all N keys",
                         "Walks the keys of the database, a batch a call.",
@@ -68,22 +64,16 @@ final class ScanCommands {
         table.add("clusterscan", -2, ScanCommands::clusterscan)
                 .flags(READONLY, WORKER)
                 .docs(
-                        "generic",
                         "9.1.0",
                         "O(1) a call, O(N) for all N keys",
                         "Walks the keys of the whole cluster or of one slot, a batch a call.",
                         "cursor [MATCH pattern] [COUNT count] [TYPE type] [SLOT slot]");
         table.add("keys", 2, ScanCommands::keys)
                 .flags(READONLY, WORKER)
-                .docs(
-                        "generic",
-                        "1.0.0",
-                        "O(N), N keys of the database",
-                        "Lists all keys that match a pattern.",
-                        "pattern");
+                .docs("1.0.0", "O(N), N keys of the database", "Lists all keys that match a pattern.", "pattern");
         table.add("randomkey", 1, ScanCommands::randomkey)
                 .flags(READONLY, WORKER)
-                .docs("generic", "1.0.0", "O(1)", "Names some key of the database.", "");
+                .docs("1.0.0", "O(1)", "Names some key of the database.", "");
         table.add("dbsize", 1, call -> call.reply().integer(AnsweredKeys.count(call)))
                 .flags(READONLY, FAST, WORKER)
                 .docs("server", "1.0.0", "O(N), N keys", "Counts the keys of the database.", "");
@@ -97,14 +87,14 @@ final class ScanCommands {
 
     private static void scan(Call call) {
         long fromToken = cursor(call, 1);
-        ScanOptions options = ScanOptions.of(call, false);
+        ScanOptions options = ScanOptions.of(call, null, false);
         answer(call, options, fromToken, () -> AnsweredKeys.scan(call, call.database(), fromToken, LAST_TOKEN));
     }
 
     /** Walks the whole cluster, also on the port where {@code SCAN} walks the slots of one node. */
     private static void clusterscan(Call call) {
         long place = cursor(call, 1);
-        ScanOptions options = ScanOptions.of(call, true);
+        ScanOptions options = ScanOptions.of(call, null, true);
         int slot = options.slot();
         if (slot == ScanOptions.ALL_SLOTS) {
             answer(call, options, place, () -> call.data().scan(call.database(), place, LAST_TOKEN));
@@ -122,36 +112,45 @@ final class ScanCommands {
         String type = options.type();
         long next = 0;
         if (type == null || KeyCommands.isType(type)) {
-            int count = (int) Math.min(options.count(), MAX_COUNT);
-            next = scan(walk.get(), fromToken, count, options.pattern(), type, batch);
+            PausingCursor cursor = walk.get();
+            next = walk(cursor, fromToken, options.count(), batch, Key::token, token -> {
+                Key key = cursor.key();
+                if ((type == null || type.equalsIgnoreCase(KeyCommands.typeOf(cursor.record())))
+                        && options.pattern().matches(key.bytes(), key.userKeyOffset(), key.userKeySize())) {
+                    checkRoom(batch, key.userKeySize(), token);
+                    batch.add(key);
+                }
+            });
         }
-        ReplyWriter reply = call.reply();
+        answer(call.reply(), next, batch);
+    }
+
+    static void answer(ReplyWriter reply, long next, KeyBatch batch) {
         reply.arrayHeader(2);
         reply.bulk(Long.toString(next));
         batch.writeTo(reply);
     }
 
-    /** Gathers matching keys until {@code count} were looked at; answers the cursor to go on with. */
-    private static long scan(
-            PausingCursor cursor, long fromToken, int count, GlobPattern pattern, @Nullable String type,
-            KeyBatch batch) {
+    /**
+     * Walks until {@code count} records were looked at, and closes the cursor. Answers the cursor to go on with.
+     *
+     * @param taker is given the place of each record, and adds the record to the batch if it matches
+     */
+    static long walk(
+            PausingCursor cursor, long from, int count, KeyBatch batch, ToLongFunction<Key> place, LongConsumer taker) {
         try (cursor) {
             int seen = 0;
-            long last = fromToken;
+            long last = from;
             cursor.pauseAfter(passedMax(count));
             while (true) {
                 if (cursor.next()) {
-                    Key key = cursor.key();
-                    if ((seen >= count || batch.size() >= MAX_SCAN_BYTES) && ScanCursor.isInLaterStretch(key.token(), last)) {
-                        return ScanCursor.at(key.token());
+                    long at = place.applyAsLong(cursor.key());
+                    if ((seen >= count || batch.size() >= MAX_SCAN_BYTES) && ScanCursor.isInLaterStretch(at, last)) {
+                        return ScanCursor.at(at);
                     }
-                    last = key.token();
+                    last = at;
                     seen++;
-                    if ((type == null || type.equalsIgnoreCase(KeyCommands.typeOf(cursor.record())))
-                            && pattern.matches(key.bytes(), key.userKeyOffset(), key.userKeySize())) {
-                        checkRoom(batch, key.userKeySize(), last);
-                        batch.add(key.bytes(), key.userKeyOffset(), key.userKeySize());
-                    }
+                    taker.accept(at);
                 } else if (!cursor.isPaused()) {
                     return 0;
                 } else if (ScanCursor.isInLaterStretch(cursor.pausedAt(), last)) {
@@ -177,7 +176,7 @@ final class ScanCommands {
     }
 
     /** What a call that is to look at so many keys or members passes over at most of those that are no more. */
-    static int passedMax(int count) {
+    private static int passedMax(int count) {
         return Math.max(PASSED_MIN, PASSED_FOR_EACH * count);
     }
 
@@ -205,7 +204,7 @@ final class ScanCommands {
         if (call.job().isInTransaction()) {
             call.data().eachKey(call.database(), pattern, key -> {
                 if (AnsweredKeys.has(call, key)) {
-                    batch.add(key.bytes(), key.userKeyOffset(), key.userKeySize());
+                    batch.add(key);
                 }
             });
             batch.writeTo(call.reply());
@@ -216,7 +215,7 @@ final class ScanCommands {
                 Key key = cursor.key();
                 if (pattern.matches(key.bytes(), key.userKeyOffset(), key.userKeySize())) {
                     call.checkReplySize(batch.size() + SCRIPT_BYTES_PER_KEY * batch.count());
-                    batch.add(key.bytes(), key.userKeyOffset(), key.userKeySize());
+                    batch.add(key);
                 }
             }
         }
@@ -230,7 +229,7 @@ final class ScanCommands {
         }
         Key other = found.count() == 0 ? call.data().someKey(call.database()) : null;
         if (other != null && AnsweredKeys.has(call, other)) {
-            found.add(other.bytes(), other.userKeyOffset(), other.userKeySize());
+            found.add(other);
         } else if (other != null) {
             // There are others, but perhaps none among those that this client is told of.
             gatherAround(call, 1, Integer.MAX_VALUE, found);
@@ -261,8 +260,7 @@ final class ScanCommands {
                 if (!cursor.next()) {
                     return !cursor.isPaused();
                 }
-                Key key = cursor.key();
-                into.add(key.bytes(), key.userKeyOffset(), key.userKeySize());
+                into.add(cursor.key());
             }
             return false;
         }

@@ -1,8 +1,6 @@
 package io.ringtail.server.command.data;
 
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
-import static io.ringtail.server.command.CommandFlag.READONLY;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.cluster.view.DataView;
@@ -32,36 +30,28 @@ import io.ringtail.server.command.module.ModuleType;
 final class SerializationCommands {
     private static final CommandException BUSY_KEY =
             new CommandException("BUSYKEY Target key name already exists.");
-    private static final CommandException INVALID_TTL = new CommandException("ERR Invalid TTL value, must be >= 0");
-    private static final CommandException INVALID_IDLE_TIME =
-            new CommandException("ERR Invalid IDLETIME value, must be >= 0");
     private static final CommandException INVALID_FREQUENCY =
             new CommandException("ERR Invalid FREQ value, must be >= 0 and <= 255");
 
     private SerializationCommands() {}
 
     static void register(CommandTable table) {
-        table.add("dump", 2, SerializationCommands::dump)
-                .flags(READONLY, CommandFlag.WALKS)
-                .keys(1, 1, 1)
+        table.addRead("dump", 2, SerializationCommands::dump)
+                .flags(CommandFlag.WALKS)
                 .docs(
-                        "generic",
                         "2.6.0",
                         "O(N), N bytes of the value",
                         "Serializes a value in the form RESTORE takes, here and in Redis.",
                         "key");
-        table.add("restore", -4, SerializationCommands::restore)
-                .flags(WRITE, DENYOOM)
-                .keys(1, 1, 1)
+        table.addWrite("restore", -4, SerializationCommands::restore)
+                .flags(DENYOOM)
                 .docs(
-                        "generic",
                         "2.6.0",
                         "O(N), N bytes of the value",
                         "Stores a value that DUMP serialized, here or in Redis.",
                         "key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]");
-        table.add("restore-asking", -4, SerializationCommands::restore)
-                .flags(WRITE, DENYOOM)
-                .keys(1, 1, 1)
+        table.addWrite("restore-asking", -4, SerializationCommands::restore)
+                .flags(DENYOOM)
                 .docs("server", "3.0.0", "O(N), N bytes of the value", "RESTORE, as MIGRATE of Redis Cluster sends it.",
                         "key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]");
     }
@@ -87,7 +77,7 @@ final class SerializationCommands {
             return type.isOfModule() ? ModuleTypes.of(type).dump(call.trees()) : TreeDump.write(tree);
         }
         return call.record().showsCollection()
-                ? DumpPayload.of(CopiedCollection.read(call, key).elements())
+                ? DumpPayload.of(StoredElements.read(call, key))
                 : DumpPayload.of(call.record());
     }
 
@@ -104,10 +94,7 @@ final class SerializationCommands {
                 absolute = true;
             } else if (call.is(i, "IDLETIME") && more && !frequency) {
                 idleTime = true;
-                i++;
-                if (call.integer(i) < 0) {
-                    throw INVALID_IDLE_TIME;
-                }
+                long ignored = call.integerAtLeast(++i, 0, "ERR Invalid IDLETIME value, must be >= 0");
             } else if (call.is(i, "FREQ") && more && !idleTime) {
                 frequency = true;
                 i++;
@@ -125,10 +112,7 @@ final class SerializationCommands {
         if (found && !replace) {
             throw BUSY_KEY;
         }
-        long ttl = call.integer(2);
-        if (ttl < 0) {
-            throw INVALID_TTL;
-        }
+        long ttl = call.integerAtLeast(2, 0, "ERR Invalid TTL value, must be >= 0");
         Request request = call.request();
         DumpPayload payload =
                 DumpPayload.parse(request.array(), request.offset(3), request.size(3), call.limits()::checkValueSize);
@@ -159,7 +143,7 @@ final class SerializationCommands {
         } else if (treeType != null) {
             WholeTrees.write(call, key, treeType, payload::readInto, expireAtMillis);
         } else if (elements != null) {
-            CopiedCollection.write(call, key, elements, expireAtMillis);
+            StoredElements.write(call, key, elements, expireAtMillis);
         } else {
             call.data().write(key, payload.array(), payload.offset(), payload.size(), expireAtMillis);
         }

@@ -1,13 +1,10 @@
 package io.ringtail.server.command.data;
 
 import static io.ringtail.engine.record.CollectionType.SET;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.PICKS;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.engine.record.Key;
@@ -19,7 +16,6 @@ import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.NamedElements;
-import io.ringtail.server.command.Numbers;
 import io.ringtail.server.command.RandomElements;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +28,6 @@ import java.util.List;
  * addition, which stays.
  */
 final class SetCommands {
-    private static final CommandException NOT_POSITIVE = new CommandException("ERR value is out of range, must be positive");
     private static final int MAX_TAKEN = RandomElements.MAX_TAKEN;
 
     private static final byte[] NO_VALUE = {};
@@ -40,35 +35,33 @@ final class SetCommands {
     private SetCommands() {}
 
     static void register(CommandTable table) {
-        table.add("sadd", -3, SetCommands::sadd)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION, READS_FIRST)
-                .keys(1, 1, 1)
+        table.addChange("sadd", -3, SetCommands::sadd)
+                .flags(DENYOOM, FAST, READS_FIRST)
                 .elements(SET, 2, 1)
-                .docs("set", "1.0.0", "O(N), N members named", "Puts members into a set; creates the key if it holds none.", "key member [member ...]");
-        table.add("srem", -3, SetCommands::srem)
-                .flags(WRITE, FAST, CHANGES_COLLECTION, READS_FIRST)
-                .keys(1, 1, 1)
+                .docs("1.0.0", "O(N), N members named", "Puts members into a set; creates the key if it holds none.",
+                        "key member [member ...]");
+        table.addChange("srem", -3, call -> HashCommands.removeNamed(call, SET, KeyEvent.SREM))
+                .flags(FAST, READS_FIRST)
                 .elements(SET, 2, 1)
-                .docs("set", "1.0.0", "O(N), N members named", "Takes members out of a set.", "key member [member ...]");
-        table.add("sismember", 3, SetCommands::sismember)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
+                .docs("1.0.0", "O(N), N members named", "Takes members out of a set.", "key member [member ...]");
+        table.addRead("sismember", 3, SetCommands::sismember)
+                .flags(FAST)
                 .elements(SET, 2, 1)
-                .docs("set", "1.0.0", "O(1)", "Answers whether a set has a member.", "key member");
-        table.add("smismember", -3, SetCommands::smismember)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
+                .docs("1.0.0", "O(1)", "Answers whether a set has a member.", "key member");
+        table.addRead("smismember", -3, SetCommands::smismember)
+                .flags(FAST)
                 .elements(SET, 2, 1)
-                .docs("set", "6.2.0", "O(N), N members named", "Answers of several members whether a set has them.", "key member [member ...]");
-        table.add("smove", 4, SetCommands::smove)
-                .flags(WRITE, FAST, CHANGES_COLLECTION)
+                .docs("6.2.0", "O(N), N members named", "Answers of several members whether a set has them.",
+                        "key member [member ...]");
+        table.addChange("smove", 4, SetCommands::smove)
+                .flags(FAST)
                 .keys(1, 2, 1)
                 .elements(SET, 3, 1)
-                .docs("set", "1.0.0", "O(1)", "Takes a member out of a set and puts it into another.", "source destination member");
-        table.add("spop", -2, SetCommands::spop)
-                .flags(WRITE, FAST, CHANGES_COLLECTION, PICKS, READS_FIRST)
-                .keys(1, 1, 1)
-                .docs("set", "1.0.0", "O(N), N members taken", "Takes random members out of a set.", "key [count]");
+                .docs("1.0.0", "O(1)", "Takes a member out of a set and puts it into another.",
+                        "source destination member");
+        table.addChange("spop", -2, SetCommands::spop)
+                .flags(FAST, PICKS, READS_FIRST)
+                .docs("1.0.0", "O(N), N members taken", "Takes random members out of a set.", "key [count]");
     }
 
     private static void put(Call call, OpenCollection set, int argument, boolean wasFound) {
@@ -92,21 +85,6 @@ final class SetCommands {
             call.changed(KeyEvent.SADD, 1);
         }
         call.reply().integer(set.added());
-    }
-
-    private static void srem(Call call) {
-        boolean found = call.open(SET);
-        OpenCollection set = call.collection();
-        for (int i = 2; found && i < call.count(); i++) {
-            if (call.finds(i)) {
-                set.remove(call.request().array(), call.request().offset(i), call.request().size(i));
-            }
-        }
-        set.commit();
-        if (set.removed() > 0) {
-            call.removed(KeyEvent.SREM, 1);
-        }
-        call.reply().integer(set.removed());
     }
 
     private static void sismember(Call call) {
@@ -159,7 +137,7 @@ final class SetCommands {
             throw CommandException.SYNTAX;
         }
         boolean several = call.count() == 3;
-        long wanted = several ? positive(call, 2) : 1;
+        long wanted = several ? call.integer(2, 0, "ERR value is out of range, must be positive") : 1;
         boolean found = call.open(SET);
         OpenCollection set = call.collection();
         ReplyWriter reply = call.reply();
@@ -181,13 +159,5 @@ final class SetCommands {
         if (!taken.isEmpty()) {
             call.removed(KeyEvent.SPOP, 1);
         }
-    }
-
-    private static long positive(Call call, int argument) {
-        Request request = call.request();
-        if (!Numbers.isLong(request.array(), request.offset(argument), request.size(argument)) || call.integer(argument) < 0) {
-            throw NOT_POSITIVE;
-        }
-        return call.integer(argument);
     }
 }

@@ -57,8 +57,10 @@ abstract sealed class SetJoin implements AutoCloseable {
         }
     }
 
-    /** Moves on the sets that stand at the member given out last. */
-    abstract void pass(MemberStream last);
+    /** Moves on from the member given out last. Except in a union, the first set has it, and the others follow. */
+    void pass(MemberStream last) {
+        at[0] = sets[0].next();
+    }
 
     /** Which set stands at the next member of what they come to; null when there is none. */
     abstract @Nullable MemberStream find();
@@ -132,11 +134,6 @@ abstract sealed class SetJoin implements AutoCloseable {
         }
 
         @Override
-        void pass(MemberStream last) {
-            at[0] = sets[0].next();
-        }
-
-        @Override
         @Nullable MemberStream find() {
             if (sets.length > 1 && at[0] && at[1] && !sets[0].approach(sets[1])) {
                 return null;
@@ -168,11 +165,6 @@ abstract sealed class SetJoin implements AutoCloseable {
     private static final class Difference extends SetJoin {
         Difference(MemberStream[] sets) {
             super(sets);
-        }
-
-        @Override
-        void pass(MemberStream last) {
-            at[0] = sets[0].next();
         }
 
         @Override

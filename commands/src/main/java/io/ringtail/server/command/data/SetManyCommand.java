@@ -21,7 +21,6 @@ final class SetManyCommand {
                 .flags(WRITE, DENYOOM)
                 .keyFinder(ManyStrings::keys)
                 .docs(
-                        "string",
                         "8.4.0",
                         "O(N), N keys",
                         "Stores several values at one moment, on a condition and with an expiry if asked.",

@@ -1,15 +1,9 @@
 package io.ringtail.server.command.data;
 
 import static io.ringtail.engine.record.CollectionType.SET;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
-import static io.ringtail.server.command.CommandFlag.DENYOOM;
-import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
-import static io.ringtail.server.command.CommandFlag.KEYWISE;
-import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.PICKS;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WALKS;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.view.BulkWrites;
@@ -35,13 +29,7 @@ import java.util.function.Function;
  * thread that runs its call.
  */
 final class SetWalkCommands {
-    private static final CommandException NUMKEYS = new CommandException("ERR numkeys should be greater than 0");
     private static final CommandException TOO_MANY_KEYS = new CommandException("ERR Number of keys can't be greater than number of args");
-    private static final CommandException NEGATIVE_LIMIT = new CommandException("ERR LIMIT can't be negative");
-    private static final CommandException OUT_OF_RANGE = new CommandException(
-            "ERR value is out of range, value must between " + -Long.MAX_VALUE + " and " + Long.MAX_VALUE);
-    /** Members that one command takes at random when it may take one twice. */
-    private static final int MAX_REPEATED = 1 << 24;
 
     /** So many sets of one command keep a cursor open, with a page of up to a megabyte. */
     private static final int OPEN_SETS_MAX = 256;
@@ -57,55 +45,55 @@ final class SetWalkCommands {
     private SetWalkCommands() {}
 
     static void register(CommandTable table) {
-        table.add("scard", 2, SetWalkCommands::scard)
-                .flags(READONLY, WALKS)
-                .keys(1, 1, 1)
-                .docs("set", "1.0.0", "O(N), N members", "Counts the members of a set.", "key");
-        table.add("smembers", 2, SetWalkCommands::smembers)
-                .flags(READONLY, WALKS)
-                .keys(1, 1, 1)
-                .docs("set", "1.0.0", "O(N), N members", "Lists the members of a set.", "key");
-        table.add("srandmember", -2, SetWalkCommands::srandmember)
-                .flags(READONLY, PICKS)
-                .keys(1, 1, 1)
-                .docs("set", "1.0.0", "O(N), N members answered", "Answers random members of a set.", "key [count]");
-        table.add("sscan", -3, call -> ElementScan.run(call, SET, INSTEAD))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("set", "2.8.0", "O(1) a call, O(N) for all N members", "Walks the members of a set, a batch a call.",
+        table.addRead("scard", 2, SetWalkCommands::scard)
+                .flags(WALKS)
+                .docs("1.0.0", "O(N), N members", "Counts the members of a set.", "key");
+        table.addRead("smembers", 2, SetWalkCommands::smembers)
+                .flags(WALKS)
+                .docs("1.0.0", "O(N), N members", "Lists the members of a set.", "key");
+        table.addRead("srandmember", -2, SetWalkCommands::srandmember)
+                .flags(PICKS)
+                .docs("1.0.0", "O(N), N members answered", "Answers random members of a set.", "key [count]");
+        table.addRead("sscan", -3, call -> ElementScan.run(call, SET, INSTEAD))
+                .docs("2.8.0", "O(1) a call, O(N) for all N members", "Walks the members of a set, a batch a call.",
                         "key cursor [MATCH pattern] [COUNT count]");
-        table.add("sinter", -2, call -> reply(call, SetJoin.intersection(streams(call, 1, call.count() - 1))))
-                .flags(READONLY, WALKS)
+        table.addRead("sinter", -2, call -> reply(call, SetJoin.intersection(streams(call, 1, call.count() - 1))))
+                .flags(WALKS)
                 .keys(1, -1, 1)
-                .docs("set", "1.0.0", "O(N), N members", "Lists what is in all of several sets.", "key [key ...]");
-        table.add("sunion", -2, call -> reply(call, SetJoin.union(streams(call, 1, call.count() - 1))))
-                .flags(READONLY, WALKS)
+                .docs("1.0.0", "O(N), N members", "Lists what is in all of several sets.", "key [key ...]");
+        table.addRead("sunion", -2, call -> reply(call, SetJoin.union(streams(call, 1, call.count() - 1))))
+                .flags(WALKS)
                 .keys(1, -1, 1)
-                .docs("set", "1.0.0", "O(N), N members", "Lists what is in any of several sets.", "key [key ...]");
-        table.add("sdiff", -2, call -> reply(call, SetJoin.difference(streams(call, 1, call.count() - 1))))
-                .flags(READONLY, WALKS)
+                .docs("1.0.0", "O(N), N members", "Lists what is in any of several sets.", "key [key ...]");
+        table.addRead("sdiff", -2, call -> reply(call, SetJoin.difference(streams(call, 1, call.count() - 1))))
+                .flags(WALKS)
                 .keys(1, -1, 1)
-                .docs("set", "1.0.0", "O(N), N members", "Lists what is in the first of several sets and in no other.", "key [key ...]");
+                .docs("1.0.0", "O(N), N members", "Lists what is in the first of several sets and in no other.",
+                        "key [key ...]");
         table.add("sintercard", -3, SetWalkCommands::sintercard)
                 .flags(READONLY, WALKS)
                 .keyFinder((request, keys) -> {
-                    for (int i = 2; i < Math.min(request.count(), 2 + numkeys(request)); i++) {
+                    for (int i = 2; i < request.count() && i - 2 < Numbers.longOr(request, 1, 0); i++) {
                         keys.accept(i);
                     }
                 })
-                .docs("set", "7.0.0", "O(N), N members", "Counts what is in all of several sets.", "numkeys key [key ...] [LIMIT limit]");
-        table.add("sinterstore", -3, call -> store(call, SetJoin::intersection, KeyEvent.SINTERSTORE))
-                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, MAY_TAKE_LONG)
+                .docs("7.0.0", "O(N), N members", "Counts what is in all of several sets.",
+                        "numkeys key [key ...] [LIMIT limit]");
+        table.addStore("sinterstore", -3, call -> store(call, SetJoin::intersection, KeyEvent.SINTERSTORE))
+                .flags(WALKS)
                 .keys(1, -1, 1)
-                .docs("set", "1.0.0", "O(N), N members", "Stores what is in all of several sets.", "destination key [key ...]");
-        table.add("sunionstore", -3, call -> store(call, SetJoin::union, KeyEvent.SUNIONSTORE))
-                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, MAY_TAKE_LONG)
+                .docs("1.0.0", "O(N), N members", "Stores what is in all of several sets.",
+                        "destination key [key ...]");
+        table.addStore("sunionstore", -3, call -> store(call, SetJoin::union, KeyEvent.SUNIONSTORE))
+                .flags(WALKS)
                 .keys(1, -1, 1)
-                .docs("set", "1.0.0", "O(N), N members", "Stores what is in any of several sets.", "destination key [key ...]");
-        table.add("sdiffstore", -3, call -> store(call, SetJoin::difference, KeyEvent.SDIFFSTORE))
-                .flags(WRITE, DENYOOM, KEYWISE, FIRST_KEY, CHANGES_COLLECTION, WALKS, MAY_TAKE_LONG)
+                .docs("1.0.0", "O(N), N members", "Stores what is in any of several sets.",
+                        "destination key [key ...]");
+        table.addStore("sdiffstore", -3, call -> store(call, SetJoin::difference, KeyEvent.SDIFFSTORE))
+                .flags(WALKS)
                 .keys(1, -1, 1)
-                .docs("set", "1.0.0", "O(N), N members", "Stores what is in the first of several sets and in no other.", "destination key [key ...]");
+                .docs("1.0.0", "O(N), N members", "Stores what is in the first of several sets and in no other.",
+                        "destination key [key ...]");
     }
 
     /** Reads the header of a set; false when there is none. The key becomes the one that has the members. */
@@ -118,15 +106,6 @@ final class SetWalkCommands {
             throw CommandException.WRONG_TYPE;
         }
         return found && call.data().follow(key, header);
-    }
-
-    private static int numkeys(io.ringtail.protocol.Request request) {
-        try {
-            long count = Numbers.parseLong(request.array(), request.offset(1), request.size(1));
-            return (int) Math.clamp(count, 0, request.count());
-        } catch (CommandException e) {
-            return 0;
-        }
     }
 
     /**
@@ -238,10 +217,7 @@ final class SetWalkCommands {
     }
 
     private static void sintercard(Call call) {
-        long count = integerOr(call, 1, NUMKEYS);
-        if (count < 1) {
-            throw NUMKEYS;
-        }
+        long count = call.integer(1, 1, "ERR numkeys should be greater than 0");
         if (count > call.count() - 2) {
             throw TOO_MANY_KEYS;
         }
@@ -250,20 +226,9 @@ final class SetWalkCommands {
             if (!call.is(i, "LIMIT") || i + 1 == call.count()) {
                 throw CommandException.SYNTAX;
             }
-            limit = integerOr(call, i + 1, NEGATIVE_LIMIT);
-            if (limit < 0) {
-                throw NEGATIVE_LIMIT;
-            }
+            limit = call.integer(i + 1, 0, "ERR LIMIT can't be negative");
         }
         call.reply().integer(SetJoin.intersection(streams(call, 2, (int) count)).count(limit == 0 ? Long.MAX_VALUE : limit));
-    }
-
-    private static long integerOr(Call call, int argument, CommandException otherwise) {
-        try {
-            return call.integer(argument);
-        } catch (CommandException e) {
-            throw otherwise;
-        }
     }
 
     private static void srandmember(Call call) {
@@ -273,11 +238,9 @@ final class SetWalkCommands {
         boolean several = call.count() == 3;
         long wanted = several ? call.integer(2) : 1;
         if (wanted == Long.MIN_VALUE) {
-            throw OUT_OF_RANGE;
+            throw CommandException.NOT_NEGATABLE;
         }
-        if (-wanted > MAX_REPEATED) {
-            throw new CommandFailure("ERR at most " + MAX_REPEATED + " members are answered at a time");
-        }
+        RandomElements.checkRepeated(-wanted, "members");
         ReplyWriter reply = call.reply();
         boolean found = call.open(SET);
         List<byte[]> members = !found || wanted == 0 ? List.of() : RandomElements.choose(call.collection(), Math.abs(wanted), false);

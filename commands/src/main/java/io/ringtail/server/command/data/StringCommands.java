@@ -6,9 +6,7 @@ import static io.ringtail.server.command.CommandFlag.EXCLUSIVE;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.OVERWRITES;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.Key;
@@ -29,18 +27,18 @@ import io.ringtail.server.command.KeyEvent;
  */
 final class StringCommands {
     private static final byte[] EMPTY = new byte[0];
-    private static final CommandException OFFSET_OUT_OF_RANGE = new CommandException("ERR offset is out of range");
 
-    // Options of SET and GETEX, as bits; the index of the expiry argument stands above them.
-    private static final long NX = 1;
-    private static final long XX = 1 << 1;
-    private static final long GET = 1 << 2;
-    private static final long KEEPTTL = 1 << 3;
-    private static final long PERSIST = 1 << 4;
-    private static final long EX = 1 << 5;
-    private static final long PX = 1 << 6;
-    private static final long EXAT = 1 << 7;
-    private static final long PXAT = 1 << 8;
+    // Options of SET and GETEX, as bits in this order; the index of the expiry argument stands above them.
+    private static final String[] OPTIONS = {"EX", "PX", "NX", "XX", "GET", "KEEPTTL", "EXAT", "PXAT", "PERSIST"};
+    private static final long EX = 1;
+    private static final long PX = 1 << 1;
+    private static final long NX = 1 << 2;
+    private static final long XX = 1 << 3;
+    private static final long GET = 1 << 4;
+    private static final long KEEPTTL = 1 << 5;
+    private static final long EXAT = 1 << 6;
+    private static final long PXAT = 1 << 7;
+    private static final long PERSIST = 1 << 8;
     private static final long ANY_EXPIRY = EX | PX | EXAT | PXAT;
     private static final long IF_FIRST = 1 << 9;
     private static final long ANY_IF = 15 * IF_FIRST;
@@ -49,99 +47,74 @@ final class StringCommands {
     private StringCommands() {}
 
     static void register(CommandTable table) {
-        table.add("get", 2, StringCommands::get)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("string", "1.0.0", "O(1)", "Reads the value of a key.", "key");
-        table.add("set", -3, StringCommands::set)
-                .flags(WRITE, DENYOOM, OVERWRITES, READS_FIRST)
-                .keys(1, 1, 1)
+        table.addRead("get", 2, StringCommands::get)
+                .flags(FAST)
+                .docs("1.0.0", "O(1)", "Reads the value of a key.", "key");
+        table.addWrite("set", -3, StringCommands::set)
+                .flags(DENYOOM, OVERWRITES, READS_FIRST)
                 .docs(
-                        "string",
                         "1.0.0",
                         "O(1)",
                         "Stores a value, on conditions and with an expiry if asked; creates or replaces the key.",
                         "key value [NX|XX|IFEQ value|IFNE value|IFDEQ digest|IFDNE digest] [GET] "
                                 + "[EX seconds|PX milliseconds|EXAT unix-time-seconds"
                                 + "|PXAT unix-time-milliseconds|KEEPTTL]");
-        table.add("setnx", 3, StringCommands::setnx)
-                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
-                .keys(1, 1, 1)
-                .docs("string", "1.0.0", "O(1)", "Stores a value if the key holds none.", "key value");
-        table.add("setex", 4, call -> setWithTime(call, true, "setex"))
-                .flags(WRITE, DENYOOM, OVERWRITES, READS_FIRST)
-                .keys(1, 1, 1)
-                .docs("string", "2.0.0", "O(1)", "Stores a value that ends after some seconds.", "key seconds value");
-        table.add("psetex", 4, call -> setWithTime(call, false, "psetex"))
-                .flags(WRITE, DENYOOM, OVERWRITES, READS_FIRST)
-                .keys(1, 1, 1)
+        table.addWrite("setnx", 3, StringCommands::setnx)
+                .flags(DENYOOM, FAST, READS_FIRST)
+                .docs("1.0.0", "O(1)", "Stores a value if the key holds none.", "key value");
+        table.addWrite("setex", 4, call -> setWithTime(call, true, "setex"))
+                .flags(DENYOOM, OVERWRITES, READS_FIRST)
+                .docs("2.0.0", "O(1)", "Stores a value that ends after some seconds.", "key seconds value");
+        table.addWrite("psetex", 4, call -> setWithTime(call, false, "psetex"))
+                .flags(DENYOOM, OVERWRITES, READS_FIRST)
+                .docs("2.6.0", "O(1)", "Stores a value that ends after some milliseconds.", "key milliseconds value");
+        table.addWrite("getset", 3, StringCommands::getset)
+                .flags(DENYOOM, FAST, READS_FIRST)
+                .docs("1.0.0", "O(1)", "Stores a value and answers the one it replaced.", "key value");
+        table.addWrite("getdel", 2, StringCommands::getdel)
+                .flags(FAST)
+                .docs("6.2.0", "O(1)", "Reads the value of a key and deletes the key.", "key");
+        table.addWrite("getex", -2, StringCommands::getex)
+                .flags(FAST)
                 .docs(
-                        "string",
-                        "2.6.0",
-                        "O(1)",
-                        "Stores a value that ends after some milliseconds.",
-                        "key milliseconds value");
-        table.add("getset", 3, StringCommands::getset)
-                .flags(WRITE, DENYOOM, FAST, READS_FIRST)
-                .keys(1, 1, 1)
-                .docs("string", "1.0.0", "O(1)", "Stores a value and answers the one it replaced.", "key value");
-        table.add("getdel", 2, StringCommands::getdel)
-                .flags(WRITE, FAST)
-                .keys(1, 1, 1)
-                .docs("string", "6.2.0", "O(1)", "Reads the value of a key and deletes the key.", "key");
-        table.add("getex", -2, StringCommands::getex)
-                .flags(WRITE, FAST)
-                .keys(1, 1, 1)
-                .docs(
-                        "string",
                         "6.2.0",
                         "O(1)",
                         "Reads the value of a key and changes when the key ends.",
                         "key [EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds|PERSIST]");
-        table.add("mget", -2, StringCommands::mget)
-                .flags(READONLY, FAST, EXCLUSIVE)
+        table.addRead("mget", -2, StringCommands::mget)
+                .flags(FAST, EXCLUSIVE)
                 .keys(1, -1, 1)
-                .docs("string", "1.0.0", "O(N), N keys", "Reads the values of several keys at one moment.", "key [key ...]");
-        table.add("mset", -3, StringCommands::mset)
-                .flags(WRITE, KEYWISE, DENYOOM, READS_FIRST)
+                .docs("1.0.0", "O(N), N keys", "Reads the values of several keys at one moment.", "key [key ...]");
+        table.addWrite("mset", -3, StringCommands::mset)
+                .flags(KEYWISE, DENYOOM, READS_FIRST)
                 .keys(1, -1, 2)
-                .docs("string", "1.0.1", "O(N), N keys", "Stores several values at one moment.", "key value [key value ...]");
-        table.add("msetnx", -3, StringCommands::msetnx)
-                .flags(WRITE, DENYOOM)
+                .docs("1.0.1", "O(N), N keys", "Stores several values at one moment.", "key value [key value ...]");
+        table.addWrite("msetnx", -3, StringCommands::msetnx)
+                .flags(DENYOOM)
                 .keys(1, -1, 2)
                 .docs(
-                        "string",
                         "1.0.1",
                         "O(N), N keys",
                         "Stores several values at one moment, if none of the keys holds one.",
                         "key value [key value ...]");
         SetManyCommand.register(table);
-        table.add("append", 3, StringCommands::append)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_PART, READS_FIRST)
-                .keys(1, 1, 1)
+        table.addWrite("append", 3, StringCommands::append)
+                .flags(DENYOOM, FAST, CHANGES_PART, READS_FIRST)
                 .docs(
-                        "string",
                         "2.0.0",
                         "O(N), N bytes added; with several nodes of the whole value where a replica lacks it",
                         "Puts bytes at the end of a value; creates the key if it holds none.",
                         "key value");
-        table.add("strlen", 2, StringCommands::strlen)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("string", "2.2.0", "O(1)", "Counts the bytes of a value.", "key");
-        table.add("getrange", 4, StringCommands::getrange)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("string", "2.4.0", "O(N), N bytes answered", "Reads a part of a value.", "key start end");
-        table.add("substr", 4, StringCommands::getrange)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("string", "1.0.0", "O(N), N bytes answered", "The old name of GETRANGE.", "key start end");
-        table.add("setrange", 4, StringCommands::setrange)
-                .flags(WRITE, DENYOOM, CHANGES_PART, READS_FIRST)
-                .keys(1, 1, 1)
+        table.addRead("strlen", 2, StringCommands::strlen)
+                .flags(FAST)
+                .docs("2.2.0", "O(1)", "Counts the bytes of a value.", "key");
+        table.addRead("getrange", 4, StringCommands::getrange)
+                .docs("2.4.0", "O(N), N bytes answered", "Reads a part of a value.", "key start end");
+        table.addRead("substr", 4, StringCommands::getrange)
+                .docs("1.0.0", "O(N), N bytes answered", "The old name of GETRANGE.", "key start end");
+        table.addWrite("setrange", 4, StringCommands::setrange)
+                .flags(DENYOOM, CHANGES_PART, READS_FIRST)
                 .docs(
-                        "string",
                         "2.2.0",
                         "O(N), N bytes added; with several nodes of the whole value where a replica lacks it",
                         "Overwrites a part of a value, filling up with zero bytes when it is too short.",
@@ -150,11 +123,7 @@ final class StringCommands {
 
     private static void get(Call call) {
         Record record = call.record();
-        if (call.readString(call.key(1), record)) {
-            call.reply().bulk(record.valueArray(), record.valueOffset(), record.valueSize());
-        } else {
-            call.reply().nullBulk();
-        }
+        bulkOrNull(call.reply(), record, call.readString(call.key(1), record));
     }
 
     private static void set(Call call) {
@@ -301,7 +270,7 @@ final class StringCommands {
 
     private static void checkPairs(Call call, String command) {
         if ((call.count() & 1) == 0) {
-            throw new CommandException("ERR wrong number of arguments for '" + command + "' command");
+            throw CommandException.wrongArity(command);
         }
         call.checkKeys(1, 2);
     }
@@ -356,10 +325,7 @@ final class StringCommands {
 
     private static void setrange(Call call) {
         Request request = call.request();
-        long at = call.integer(2);
-        if (at < 0) {
-            throw OFFSET_OUT_OF_RANGE;
-        }
+        long at = call.integerAtLeast(2, 0, "ERR offset is out of range");
         Key key = call.key(1);
         Record record = call.record();
         boolean found = call.strings().readToChange(key, record);
@@ -426,24 +392,10 @@ final class StringCommands {
     }
 
     private static long option(Call call, int index) {
-        if (call.is(index, "EX")) {
-            return EX;
-        } else if (call.is(index, "PX")) {
-            return PX;
-        } else if (call.is(index, "NX")) {
-            return NX;
-        } else if (call.is(index, "XX")) {
-            return XX;
-        } else if (call.is(index, "GET")) {
-            return GET;
-        } else if (call.is(index, "KEEPTTL")) {
-            return KEEPTTL;
-        } else if (call.is(index, "EXAT")) {
-            return EXAT;
-        } else if (call.is(index, "PXAT")) {
-            return PXAT;
-        } else if (call.is(index, "PERSIST")) {
-            return PERSIST;
+        for (int bit = 0; bit < OPTIONS.length; bit++) {
+            if (call.is(index, OPTIONS[bit])) {
+                return 1L << bit;
+            }
         }
         int condition = ConditionCommands.condition(call, index);
         return condition < 0 ? 0 : IF_FIRST << condition;

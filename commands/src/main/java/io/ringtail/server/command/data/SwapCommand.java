@@ -27,7 +27,7 @@ final class SwapCommand {
     static void register(CommandTable table) {
         table.add("swapdb", 3, SwapCommand::swap)
                 .flags(WRITE, CommandFlag.NOSCRIPT)
-                .docs("server", "4.0.0", "O(N), N bytes in both databases", "Exchanges the keys of two databases.",
+                .docs("4.0.0", "O(N), N bytes in both databases", "Exchanges the keys of two databases.",
                         "index1 index2");
     }
 

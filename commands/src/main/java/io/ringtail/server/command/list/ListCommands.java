@@ -3,13 +3,10 @@ package io.ringtail.server.command.list;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.engine.record.ValuePart;
@@ -34,64 +31,46 @@ public final class ListCommands {
     private ListCommands() {}
 
     public static void register(CommandTable table) {
-        table.add("lpush", -3, call -> push(call, true, true))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs("list", "1.0.0", "O(1) for each element", "Adds elements at the head of a list.",
+        table.addChange("lpush", -3, call -> push(call, true, true))
+                .flags(READS_FIRST, DENYOOM, FAST)
+                .docs("1.0.0", "O(1) for each element", "Adds elements at the head of a list.",
                         "key element [element ...]");
-        table.add("rpush", -3, call -> push(call, false, true))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs("list", "1.0.0", "O(1) for each element", "Adds elements at the tail of a list.",
+        table.addChange("rpush", -3, call -> push(call, false, true))
+                .flags(READS_FIRST, DENYOOM, FAST)
+                .docs("1.0.0", "O(1) for each element", "Adds elements at the tail of a list.",
                         "key element [element ...]");
-        table.add("lpushx", -3, call -> push(call, true, false))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs("list", "2.2.0", "O(1) for each element", "Adds elements at the head of a list that exists.",
+        table.addChange("lpushx", -3, call -> push(call, true, false))
+                .flags(READS_FIRST, DENYOOM, FAST)
+                .docs("2.2.0", "O(1) for each element", "Adds elements at the head of a list that exists.",
                         "key element [element ...]");
-        table.add("rpushx", -3, call -> push(call, false, false))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs("list", "2.2.0", "O(1) for each element", "Adds elements at the tail of a list that exists.",
+        table.addChange("rpushx", -3, call -> push(call, false, false))
+                .flags(READS_FIRST, DENYOOM, FAST)
+                .docs("2.2.0", "O(1) for each element", "Adds elements at the tail of a list that exists.",
                         "key element [element ...]");
-        table.add("llen", 2, ListCommands::llen)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("list", "1.0.0", "O(1)", "Counts the elements of a list.", "key");
-        table.add("lrange", 4, ListCommands::lrange)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("list", "1.0.0", "O(log N + M), M elements answered", "Answers a stretch of a list.",
-                        "key start stop");
-        table.add("lindex", 3, ListCommands::lindex)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("list", "1.0.0", "O(log N)", "Answers the element at an index.", "key index");
-        table.add("lpos", -3, ListCommands::lpos)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("list", "6.0.6", "O(N)", "Finds where an element stands.",
+        table.addRead("llen", 2, ListCommands::llen)
+                .flags(FAST)
+                .docs("1.0.0", "O(1)", "Counts the elements of a list.", "key");
+        table.addRead("lrange", 4, ListCommands::lrange)
+                .docs("1.0.0", "O(log N + M), M elements answered", "Answers a stretch of a list.", "key start stop");
+        table.addRead("lindex", 3, ListCommands::lindex)
+                .docs("1.0.0", "O(log N)", "Answers the element at an index.", "key index");
+        table.addRead("lpos", -3, ListCommands::lpos)
+                .docs("6.0.6", "O(N)", "Finds where an element stands.",
                         "key element [RANK rank] [COUNT num-matches] [MAXLEN len]");
-        table.add("lset", 4, ListCommands::lset)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM)
-                .keys(1, 1, 1)
-                .docs("list", "1.0.0", "O(log N)", "Replaces the element at an index.", "key index element");
-        table.add("linsert", 5, ListCommands::linsert)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM)
-                .keys(1, 1, 1)
-                .docs("list", "2.2.0", "O(N)", "Inserts an element beside another.",
-                        "key <BEFORE|AFTER> pivot element");
-        table.add("lrem", 4, ListCommands::lrem)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .docs("list", "1.0.0", "O(N)", "Removes the elements that equal a given one.", "key count element");
-        table.add("ltrim", 4, ListCommands::ltrim)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .docs("list", "1.0.0", "O(log N + M), M elements removed", "Keeps only a stretch of a list.",
-                        "key start stop");
+        table.addChange("lset", 4, ListCommands::lset)
+                .flags(READS_FIRST, DENYOOM)
+                .docs("1.0.0", "O(log N)", "Replaces the element at an index.", "key index element");
+        table.addChange("linsert", 5, ListCommands::linsert)
+                .flags(READS_FIRST, DENYOOM)
+                .docs("2.2.0", "O(N)", "Inserts an element beside another.", "key <BEFORE|AFTER> pivot element");
+        table.addChange("lrem", 4, ListCommands::lrem)
+                .flags(READS_FIRST, MAY_TAKE_LONG)
+                .docs("1.0.0", "O(N)", "Removes the elements that equal a given one.", "key count element");
+        table.addChange("ltrim", 4, ListCommands::ltrim)
+                .flags(READS_FIRST, MAY_TAKE_LONG)
+                .docs("1.0.0", "O(log N + M), M elements removed", "Keeps only a stretch of a list.", "key start stop");
         ListPopCommands.register(table);
-        SortCommand.register(table);
+        table.addGroup("generic", SortCommand::register);
     }
 
     static void reply(Call call, Tree element) {

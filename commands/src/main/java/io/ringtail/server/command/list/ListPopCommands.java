@@ -29,65 +29,61 @@ final class ListPopCommands {
     private ListPopCommands() {}
 
     static void register(CommandTable table) {
-        table.add("lpop", -2, call -> pop(call, true))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
-                .keys(1, 1, 1)
-                .docs("list", "1.0.0", "O(log N + M), M elements taken", "Takes elements from the head of a list.",
+        table.addChange("lpop", -2, call -> pop(call, true))
+                .flags(READS_FIRST, FAST)
+                .docs("1.0.0", "O(log N + M), M elements taken", "Takes elements from the head of a list.",
                         "key [count]");
-        table.add("blpop", -3, call -> popFirst(call, true))
-                .flags(WRITE, CHANGES_COLLECTION, BLOCKING)
+        table.addChange("blpop", -3, call -> popFirst(call, true))
+                .flags(BLOCKING)
                 .keys(1, -2, 1)
                 .taking(CollectionType.LIST, Taking.Form.POP)
-                .docs("list", "2.0.0", "O(K), K keys",
+                .docs("2.0.0", "O(K), K keys",
                         "Takes the head of the first list that has one, or waits for it.", "key [key ...] timeout");
-        table.add("rpop", -2, call -> pop(call, false))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
-                .keys(1, 1, 1)
-                .docs("list", "1.0.0", "O(log N + M), M elements taken", "Takes elements from the tail of a list.",
+        table.addChange("rpop", -2, call -> pop(call, false))
+                .flags(READS_FIRST, FAST)
+                .docs("1.0.0", "O(log N + M), M elements taken", "Takes elements from the tail of a list.",
                         "key [count]");
-        table.add("brpop", -3, call -> popFirst(call, false))
-                .flags(WRITE, CHANGES_COLLECTION, BLOCKING)
+        table.addChange("brpop", -3, call -> popFirst(call, false))
+                .flags(BLOCKING)
                 .keys(1, -2, 1)
                 .taking(CollectionType.LIST, Taking.Form.POP)
-                .docs("list", "2.0.0", "O(K), K keys",
+                .docs("2.0.0", "O(K), K keys",
                         "Takes the tail of the first list that has one, or waits for it.", "key [key ...] timeout");
         table.add("lmpop", -4, call -> popCounted(call, false))
                 .flags(WRITE, CHANGES_COLLECTION)
                 .keyFinder(KeyPositions.countedAt(1))
                 .taking(CollectionType.LIST, Taking.Form.COUNTED_POP)
-                .docs("list", "7.0.0", "O(K + M), K keys, M elements",
+                .docs("7.0.0", "O(K + M), K keys, M elements",
                         "Takes elements from the first list that has some.",
                         "numkeys key [key ...] <LEFT|RIGHT> [COUNT count]");
         table.add("blmpop", -5, call -> popCounted(call, true))
                 .flags(WRITE, CHANGES_COLLECTION, BLOCKING)
                 .keyFinder(KeyPositions.countedAt(2))
                 .taking(CollectionType.LIST, Taking.Form.COUNTED_POP)
-                .docs("list", "7.0.0", "O(K + M), K keys, M elements", "As LMPOP, or waits for elements.",
+                .docs("7.0.0", "O(K + M), K keys, M elements", "As LMPOP, or waits for elements.",
                         "timeout numkeys key [key ...] <LEFT|RIGHT> [COUNT count]");
-        table.add("lmove", 5, call -> move(call, isLeft(call, 3), isLeft(call, 4), false))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM)
+        table.addChange("lmove", 5, call -> move(call, isLeft(call, 3), isLeft(call, 4), false))
+                .flags(DENYOOM)
                 .keys(1, 2, 1)
                 .taking(CollectionType.LIST, Taking.Form.MOVE)
-                .docs("list", "6.2.0", "O(log N)", "Moves an element from an end of one list to an end of another.",
+                .docs("6.2.0", "O(log N)", "Moves an element from an end of one list to an end of another.",
                         "source destination <LEFT|RIGHT> <LEFT|RIGHT>");
-        table.add("blmove", 6, call -> move(call, isLeft(call, 3), isLeft(call, 4), true))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, BLOCKING)
+        table.addChange("blmove", 6, call -> move(call, isLeft(call, 3), isLeft(call, 4), true))
+                .flags(DENYOOM, BLOCKING)
                 .keys(1, 2, 1)
                 .taking(CollectionType.LIST, Taking.Form.MOVE)
-                .docs("list", "6.2.0", "O(log N)", "As LMOVE, or waits for an element.",
+                .docs("6.2.0", "O(log N)", "As LMOVE, or waits for an element.",
                         "source destination <LEFT|RIGHT> <LEFT|RIGHT> timeout");
-        table.add("rpoplpush", 3, call -> move(call, false, true, false))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM)
+        table.addChange("rpoplpush", 3, call -> move(call, false, true, false))
+                .flags(DENYOOM)
                 .keys(1, 2, 1)
                 .taking(CollectionType.LIST, Taking.Form.MOVE)
-                .docs("list", "1.2.0", "O(log N)", "Moves the tail of one list to the head of another.",
-                        "source destination");
-        table.add("brpoplpush", 4, call -> move(call, false, true, true))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, BLOCKING)
+                .docs("1.2.0", "O(log N)", "Moves the tail of one list to the head of another.", "source destination");
+        table.addChange("brpoplpush", 4, call -> move(call, false, true, true))
+                .flags(DENYOOM, BLOCKING)
                 .keys(1, 2, 1)
                 .taking(CollectionType.LIST, Taking.Form.MOVE)
-                .docs("list", "2.2.0", "O(log N)", "As RPOPLPUSH, or waits for an element.",
-                        "source destination timeout");
+                .docs("2.2.0", "O(log N)", "As RPOPLPUSH, or waits for an element.", "source destination timeout");
     }
 
     private static boolean isLeft(Call call, int index) {
@@ -102,7 +98,7 @@ final class ListPopCommands {
             throw CommandException.wrongArity(left ? "lpop" : "rpop");
         }
         long count = call.count() == 3 ? call.integer(2, 0, "ERR value is out of range, must be positive") : -1;
-        if (call.openFirstFilled(call.trees().list(), 1, 2) > 0) {
+        if (CountedPop.openFirstFilled(call, call.trees().list(), 1, 2) > 0) {
             take(call, 1, left, count);
         } else if (count < 0) {
             call.reply().nullBulk();
@@ -121,14 +117,10 @@ final class ListPopCommands {
     }
 
     private static void takeWithKey(Call call, CountedPop pop) {
-        int key = call.openFirstFilled(call.trees().list(), pop.firstKey(), pop.endKey());
-        if (key < 0) {
-            call.reply().nullArray();
-            return;
+        int key = pop.beginReply(call, call.trees().list(), 2);
+        if (key >= 0) {
+            take(call, key, pop.fromStart(), pop.count());
         }
-        call.reply().arrayHeader(2);
-        call.reply().bulk(call.bytes(key));
-        take(call, key, pop.fromStart(), pop.count());
     }
 
     /** Takes from the open list. A negative count is one element, which is not answered as an array. */
@@ -154,7 +146,7 @@ final class ListPopCommands {
             long ignored = Timeouts.ofSeconds(call.request(), call.count() - 1);
         }
         OpenList source = call.trees().list();
-        if (call.openFirstFilled(source, 1, 2) < 0) {
+        if (CountedPop.openFirstFilled(call, source, 1, 2) < 0) {
             call.reply().nullBulk();
             return;
         }

@@ -6,14 +6,14 @@ import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.LAST_KEY;
 import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_BY_PATTERN;
 import static io.ringtail.server.command.CommandFlag.WALKS;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.tree.EntryBytes;
+import io.ringtail.engine.tree.EntrySorter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.OpenList;
 import io.ringtail.server.collection.OpenSortedSet;
@@ -53,17 +53,15 @@ final class SortCommand {
     private int destination;
 
     static void register(CommandTable table) {
-        table.add("sort", -2, call -> new SortCommand(call, true).run())
-                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY, WALKS, MAY_TAKE_LONG, READS_BY_PATTERN)
-                .keys(1, 1, 1)
+        table.addWrite("sort", -2, call -> new SortCommand(call, true).run())
+                .flags(DENYOOM, KEYWISE, LAST_KEY, WALKS, MAY_TAKE_LONG, READS_BY_PATTERN)
                 .keyFinder(SortCommand::keys)
-                .docs("generic", "1.0.0", "O(N log N)", "Sorts the elements of a list, a set or a sorted set.",
+                .docs("1.0.0", "O(N log N)", "Sorts the elements of a list, a set or a sorted set.",
                         "key [BY pattern] [LIMIT offset count] [GET pattern [GET pattern ...]] [ASC|DESC]"
                                 + " [ALPHA] [STORE destination]");
-        table.add("sort_ro", -2, call -> new SortCommand(call, false).run())
-                .flags(READONLY, WALKS, READS_BY_PATTERN)
-                .keys(1, 1, 1)
-                .docs("generic", "7.0.0", "O(N log N)", "As SORT, and stores nothing.",
+        table.addRead("sort_ro", -2, call -> new SortCommand(call, false).run())
+                .flags(WALKS, READS_BY_PATTERN)
+                .docs("7.0.0", "O(N log N)", "As SORT, and stores nothing.",
                         "key [BY pattern] [LIMIT offset count] [GET pattern [GET pattern ...]] [ASC|DESC] [ALPHA]");
     }
 
@@ -218,5 +216,45 @@ final class SortCommand {
                 ? (a, b) -> Arrays.compareUnsigned(a.text, b.text)
                 : Comparator.comparingDouble(Weighed::number).thenComparing(Weighed::element, Arrays::compareUnsigned);
         return all.stream().sorted(descends ? order.reversed() : order).map(Weighed::element).toList();
+    }
+
+    /**
+     * Sorts the elements of a {@code SORT … STORE} in files. Made for one command in the background; confined to its
+     * thread.
+     */
+    private static final class ExternalSort implements AutoCloseable {
+        private static final EntryBytes NO_VALUE = new EntryBytes();
+
+        private final EntrySorter sorter;
+        private final EntryBytes key = new EntryBytes();
+        private long count;
+
+        ExternalSort(EntrySorter sorter) {
+            this.sorter = sorter;
+        }
+
+        /** Elements are sorted by their numbers, and then by their bytes. */
+        void add(byte[] element, double number) {
+            long bits = Double.doubleToLongBits(number);
+            sorter.add(key.clear().addLong(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE).add(element), NO_VALUE);
+            count++;
+        }
+
+        /** Gives a list the elements that {@code LIMIT skipped most} chooses. */
+        void drainTo(OpenList.Loader list, long skipped, long most) {
+            Ranks chosen = new Ranks(0, count).limit(skipped, most, false);
+            long[] rank = {0};
+            sorter.drainTo((bytes, offset, size, _, _, _) -> {
+                if (rank[0] >= chosen.from() && rank[0] < chosen.to()) {
+                    list.add(bytes, offset + Long.BYTES, size - Long.BYTES);
+                }
+                rank[0]++;
+            });
+        }
+
+        @Override
+        public void close() {
+            sorter.close();
+        }
     }
 }

@@ -1,11 +1,8 @@
 package io.ringtail.server.command.sorted;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.server.collection.OpenSortedSet;
 import io.ringtail.server.command.Call;
@@ -19,27 +16,18 @@ final class GeoCommands {
     private GeoCommands() {}
 
     static void register(CommandTable table) {
-        table.add("geoadd", -5, GeoCommands::geoadd)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM)
-                .keys(1, 1, 1)
-                .docs("geo", "3.2.0", "O(log N) for each place", "Adds places or moves them.",
+        table.addChange("geoadd", -5, GeoCommands::geoadd)
+                .flags(READS_FIRST, DENYOOM)
+                .docs("3.2.0", "O(log N) for each place", "Adds places or moves them.",
                         "key [NX|XX] [CH] longitude latitude member [longitude latitude member ...]");
-        table.add("geopos", -2, call -> each(call, point -> point.reply(call.reply()), call.reply()::nullArray))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("geo", "3.2.0", "O(log N) for each place", "Answers where places are.",
-                        "key [member [member ...]]");
-        table.add("geohash", -2, call ->
+        table.addRead("geopos", -2, call -> each(call, point -> point.reply(call.reply()), call.reply()::nullArray))
+                .docs("3.2.0", "O(log N) for each place", "Answers where places are.", "key [member [member ...]]");
+        table.addRead("geohash", -2, call ->
                 each(call, point -> call.reply().bulk(point.geohash()), call.reply()::nullBulk))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("geo", "3.2.0", "O(log N) for each place", "Answers the geohashes of places.",
+                .docs("3.2.0", "O(log N) for each place", "Answers the geohashes of places.",
                         "key [member [member ...]]");
-        table.add("geodist", -4, GeoCommands::geodist)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("geo", "3.2.0", "O(log N)", "Answers how far two places are apart.",
-                        "key member1 member2 [M|KM|FT|MI]");
+        table.addRead("geodist", -4, GeoCommands::geodist)
+                .docs("3.2.0", "O(log N)", "Answers how far two places are apart.", "key member1 member2 [M|KM|FT|MI]");
     }
 
     static double metersOfUnit(Call call, int index) {

@@ -2,14 +2,10 @@ package io.ringtail.server.command.sorted;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
-import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.LAST_KEY;
 import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
-import static io.ringtail.server.command.CommandFlag.READONLY;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.OpenSortedSet;
@@ -57,40 +53,31 @@ final class GeoSearch {
     private boolean storesDistance;
 
     static void register(CommandTable table) {
-        table.add("geosearch", -7, call -> new GeoSearch(call, 1).search(false))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("geo", "6.2.0", "O(log N + M), M places nearby", "Finds the places in an area.",
+        table.addRead("geosearch", -7, call -> new GeoSearch(call, 1).search(false))
+                .docs("6.2.0", "O(log N + M), M places nearby", "Finds the places in an area.",
                         "key " + AREA + " [COUNT count [ANY]] [ASC|DESC] [WITHCOORD] [WITHDIST] [WITHHASH]");
-        table.add("geosearchstore", -8, call -> new GeoSearch(call, 2).search(true))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, MAY_TAKE_LONG)
+        table.addStore("geosearchstore", -8, call -> new GeoSearch(call, 2).search(true))
                 .keys(1, 2, 1)
-                .docs("geo", "6.2.0", "O(log N + M), M places nearby", "Stores the places in an area.",
+                .docs("6.2.0", "O(log N + M), M places nearby", "Stores the places in an area.",
                         "destination source " + AREA + " [COUNT count [ANY]] [ASC|DESC] [STOREDIST]");
-        table.add("georadius", -6, call -> new GeoSearch(call, 1).radius(false, true))
-                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
+        table.addWrite("georadius", -6, call -> new GeoSearch(call, 1).radius(false, true))
+                .flags(DENYOOM, KEYWISE, LAST_KEY, MAY_TAKE_LONG)
                 .keyFinder((request, keys) -> keys(request, 6, keys))
-                .docs("geo", "3.2.0", "O(log N + M), M places nearby", "Finds or stores the places around a point.",
+                .docs("3.2.0", "O(log N + M), M places nearby", "Finds or stores the places around a point.",
                         "key longitude latitude radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH]"
                                 + " [COUNT count [ANY]] [ASC|DESC] [STORE key|STOREDIST key]");
-        table.add("georadius_ro", -6, call -> new GeoSearch(call, 1).radius(false, false))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("geo", "3.2.10", "O(log N + M), M places nearby", "Finds the places around a point.",
+        table.addRead("georadius_ro", -6, call -> new GeoSearch(call, 1).radius(false, false))
+                .docs("3.2.10", "O(log N + M), M places nearby", "Finds the places around a point.",
                         "key longitude latitude radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH]"
                                 + " [COUNT count [ANY]] [ASC|DESC]");
-        table.add("georadiusbymember", -5, call -> new GeoSearch(call, 1).radius(true, true))
-                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
+        table.addWrite("georadiusbymember", -5, call -> new GeoSearch(call, 1).radius(true, true))
+                .flags(DENYOOM, KEYWISE, LAST_KEY, MAY_TAKE_LONG)
                 .keyFinder((request, keys) -> keys(request, 5, keys))
-                .docs("geo", "3.2.0", "O(log N + M), M places nearby", "Finds or stores the places around a place.",
+                .docs("3.2.0", "O(log N + M), M places nearby", "Finds or stores the places around a place.",
                         "key member radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT count"
                                 + " [ANY]] [ASC|DESC] [STORE key|STOREDIST key]");
-        table.add("georadiusbymember_ro", -5, call -> new GeoSearch(call, 1).radius(true, false))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("geo", "3.2.10", "O(log N + M), M places nearby", "Finds the places around a place.",
+        table.addRead("georadiusbymember_ro", -5, call -> new GeoSearch(call, 1).radius(true, false))
+                .docs("3.2.10", "O(log N + M), M places nearby", "Finds the places around a place.",
                         "key member radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT count"
                                 + " [ANY]] [ASC|DESC]");
     }
@@ -203,10 +190,7 @@ final class GeoSearch {
     /** Reads an option that all searches have. Returns how many arguments behind it belong to it. */
     private int readOption(int index) {
         if (call.is(index, "COUNT") && index + 1 < call.count()) {
-            most = call.integer(index + 1);
-            if (most <= 0) {
-                throw new CommandException("ERR COUNT must be > 0");
-            }
+            most = call.integerAtLeast(index + 1, 1, "ERR COUNT must be > 0");
             return 1;
         }
         switch (call.quoted(index).toUpperCase(Locale.ROOT)) {

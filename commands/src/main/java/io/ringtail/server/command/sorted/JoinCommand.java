@@ -2,14 +2,8 @@ package io.ringtail.server.command.sorted;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
-import static io.ringtail.server.command.CommandFlag.DENYOOM;
-import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
-import static io.ringtail.server.command.CommandFlag.KEYWISE;
-import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WALKS;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.engine.record.CollectionType;
@@ -18,7 +12,6 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.server.collection.OpenSortedSet;
 import io.ringtail.server.command.Call;
-import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
@@ -87,52 +80,28 @@ final class JoinCommand {
     private long countedMax;
 
     static void register(CommandTable table) {
-        Command.KeyFinder storedKeys = (request, keys) -> {
-            keys.accept(1);
-            KeyPositions.countedAt(2).find(request, keys);
-        };
-        table.add("zunion", -3, call -> new JoinCommand(call, Join.UNION, Result.LIST).run())
-                .flags(READONLY, WALKS)
-                .keyFinder(KeyPositions.countedAt(1))
-                .docs("sorted-set", "6.2.0", "O(N log N)", "Lists what is in any of several sorted sets.",
-                        "numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM|MIN|MAX|COUNT>]"
-                                + " [WITHSCORES]");
-        table.add("zunionstore", -4, call -> new JoinCommand(call, Join.UNION, Result.STORE).run())
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .keyFinder(storedKeys)
-                .docs("sorted-set", "2.0.0", "O(N log N)", "Stores what is in any of several sorted sets.",
-                        "destination numkeys key [key ...] [WEIGHTS weight [weight ...]]"
-                                + " [AGGREGATE <SUM|MIN|MAX|COUNT>]");
-        table.add("zinter", -3, call -> new JoinCommand(call, Join.INTER, Result.LIST).run())
-                .flags(READONLY, WALKS)
-                .keyFinder(KeyPositions.countedAt(1))
-                .docs("sorted-set", "6.2.0", "O(N log N)", "Lists what is in all of several sorted sets.",
-                        "numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM|MIN|MAX|COUNT>]"
-                                + " [WITHSCORES]");
-        table.add("zinterstore", -4, call -> new JoinCommand(call, Join.INTER, Result.STORE).run())
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .keyFinder(storedKeys)
-                .docs("sorted-set", "2.0.0", "O(N log N)", "Stores what is in all of several sorted sets.",
-                        "destination numkeys key [key ...] [WEIGHTS weight [weight ...]]"
-                                + " [AGGREGATE <SUM|MIN|MAX|COUNT>]");
-        table.add("zdiff", -3, call -> new JoinCommand(call, Join.DIFF, Result.LIST).run())
-                .flags(READONLY, WALKS)
-                .keyFinder(KeyPositions.countedAt(1))
-                .docs("sorted-set", "6.2.0", "O(N log N)", "Lists what is in the first sorted set and in no other.",
-                        "numkeys key [key ...] [WITHSCORES]");
-        table.add("zdiffstore", -4, call -> new JoinCommand(call, Join.DIFF, Result.STORE).run())
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, WALKS, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .keyFinder(storedKeys)
-                .docs("sorted-set", "6.2.0", "O(N log N)", "Stores what is in the first sorted set and in no other.",
-                        "destination numkeys key [key ...]");
+        addJoin(table, "zunion", Join.UNION, "2.0.0", "what is in any of several sorted sets.");
+        addJoin(table, "zinter", Join.INTER, "2.0.0", "what is in all of several sorted sets.");
+        addJoin(table, "zdiff", Join.DIFF, "6.2.0", "what is in the first sorted set and in no other.");
         table.add("zintercard", -3, call -> new JoinCommand(call, Join.INTER, Result.COUNT).run())
                 .flags(READONLY, WALKS)
                 .keyFinder(KeyPositions.countedAt(1))
-                .docs("sorted-set", "7.0.0", "O(N log N)", "Counts what is in all of several sorted sets.",
+                .docs("7.0.0", "O(N log N)", "Counts what is in all of several sorted sets.",
                         "numkeys key [key ...] [LIMIT limit]");
+    }
+
+    /** Adds the command that lists a join, and the one that stores it. */
+    private static void addJoin(CommandTable table, String name, Join join, String storedSince, String what) {
+        String inputs = "numkeys key [key ...]"
+                + (join == Join.DIFF ? "" : " [WEIGHTS weight [weight ...]] [AGGREGATE <SUM|MIN|MAX|COUNT>]");
+        table.add(name, -3, call -> new JoinCommand(call, join, Result.LIST).run())
+                .flags(READONLY, WALKS)
+                .keyFinder(KeyPositions.countedAt(1))
+                .docs("6.2.0", "O(N log N)", "Lists " + what, inputs + " [WITHSCORES]");
+        table.addStore(name + "store", -4, call -> new JoinCommand(call, join, Result.STORE).run())
+                .flags(WALKS)
+                .keyFinder(KeyPositions::findStoredAndCounted)
+                .docs(storedSince, "O(N log N)", "Stores " + what, "destination " + inputs);
     }
 
     private JoinCommand(Call call, Join join, Result result) {

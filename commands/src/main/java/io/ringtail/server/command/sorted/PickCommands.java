@@ -5,7 +5,6 @@ import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.BLOCKING;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
@@ -13,11 +12,11 @@ import io.ringtail.engine.record.CollectionType;
 import io.ringtail.server.collection.OpenSortedSet;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
-import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.CountedPop;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.command.RandomElements;
 import io.ringtail.server.command.Ranks;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.command.Timeouts;
@@ -29,52 +28,43 @@ import java.util.stream.LongStream;
  * see {@link Taking}. Stateless; each handler is confined to the thread of its call.
  */
 final class PickCommands {
-    /** Members that one command answers when it may answer one twice. */
-    private static final int REPEATED_MAX = 1 << 24;
 
     private PickCommands() {}
 
     static void register(CommandTable table) {
-        table.add("zpopmin", -2, call -> pop(call, true))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "5.0.0", "O(M log N), M members", "Takes the members with the least scores.",
-                        "key [count]");
-        table.add("bzpopmin", -3, call -> popFirst(call, true))
-                .flags(WRITE, CHANGES_COLLECTION, BLOCKING, FAST)
+        table.addChange("zpopmin", -2, call -> pop(call, true))
+                .flags(READS_FIRST, FAST)
+                .docs("5.0.0", "O(M log N), M members", "Takes the members with the least scores.", "key [count]");
+        table.addChange("bzpopmin", -3, call -> popFirst(call, true))
+                .flags(BLOCKING, FAST)
                 .keys(1, -2, 1)
                 .taking(CollectionType.SORTED_SET, Taking.Form.POP)
-                .docs("sorted-set", "5.0.0", "O(log N)", "Takes the member with the least score, or waits for one.",
+                .docs("5.0.0", "O(log N)", "Takes the member with the least score, or waits for one.",
                         "key [key ...] timeout");
-        table.add("zpopmax", -2, call -> pop(call, false))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "5.0.0", "O(M log N), M members", "Takes the members with the greatest scores.",
-                        "key [count]");
-        table.add("bzpopmax", -3, call -> popFirst(call, false))
-                .flags(WRITE, CHANGES_COLLECTION, BLOCKING, FAST)
+        table.addChange("zpopmax", -2, call -> pop(call, false))
+                .flags(READS_FIRST, FAST)
+                .docs("5.0.0", "O(M log N), M members", "Takes the members with the greatest scores.", "key [count]");
+        table.addChange("bzpopmax", -3, call -> popFirst(call, false))
+                .flags(BLOCKING, FAST)
                 .keys(1, -2, 1)
                 .taking(CollectionType.SORTED_SET, Taking.Form.POP)
-                .docs("sorted-set", "5.0.0", "O(log N)", "Takes the member with the greatest score, or waits for one.",
+                .docs("5.0.0", "O(log N)", "Takes the member with the greatest score, or waits for one.",
                         "key [key ...] timeout");
         table.add("zmpop", -4, call -> popCounted(call, false))
                 .flags(WRITE, CHANGES_COLLECTION)
                 .keyFinder(KeyPositions.countedAt(1))
                 .taking(CollectionType.SORTED_SET, Taking.Form.COUNTED_POP)
-                .docs("sorted-set", "7.0.0", "O(M log N), M members",
+                .docs("7.0.0", "O(M log N), M members",
                         "Takes members from the first sorted set that has some.",
                         "numkeys key [key ...] <MIN|MAX> [COUNT count]");
         table.add("bzmpop", -5, call -> popCounted(call, true))
                 .flags(WRITE, CHANGES_COLLECTION, BLOCKING)
                 .keyFinder(KeyPositions.countedAt(2))
                 .taking(CollectionType.SORTED_SET, Taking.Form.COUNTED_POP)
-                .docs("sorted-set", "7.0.0", "O(M log N), M members", "As ZMPOP, or waits for members.",
+                .docs("7.0.0", "O(M log N), M members", "As ZMPOP, or waits for members.",
                         "timeout numkeys key [key ...] <MIN|MAX> [COUNT count]");
-        table.add("zrandmember", -2, PickCommands::zrandmember)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "6.2.0", "O(M log N), M members", "Answers random members.",
-                        "key [count [WITHSCORES]]");
+        table.addRead("zrandmember", -2, PickCommands::zrandmember)
+                .docs("6.2.0", "O(M log N), M members", "Answers random members.", "key [count [WITHSCORES]]");
     }
 
     private static void pop(Call call, boolean least) {
@@ -90,28 +80,20 @@ final class PickCommands {
 
     private static void popFirst(Call call, boolean least) {
         long ignored = Timeouts.ofSeconds(call.request(), call.count() - 1);
-        int key = call.openFirstFilled(call.trees().sortedSet(), 1, call.count() - 1);
-        if (key < 0) {
-            call.reply().nullArray();
-            return;
+        int key = new CountedPop(1, call.count() - 1, least, 1).beginReply(call, call.trees().sortedSet(), 3);
+        if (key >= 0) {
+            take(call, key, least, 1, Listing.FLAT);
         }
-        call.reply().arrayHeader(3);
-        call.reply().bulk(call.bytes(key));
-        take(call, key, least, 1, Listing.FLAT);
     }
 
     private static void popCounted(Call call, boolean blocks) {
         CountedPop pop = CountedPop.parse(call, blocks, "MIN", "MAX");
         OpenSortedSet set = call.trees().sortedSet();
-        int key = call.openFirstFilled(set, pop.firstKey(), pop.endKey());
-        if (key < 0) {
-            call.reply().nullArray();
-            return;
+        int key = pop.beginReply(call, set, 2);
+        if (key >= 0) {
+            Listing.PAIRS.begin(call.reply(), new Ranks(0, Math.min(pop.count(), set.size())).replyCount());
+            take(call, key, pop.fromStart(), pop.count(), Listing.PAIRS);
         }
-        call.reply().arrayHeader(2);
-        call.reply().bulk(call.bytes(key));
-        Listing.PAIRS.begin(call.reply(), new Ranks(0, Math.min(pop.count(), set.size())).replyCount());
-        take(call, key, pop.fromStart(), pop.count(), Listing.PAIRS);
     }
 
     /** Takes from the open set. */
@@ -137,9 +119,7 @@ final class PickCommands {
         }
         OpenSortedSet set = SortedSetCommands.open(call, READ);
         long count = set.size() == 0 ? 0 : wanted < 0 ? -wanted : Math.min(wanted, set.size());
-        if (count > REPEATED_MAX) {
-            throw new CommandFailure("ERR at most " + REPEATED_MAX + " members are answered at a time");
-        }
+        RandomElements.checkRepeated(count, "members");
         Listing listing = Listing.of(call.reply(), withScores);
         if (call.count() > 2) {
             listing.begin(call.reply(), (int) count);

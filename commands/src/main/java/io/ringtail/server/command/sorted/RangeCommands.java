@@ -3,24 +3,21 @@ package io.ringtail.server.command.sorted;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
-import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
-import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.server.collection.OpenSortedSet;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.Doubles;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Ranks;
 import io.ringtail.server.command.ScratchMemory;
+import java.util.Arrays;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Stretches of sorted sets. Stateless; each handler is confined to the thread of its call. */
@@ -28,61 +25,42 @@ final class RangeCommands {
     private RangeCommands() {}
 
     static void register(CommandTable table) {
-        table.add("zrange", -4, call -> list(call, null, false))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "1.2.0", "O(log N + M), M members", "Lists members by rank, by score or by text.",
+        table.addRead("zrange", -4, call -> list(call, null, false))
+                .docs("1.2.0", "O(log N + M), M members", "Lists members by rank, by score or by text.",
                         "key start stop [BYSCORE|BYLEX] [REV] [LIMIT offset count] [WITHSCORES]");
-        table.add("zrevrange", -4, call -> list(call, RangeKind.RANK, true))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "1.2.0", "O(log N + M), M members", "Lists members by rank, backwards.",
+        table.addRead("zrevrange", -4, call -> list(call, RangeKind.RANK, true))
+                .docs("1.2.0", "O(log N + M), M members", "Lists members by rank, backwards.",
                         "key start stop [WITHSCORES]");
-        table.add("zrangebyscore", -4, call -> list(call, RangeKind.SCORE, false))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "1.0.5", "O(log N + M), M members", "Lists members by score.",
+        table.addRead("zrangebyscore", -4, call -> list(call, RangeKind.SCORE, false))
+                .docs("1.0.5", "O(log N + M), M members", "Lists members by score.",
                         "key min max [WITHSCORES] [LIMIT offset count]");
-        table.add("zrevrangebyscore", -4, call -> list(call, RangeKind.SCORE, true))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "2.2.0", "O(log N + M), M members", "Lists members by score, backwards.",
+        table.addRead("zrevrangebyscore", -4, call -> list(call, RangeKind.SCORE, true))
+                .docs("2.2.0", "O(log N + M), M members", "Lists members by score, backwards.",
                         "key max min [WITHSCORES] [LIMIT offset count]");
-        table.add("zrangebylex", -4, call -> list(call, RangeKind.TEXT, false))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "2.8.9", "O(log N + M), M members", "Lists members by text.",
-                        "key min max [LIMIT offset count]");
-        table.add("zrevrangebylex", -4, call -> list(call, RangeKind.TEXT, true))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "2.8.9", "O(log N + M), M members", "Lists members by text, backwards.",
+        table.addRead("zrangebylex", -4, call -> list(call, RangeKind.TEXT, false))
+                .docs("2.8.9", "O(log N + M), M members", "Lists members by text.", "key min max [LIMIT offset count]");
+        table.addRead("zrevrangebylex", -4, call -> list(call, RangeKind.TEXT, true))
+                .docs("2.8.9", "O(log N + M), M members", "Lists members by text, backwards.",
                         "key max min [LIMIT offset count]");
-        table.add("zrangestore", -5, RangeCommands::store)
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, MAY_TAKE_LONG)
+        table.addStore("zrangestore", -5, RangeCommands::store)
                 .keys(1, 2, 1)
-                .docs("sorted-set", "6.2.0", "O(M log N), M members", "Stores what ZRANGE would list.",
+                .docs("6.2.0", "O(M log N), M members", "Stores what ZRANGE would list.",
                         "destination source min max [BYSCORE|BYLEX] [REV] [LIMIT offset count]");
-        table.add("zcount", 4, call -> count(call, RangeKind.SCORE))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "2.0.0", "O(log N)", "Counts the members between two scores.", "key min max");
-        table.add("zlexcount", 4, call -> count(call, RangeKind.TEXT))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "2.8.9", "O(log N)", "Counts the members between two texts.", "key min max");
-        table.add("zremrangebyrank", 4, call -> remove(call, RangeKind.RANK, KeyEvent.ZREMRANGEBYRANK))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "2.0.0", "O(M log N), M members", "Removes members by rank.", "key start stop");
-        table.add("zremrangebyscore", 4, call -> remove(call, RangeKind.SCORE, KeyEvent.ZREMRANGEBYSCORE))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "1.2.0", "O(M log N), M members", "Removes members by score.", "key min max");
-        table.add("zremrangebylex", 4, call -> remove(call, RangeKind.TEXT, KeyEvent.ZREMRANGEBYLEX))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "2.8.9", "O(M log N), M members", "Removes members by text.", "key min max");
+        table.addRead("zcount", 4, call -> count(call, RangeKind.SCORE))
+                .flags(FAST)
+                .docs("2.0.0", "O(log N)", "Counts the members between two scores.", "key min max");
+        table.addRead("zlexcount", 4, call -> count(call, RangeKind.TEXT))
+                .flags(FAST)
+                .docs("2.8.9", "O(log N)", "Counts the members between two texts.", "key min max");
+        table.addChange("zremrangebyrank", 4, call -> remove(call, RangeKind.RANK, KeyEvent.ZREMRANGEBYRANK))
+                .flags(READS_FIRST, MAY_TAKE_LONG)
+                .docs("2.0.0", "O(M log N), M members", "Removes members by rank.", "key start stop");
+        table.addChange("zremrangebyscore", 4, call -> remove(call, RangeKind.SCORE, KeyEvent.ZREMRANGEBYSCORE))
+                .flags(READS_FIRST, MAY_TAKE_LONG)
+                .docs("1.2.0", "O(M log N), M members", "Removes members by score.", "key min max");
+        table.addChange("zremrangebylex", 4, call -> remove(call, RangeKind.TEXT, KeyEvent.ZREMRANGEBYLEX))
+                .flags(READS_FIRST, MAY_TAKE_LONG)
+                .docs("2.8.9", "O(M log N), M members", "Removes members by text.", "key min max");
     }
 
     private record Stretch(OpenSortedSet set, Ranks ranks, boolean backwards, boolean withScores) {}
@@ -161,5 +139,51 @@ final class RangeCommands {
             call.removed(event, 1);
         }
         call.reply().integer(ranks.count());
+    }
+
+    /** The ways in which two arguments name a stretch of a sorted set. */
+    private enum RangeKind {
+        RANK,
+        SCORE,
+        TEXT;
+
+        /**
+         * Checks the arguments, and returns what finds their stretch in a set.
+         *
+         * @param backwards whether the first of the two names the end with the greater scores
+         */
+        Function<OpenSortedSet, Ranks> parse(Call call, int first, boolean backwards) {
+            if (this == RANK) {
+                long start = call.integer(first);
+                long stop = call.integer(first + 1);
+                return set -> {
+                    Ranks ranks = Ranks.ofIndexes(start, stop, set.size());
+                    return backwards ? new Ranks(set.size() - ranks.to(), set.size() - ranks.from()) : ranks;
+                };
+            }
+            ToLongFunction<OpenSortedSet> from = bound(call.bytes(backwards ? first + 1 : first), false);
+            ToLongFunction<OpenSortedSet> to = bound(call.bytes(backwards ? first : first + 1), true);
+            return set -> new Ranks(from.applyAsLong(set), to.applyAsLong(set));
+        }
+
+        private ToLongFunction<OpenSortedSet> bound(byte[] text, boolean isUpper) {
+            int sign = text.length == 0 ? 0 : text[0];
+            boolean orEqual = isUpper != (sign == '(');
+            if (this == SCORE) {
+                int offset = sign == '(' ? 1 : 0;
+                double score = Doubles.parseLeniently(text, offset, text.length - offset);
+                if (Double.isNaN(score)) {
+                    throw new CommandException("ERR min or max is not a float");
+                }
+                return set -> set.countBelow(score, orEqual);
+            }
+            if (sign == '(' || sign == '[') {
+                return set -> set.countBefore(Arrays.copyOfRange(text, 1, text.length), orEqual);
+            }
+            if (text.length == 1 && (sign == '-' || sign == '+')) {
+                return set -> sign == '-' ? 0 : set.size();
+            }
+            throw new CommandException("ERR min or max not valid string range item");
+        }
     }
 }

@@ -2,12 +2,9 @@ package io.ringtail.server.command.sorted;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.protocol.ReplyWriter;
@@ -24,47 +21,36 @@ public final class SortedSetCommands {
     private SortedSetCommands() {}
 
     public static void register(CommandTable table) {
-        table.add("zadd", -4, call -> zadd(call, false))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "1.2.0", "O(log N) for each member", "Adds members or changes their scores.",
+        table.addChange("zadd", -4, call -> zadd(call, false))
+                .flags(READS_FIRST, DENYOOM, FAST)
+                .docs("1.2.0", "O(log N) for each member", "Adds members or changes their scores.",
                         "key [NX|XX] [GT|LT] [CH] [INCR] score member [score member ...]");
-        table.add("zincrby", 4, call -> zadd(call, true))
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "1.2.0", "O(log N)", "Adds to the score of a member.", "key increment member");
-        table.add("zrem", -3, SortedSetCommands::zrem)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "1.2.0", "O(log N) for each member", "Removes members.", "key member [member ...]");
-        table.add("zcard", 2, call -> call.reply().integer(open(call, READ).size()))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "1.2.0", "O(1)", "Counts the members of a sorted set.", "key");
-        table.add("zscore", 3, call -> replyScore(call, find(call, open(call, READ), 2)))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "1.2.0", "O(log N)", "Answers the score of a member.", "key member");
-        table.add("zmscore", -3, SortedSetCommands::zmscore)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "6.2.0", "O(log N) for each member", "Answers the scores of members.",
-                        "key member [member ...]");
-        table.add("zrank", -3, call -> zrank(call, false))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "2.0.0", "O(log N)", "Counts the members before a member.",
-                        "key member [WITHSCORE]");
-        table.add("zrevrank", -3, call -> zrank(call, true))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("sorted-set", "2.0.0", "O(log N)", "Counts the members behind a member.",
-                        "key member [WITHSCORE]");
+        table.addChange("zincrby", 4, call -> zadd(call, true))
+                .flags(READS_FIRST, DENYOOM, FAST)
+                .docs("1.2.0", "O(log N)", "Adds to the score of a member.", "key increment member");
+        table.addChange("zrem", -3, SortedSetCommands::zrem)
+                .flags(READS_FIRST, FAST)
+                .docs("1.2.0", "O(log N) for each member", "Removes members.", "key member [member ...]");
+        table.addRead("zcard", 2, call -> call.reply().integer(open(call, READ).size()))
+                .flags(FAST)
+                .docs("1.2.0", "O(1)", "Counts the members of a sorted set.", "key");
+        table.addRead("zscore", 3, call -> replyScore(call, find(call, open(call, READ), 2)))
+                .flags(FAST)
+                .docs("1.2.0", "O(log N)", "Answers the score of a member.", "key member");
+        table.addRead("zmscore", -3, SortedSetCommands::zmscore)
+                .flags(FAST)
+                .docs("6.2.0", "O(log N) for each member", "Answers the scores of members.", "key member [member ...]");
+        table.addRead("zrank", -3, call -> zrank(call, false))
+                .flags(FAST)
+                .docs("2.0.0", "O(log N)", "Counts the members before a member.", "key member [WITHSCORE]");
+        table.addRead("zrevrank", -3, call -> zrank(call, true))
+                .flags(FAST)
+                .docs("2.0.0", "O(log N)", "Counts the members behind a member.", "key member [WITHSCORE]");
         RangeCommands.register(table);
         PickCommands.register(table);
         JoinCommand.register(table);
-        GeoCommands.register(table);
-        GeoSearch.register(table);
+        table.addGroup("geo", GeoCommands::register);
+        table.addGroup("geo", GeoSearch::register);
     }
 
     /** The sorted set that argument 1 names. */

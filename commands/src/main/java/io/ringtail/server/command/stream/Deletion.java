@@ -1,9 +1,7 @@
 package io.ringtail.server.command.stream;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.server.collection.ConsumerGroup;
 import io.ringtail.server.collection.OpenStream;
@@ -32,20 +30,16 @@ final class Deletion {
     private int idCount;
 
     static void register(CommandTable table) {
-        table.add("xdelex", -5, call -> new Deletion(call, false).run())
-                .flags(WRITE, CHANGES_COLLECTION, FAST)
-                .keys(1, 1, 1)
+        table.addChange("xdelex", -5, call -> new Deletion(call, false).run())
+                .flags(FAST)
                 .docs(
-                        "stream",
                         "8.2.0",
                         "O(G log N) for each entry, G groups",
                         "Deletes entries, and minds the groups.",
                         "key [KEEPREF|DELREF|ACKED] IDS numids id [id ...]");
-        table.add("xackdel", -6, call -> new Deletion(call, true).run())
-                .flags(WRITE, CHANGES_COLLECTION, FAST)
-                .keys(1, 1, 1)
+        table.addChange("xackdel", -6, call -> new Deletion(call, true).run())
+                .flags(FAST)
                 .docs(
-                        "stream",
                         "8.2.0",
                         "O(G log N) for each entry, G groups",
                         "Acknowledges and deletes entries.",

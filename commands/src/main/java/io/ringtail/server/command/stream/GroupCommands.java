@@ -25,29 +25,29 @@ final class GroupCommands {
 
     static void register(CommandTable table) {
         Command xgroup = table.add("xgroup", -2, HelpText.containerAlone("xgroup"))
-                .docs("stream", "5.0.0", "Depends on the subcommand", "Makes and removes groups and consumers.", "");
+                .docs("5.0.0", "Depends on the subcommand", "Makes and removes groups and consumers.", "");
         xgroup.subcommand("create", -5, call -> place(call, true))
                 .flags(WRITE, CHANGES_COLLECTION, DENYOOM)
                 .keys(2, 2, 1)
-                .docs("stream", "5.0.0", "O(log N)", "Makes a consumer group.",
+                .docs("5.0.0", "O(log N)", "Makes a consumer group.",
                         "key group id [MKSTREAM] [ENTRIESREAD entries-read]");
         xgroup.subcommand("setid", -5, call -> place(call, false))
                 .flags(WRITE, CHANGES_COLLECTION)
                 .keys(2, 2, 1)
-                .docs("stream", "5.0.0", "O(log N)", "Sets the id behind which a group reads.",
+                .docs("5.0.0", "O(log N)", "Sets the id behind which a group reads.",
                         "key group id [ENTRIESREAD entries-read]");
         xgroup.subcommand("destroy", 4, GroupCommands::destroy)
                 .flags(WRITE, CHANGES_COLLECTION)
                 .keys(2, 2, 1)
-                .docs("stream", "5.0.0", "O(M), M pending entries", "Removes a group.", "key group");
+                .docs("5.0.0", "O(M), M pending entries", "Removes a group.", "key group");
         xgroup.subcommand("createconsumer", 5, GroupCommands::createConsumer)
                 .flags(WRITE, CHANGES_COLLECTION, DENYOOM)
                 .keys(2, 2, 1)
-                .docs("stream", "6.2.0", "O(log N)", "Adds a consumer to a group.", "key group consumer");
+                .docs("6.2.0", "O(log N)", "Adds a consumer to a group.", "key group consumer");
         xgroup.subcommand("delconsumer", 5, GroupCommands::deleteConsumer)
                 .flags(WRITE, CHANGES_COLLECTION)
                 .keys(2, 2, 1)
-                .docs("stream", "5.0.0", "O(M), M pending entries", "Removes a consumer and its pending entries.",
+                .docs("5.0.0", "O(M), M pending entries", "Removes a consumer and its pending entries.",
                         "key group consumer");
         HelpText.addTo(xgroup);
     }
@@ -104,12 +104,9 @@ final class GroupCommands {
             if (creates && call.is(i, "MKSTREAM")) {
                 makesStream = true;
             } else if (call.is(i, "ENTRIESREAD") && i + 1 < call.count()) {
-                read = call.integer(++i);
+                read = call.integerAtLeast(++i, OpenStream.UNKNOWN, "ERR value for ENTRIESREAD must be positive or -1");
             } else {
                 throw wrongSyntax(call);
-            }
-            if (read < OpenStream.UNKNOWN) {
-                throw new CommandException("ERR value for ENTRIESREAD must be positive or -1");
             }
         }
         OpenStream stream = open(call, makesStream);

@@ -2,11 +2,8 @@ package io.ringtail.server.command.stream;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.protocol.ReplyWriter;
@@ -27,31 +24,24 @@ final class PendingCommands {
     private PendingCommands() {}
 
     static void register(CommandTable table) {
-        table.add("xack", -4, PendingCommands::xack)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
-                .keys(1, 1, 1)
-                .docs("stream", "5.0.0", "O(log N) for each entry", "Acknowledges entries.", "key group id [id ...]");
-        table.add("xpending", -3, PendingCommands::xpending)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("stream", "5.0.0", "O(log N + M), M entries", "Counts or lists the pending entries of a group.",
+        table.addChange("xack", -4, PendingCommands::xack)
+                .flags(READS_FIRST, FAST)
+                .docs("5.0.0", "O(log N) for each entry", "Acknowledges entries.", "key group id [id ...]");
+        table.addRead("xpending", -3, PendingCommands::xpending)
+                .docs("5.0.0", "O(log N + M), M entries", "Counts or lists the pending entries of a group.",
                         "key group [[IDLE min-idle-time] first-id last-id count [consumer]]");
-        table.add("xclaim", -6, call -> new Claim(call).named())
-                .flags(WRITE, CHANGES_COLLECTION, FAST)
-                .keys(1, 1, 1)
-                .docs("stream", "5.0.0", "O(log N) for each entry", "Gives pending entries to another consumer.",
+        table.addChange("xclaim", -6, call -> new Claim(call).named())
+                .flags(FAST)
+                .docs("5.0.0", "O(log N) for each entry", "Gives pending entries to another consumer.",
                         "key group consumer min-idle-time id [id ...] [IDLE ms] [TIME"
                                 + " unix-time-milliseconds] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID lastid]");
-        table.add("xautoclaim", -6, call -> new Claim(call).idle())
-                .flags(WRITE, CHANGES_COLLECTION, FAST)
-                .keys(1, 1, 1)
-                .docs("stream", "6.2.0", "O(log N) for each entry",
+        table.addChange("xautoclaim", -6, call -> new Claim(call).idle())
+                .flags(FAST)
+                .docs("6.2.0", "O(log N) for each entry",
                         "Gives a consumer entries that have been pending for long.",
                         "key group consumer min-idle-time first-id [COUNT count] [JUSTID]");
-        table.add("rt.xnextclaim", 4, PendingCommands::nextClaim)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("stream", "0.3.0", "O(log N)", "Tells when XREADGROUP with CLAIM will find a pending entry.",
+        table.addRead("rt.xnextclaim", 4, PendingCommands::nextClaim)
+                .docs("0.3.0", "O(log N)", "Tells when XREADGROUP with CLAIM will find a pending entry.",
                         "key group min-idle-time");
     }
 

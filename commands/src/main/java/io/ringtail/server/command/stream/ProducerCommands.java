@@ -1,10 +1,8 @@
 package io.ringtail.server.command.stream;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.server.collection.OpenStream;
 import io.ringtail.server.collection.Producers;
@@ -20,20 +18,16 @@ final class ProducerCommands {
     private ProducerCommands() {}
 
     static void register(CommandTable table) {
-        table.add("xcfgset", -2, ProducerCommands::xcfgset)
-                .flags(WRITE, CHANGES_COLLECTION, FAST)
-                .keys(1, 1, 1)
+        table.addChange("xcfgset", -2, ProducerCommands::xcfgset)
+                .flags(FAST)
                 .docs(
-                        "stream",
                         "8.6.0",
                         "O(M), M remembered messages",
                         "Sets how much a stream remembers for IDMP.",
                         "key [IDMP-DURATION idmp-duration] [IDMP-MAXSIZE idmp-maxsize]");
-        table.add("xidmprecord", 5, ProducerCommands::xidmprecord)
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, FAST)
-                .keys(1, 1, 1)
+        table.addChange("xidmprecord", 5, ProducerCommands::xidmprecord)
+                .flags(DENYOOM, FAST)
                 .docs(
-                        "stream",
                         "8.6.2",
                         "O(log N)",
                         "Names the producer and the message of an entry, as IDMP does.",

@@ -1,9 +1,7 @@
 package io.ringtail.server.command.stream;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.server.collection.ConsumerGroup;
 import io.ringtail.server.collection.ConsumerGroup.Pending;
@@ -26,11 +24,9 @@ final class Release {
     private boolean isForced;
 
     static void register(CommandTable table) {
-        table.add("xnack", -7, call -> new Release(call).run())
-                .flags(WRITE, CHANGES_COLLECTION, FAST)
-                .keys(1, 1, 1)
+        table.addChange("xnack", -7, call -> new Release(call).run())
+                .flags(FAST)
                 .docs(
-                        "stream",
                         "8.8.0",
                         "O(log N) for each entry",
                         "Releases pending entries for any consumer to claim.",
@@ -80,10 +76,7 @@ final class Release {
             if (call.is(i, "FORCE")) {
                 isForced = true;
             } else if (hasValue && call.is(i, "RETRYCOUNT")) {
-                long given = call.integer(++i);
-                if (given < 0) {
-                    throw new CommandException("ERR Invalid RETRYCOUNT value, must be >= 0");
-                }
+                long given = call.integerAtLeast(++i, 0, "ERR Invalid RETRYCOUNT value, must be >= 0");
                 deliveries = _ -> given;
             } else if (hasValue && call.is(i, "IDS")) {
                 idCount = call.integer(++i, 1, "ERR numids must be a positive integer");

@@ -2,13 +2,10 @@ package io.ringtail.server.command.stream;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.collection.OpenStream;
@@ -29,39 +26,30 @@ public final class StreamCommands {
     private StreamCommands() {}
 
     public static void register(CommandTable table) {
-        table.add("xadd", -5, StreamCommands::xadd)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs("stream", "5.0.0", "O(1), and O(M) for M entries trimmed", "Adds an entry to a stream.",
+        table.addChange("xadd", -5, StreamCommands::xadd)
+                .flags(READS_FIRST, DENYOOM, FAST)
+                .docs("5.0.0", "O(1), and O(M) for M entries trimmed", "Adds an entry to a stream.",
                         "key [NOMKSTREAM] [KEEPREF|DELREF|ACKED] [IDMPAUTO pid|IDMP pid iid] [<MAXLEN|MINID> [=|~]"
                                 + " threshold [LIMIT count]] id field value [field value ...]");
-        table.add("xlen", 2, StreamCommands::xlen)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("stream", "5.0.0", "O(1)", "Counts the entries of a stream.", "key");
-        table.add("xrange", -4, call -> range(call, false))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("stream", "5.0.0", "O(log N + M), M entries", "Lists the entries between two ids.",
+        table.addRead("xlen", 2, StreamCommands::xlen)
+                .flags(FAST)
+                .docs("5.0.0", "O(1)", "Counts the entries of a stream.", "key");
+        table.addRead("xrange", -4, call -> range(call, false))
+                .docs("5.0.0", "O(log N + M), M entries", "Lists the entries between two ids.",
                         "key first-id last-id [COUNT count]");
-        table.add("xrevrange", -4, call -> range(call, true))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("stream", "5.0.0", "O(log N + M), M entries", "Lists the entries between two ids, backwards.",
+        table.addRead("xrevrange", -4, call -> range(call, true))
+                .docs("5.0.0", "O(log N + M), M entries", "Lists the entries between two ids, backwards.",
                         "key last-id first-id [COUNT count]");
-        table.add("xdel", -3, StreamCommands::xdel)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, FAST)
-                .keys(1, 1, 1)
-                .docs("stream", "5.0.0", "O(log N) for each entry", "Deletes entries.", "key id [id ...]");
-        table.add("xtrim", -4, StreamCommands::xtrim)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .docs("stream", "5.0.0", "O(log N + M), M entries", "Removes the oldest entries.",
+        table.addChange("xdel", -3, StreamCommands::xdel)
+                .flags(READS_FIRST, FAST)
+                .docs("5.0.0", "O(log N) for each entry", "Deletes entries.", "key id [id ...]");
+        table.addChange("xtrim", -4, StreamCommands::xtrim)
+                .flags(READS_FIRST, MAY_TAKE_LONG)
+                .docs("5.0.0", "O(log N + M), M entries", "Removes the oldest entries.",
                         "key <MAXLEN|MINID> [=|~] threshold [LIMIT count] [KEEPREF|DELREF|ACKED]");
-        table.add("xsetid", -3, StreamCommands::xsetid)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs("stream", "5.0.0", "O(log N)", "Sets the id that new entries have to exceed.",
+        table.addChange("xsetid", -3, StreamCommands::xsetid)
+                .flags(READS_FIRST, DENYOOM, FAST)
+                .docs("5.0.0", "O(log N)", "Sets the id that new entries have to exceed.",
                         "key last-id [ENTRIESADDED entries-added] [MAXDELETEDID max-deleted-id]");
         StreamRead.register(table);
         GroupCommands.register(table);
@@ -221,10 +209,7 @@ public final class StreamCommands {
         StreamId deleted = StreamId.ZERO;
         for (int i = 3; i < call.count(); i += 2) {
             if (i + 1 < call.count() && call.is(i, "ENTRIESADDED")) {
-                added = call.integer(i + 1);
-                if (added < 0) {
-                    throw new CommandException("ERR entries_added must be positive");
-                }
+                added = call.integerAtLeast(i + 1, 0, "ERR entries_added must be positive");
             } else if (i + 1 < call.count() && call.is(i, "MAXDELETEDID")) {
                 deleted = StreamIds.exact(call, i + 1);
                 refuseSmaller(id.isBefore(deleted), "ID", "the provided max_deleted_entry_id");

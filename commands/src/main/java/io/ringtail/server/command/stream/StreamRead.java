@@ -56,14 +56,14 @@ final class StreamRead {
                 .flags(READONLY, BLOCKING)
                 .keyFinder(StreamRead::keys)
                 .taking(CollectionType.STREAM, Taking.Form.READ)
-                .docs("stream", "5.0.0", "O(log N + M), M entries",
+                .docs("5.0.0", "O(log N + M), M entries",
                         "Reads the entries behind given ids, or waits for some.",
                         "[COUNT count] [BLOCK milliseconds] STREAMS key [key ...] id [id ...]");
         table.add("xreadgroup", -7, call -> new StreamRead(call, true).run())
                 .flags(WRITE, CHANGES_COLLECTION, BLOCKING)
                 .keyFinder(StreamRead::keys)
                 .taking(CollectionType.STREAM, Taking.Form.READ)
-                .docs("stream", "5.0.0", "O(M log N), M entries",
+                .docs("5.0.0", "O(M log N), M entries",
                         "Gives a consumer new entries or its pending ones, or waits for some.",
                         "GROUP group consumer [COUNT count] [BLOCK milliseconds] [CLAIM min-idle-time] [NOACK]"
                                 + " STREAMS key [key ...] id [id ...]");

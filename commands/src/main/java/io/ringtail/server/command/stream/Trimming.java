@@ -42,7 +42,7 @@ final class Trimming {
             return 1;
         }
         if (left > 0 && call.is(index, "LIMIT")) {
-            limit = notNegative(index + 1, "LIMIT");
+            limit = call.integerAtLeast(index + 1, 0, "ERR The LIMIT argument must be >= 0.");
             return 2;
         }
         if (left == 0 || !(call.is(index, "MAXLEN") || call.is(index, "MINID"))) {
@@ -54,18 +54,11 @@ final class Trimming {
         isApproximate = left > 1 && call.is(index + 1, "~");
         int threshold = isApproximate || (left > 1 && call.is(index + 1, "=")) ? index + 2 : index + 1;
         if (call.is(index, "MAXLEN")) {
-            lengthMax = notNegative(threshold, "MAXLEN");
+            lengthMax = call.integerAtLeast(threshold, 0, "ERR The MAXLEN argument must be >= 0.");
         } else {
             leastId = StreamIds.exact(call, threshold);
         }
         return threshold + 1 - index;
-    }
-
-    private long notNegative(int index, String option) {
-        if (call.integer(index) < 0) {
-            throw new CommandException("ERR The " + option + " argument must be >= 0.");
-        }
-        return call.integer(index);
     }
 
     private static CommandException wrong(String why) {

@@ -63,27 +63,16 @@ final class OpenBloom extends OpenFilter {
         return value.length == BLOCK_SIZE;
     }
 
-    @Override
-    public boolean mayContain(long hash) {
-        int[] layers = layers();
-        for (int i = layers.length - 1; i >= 0; i--) {
-            if (findBlock(layers[i], hash) && hasBits(layers[i], hash)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     Addition add(long hash) {
         // The newest layer is asked last, so that the tree stands at the block that is to be written.
         int newest = ownLayers()[layerCount() - 1];
         for (int layer : layers()) {
-            if (layer != newest && findBlock(layer, hash) && hasBits(layer, hash)) {
+            if (layer != newest && findBlock(layer, hash) && isInBlock(layer, hash)) {
                 return Addition.KNOWN;
             }
         }
         boolean isStored = findBlock(newest, hash);
-        if (isStored && hasBits(newest, hash)) {
+        if (isStored && isInBlock(newest, hash)) {
             return Addition.KNOWN;
         }
         if (addedCount() >= capacity()) {
@@ -108,8 +97,9 @@ final class OpenBloom extends OpenFilter {
         return Addition.ADDED;
     }
 
-    /** Whether the block that the tree stands at has all bits of an item. */
-    private boolean hasBits(int layer, long hash) {
+    /** The block has to have all bits of the item. */
+    @Override
+    protected boolean isInBlock(int layer, long hash) {
         byte[] array = tree.valueArray();
         int offset = tree.valueOffset();
         for (int i = 0; i < Layer.bitCount(layer); i++) {

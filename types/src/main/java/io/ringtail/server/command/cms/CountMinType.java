@@ -2,22 +2,14 @@ package io.ringtail.server.command.cms;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
-import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.engine.record.CollectionType;
-import io.ringtail.engine.record.MemberKeys;
-import io.ringtail.protocol.ReplyWriter;
-import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.Grid;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
@@ -36,39 +28,27 @@ public final class CountMinType extends ModuleType<OpenCountMin> {
 
     @Override
     protected void addCommands(CommandTable table) {
-        table.add("cms.initbydim", 4, CountMinType::initByDimensions)
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs("cms", "2.0.0", "O(1)", "Creates a count-min sketch of given dimensions.", "key width depth");
-        table.add("cms.initbyprob", 4, CountMinType::initByProbability)
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs("cms", "2.0.0", "O(1)", "Creates a count-min sketch for an error.", "key error probability");
-        table.add("cms.incrby", -4, CountMinType::increment)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .docs("cms", "2.0.0", "O(N), N items", "Counts items.", "key item increment [item increment ...]");
-        table.add("cms.query", -3, CountMinType::query)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("cms", "2.0.0", "O(N), N items", "Estimates the counts of items.", "key item [item ...]");
-        table.add("cms.merge", -4, CountMinMerge::run)
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .keyFinder((request, keys) -> {
-                    keys.accept(1);
-                    KeyPositions.countedAt(2).find(request, keys);
-                })
+        table.addChange("cms.initbydim", 4, CountMinType::initByDimensions)
+                .flags(DENYOOM, FAST)
+                .docs("2.0.0", "O(1)", "Creates a count-min sketch of given dimensions.", "key width depth");
+        table.addChange("cms.initbyprob", 4, CountMinType::initByProbability)
+                .flags(DENYOOM, FAST)
+                .docs("2.0.0", "O(1)", "Creates a count-min sketch for an error.", "key error probability");
+        table.addChange("cms.incrby", -4, CountMinType::increment)
+                .flags(READS_FIRST, DENYOOM, MAY_TAKE_LONG)
+                .docs("2.0.0", "O(N), N items", "Counts items.", "key item increment [item increment ...]");
+        table.addRead("cms.query", -3, CountMinType::query)
+                .docs("2.0.0", "O(N), N items", "Estimates the counts of items.", "key item [item ...]");
+        table.addStore("cms.merge", -4, CountMinMerge::run)
+                .keyFinder(KeyPositions::findStoredAndCounted)
                 .docs(
-                        "cms",
                         "2.0.0",
                         "O(N), N counters of all sketches",
                         "Makes a count-min sketch the weighted sum of others.",
                         "destination numkeys key [key ...] [WEIGHTS weight [weight ...]]");
-        table.add("cms.info", 2, CountMinType::info)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("cms", "2.0.0", "O(1)", "Tells the dimensions and the total of a count-min sketch.", "key");
+        table.addRead("cms.info", 2, CountMinType::info)
+                .flags(FAST)
+                .docs("2.0.0", "O(1)", "Tells the dimensions and the total of a count-min sketch.", "key");
     }
 
     /** Opens the sketch that an argument names. */
@@ -82,8 +62,8 @@ public final class CountMinType extends ModuleType<OpenCountMin> {
 
     private static void initByDimensions(Call call) {
         OpenCountMin sketch = openNew(call);
-        create(call, sketch, call.integer(2, 1, "CMS: invalid width"), call.integer(3, 1, "CMS: invalid depth"));
-        call.changed("cms.initbydim", 1);
+        create(sketch, call.integer(2, 1, "CMS: invalid width"), call.integer(3, 1, "CMS: invalid depth"));
+        finish(call, sketch, "cms.initbydim");
     }
 
     /** By Markov's inequality a row of 2 / error counters exceeds the error for at most half of the items. */
@@ -91,8 +71,8 @@ public final class CountMinType extends ModuleType<OpenCountMin> {
         OpenCountMin sketch = openNew(call);
         double error = fraction(call, 2, "CMS: invalid overestimation value");
         double probability = fraction(call, 3, "CMS: invalid prob value");
-        create(call, sketch, (long) Math.ceil(2 / error), -Math.getExponent(probability));
-        call.changed("cms.initbyprob", 1);
+        create(sketch, (long) Math.ceil(2 / error), -Math.getExponent(probability));
+        finish(call, sketch, "cms.initbyprob");
     }
 
     private static double fraction(Call call, int index, String error) {
@@ -112,14 +92,12 @@ public final class CountMinType extends ModuleType<OpenCountMin> {
         return sketch;
     }
 
-    private static void create(Call call, OpenCountMin sketch, long width, long depth) {
+    private static void create(OpenCountMin sketch, long width, long depth) {
         if (!Grid.fits(width, depth)) {
             throw new CommandFailure("ERR the sketch is too large: width " + width + " and depth " + depth
                     + ", the limits are " + Grid.CELLS_MAX + " counters and a depth of " + Grid.DEPTH_MAX);
         }
         sketch.create(width, depth);
-        sketch.commit();
-        call.reply().ok();
     }
 
     private static void increment(Call call) {
@@ -143,7 +121,7 @@ public final class CountMinType extends ModuleType<OpenCountMin> {
         }
         call.reply().arrayHeader(call.count() / 2 - 1);
         for (int i = 2; i < call.count(); i += 2) {
-            call.reply().integer(sketch.add(hash(call.request(), i), call.integer(i + 1)));
+            call.reply().integer(sketch.add(hash(call, i), call.integer(i + 1)));
         }
         sketch.addToTotal(sum);
         sketch.commit();
@@ -155,23 +133,15 @@ public final class CountMinType extends ModuleType<OpenCountMin> {
         sketch.maybeTakeLongToRead(call.count() * sketch.depth() / Grid.CELLS_OF_ENTRY);
         call.reply().arrayHeader(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
-            call.reply().integer(sketch.estimate(hash(call.request(), i)));
+            call.reply().integer(sketch.estimate(hash(call, i)));
         }
-    }
-
-    private static long hash(Request request, int index) {
-        return MemberKeys.hash(request.array(), request.offset(index), request.size(index));
     }
 
     private static void info(Call call) {
         OpenCountMin sketch = open(call, 1, READ);
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(3);
-        reply.simpleString("width");
-        reply.integer(sketch.width());
-        reply.simpleString("depth");
-        reply.integer(sketch.depth());
-        reply.simpleString("count");
-        reply.integer(sketch.total());
+        call.reply().mapHeader(3);
+        figure(call, "width", sketch.width());
+        figure(call, "depth", sketch.depth());
+        figure(call, "count", sketch.total());
     }
 }

@@ -123,14 +123,8 @@ final class OpenCuckoo extends OpenFilter {
     }
 
     @Override
-    public boolean mayContain(long hash) {
-        int[] layers = layers();
-        for (int i = layers.length - 1; i >= 0; i--) {
-            if (findBlock(layers[i], hash) && countInBlock(hash) > 0) {
-                return true;
-            }
-        }
-        return false;
+    protected boolean isInBlock(int layer, long hash) {
+        return countInBlock(hash) > 0;
     }
 
     /** Never less than the number of times that the item was added and not removed. */

@@ -54,12 +54,12 @@ public final class FilterChunks {
         return true;
     }
 
-    /** The first chunk replaces a filter that the key holds. */
-    public static void load(Call call, OpenFilter filter) {
+    /** The first chunk replaces a filter that the key holds. The caller commits. */
+    static void load(Call call, OpenFilter filter) {
         boolean isFirst = call.integer(2, 1, BAD_ITERATOR) == 1;
         boolean isThere = filter.open(call, isFirst ? READ : CHANGE);
         if (!isFirst && !isThere) {
-            throw FilterErrors.NOT_FOUND;
+            throw OpenFilter.NOT_FOUND;
         }
         ByteBuffer content = contentOf(call.bytes(3), filter);
         if (isFirst) {
@@ -68,8 +68,6 @@ public final class FilterChunks {
         } else {
             loadEntries(content, filter);
         }
-        filter.commit();
-        call.reply().ok();
     }
 
     private static ByteBuffer contentOf(byte[] chunk, OpenFilter filter) {

@@ -17,10 +17,11 @@ import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
-import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.server.collection.ModuleTree;
 import io.ringtail.server.command.Call;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.module.ModuleType;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
@@ -38,6 +39,7 @@ public abstract class OpenFilter extends ModuleTree {
 
     public static final int EXPANSION_MAX = 32_768;
 
+    public static final CommandException NOT_FOUND = new CommandException("ERR not found");
     static final int KEY_SIZE = 2 * Integer.BYTES;
 
     /** Far beyond any true count, and far from an overflow. */
@@ -72,15 +74,17 @@ public abstract class OpenFilter extends ModuleTree {
     protected abstract boolean isBlock(byte[] value);
 
     /** False if the item was never added. */
-    public abstract boolean mayContain(long hash);
-
-    /** The hash of the item that an argument is. */
-    public static long hash(Call call, int index) {
-        return MemberKeys.hash(
-                call.request().array(),
-                call.request().offset(index),
-                call.request().size(index));
+    public final boolean mayContain(long hash) {
+        for (int i = layers.length - 1; i >= 0; i--) {
+            if (findBlock(layers[i], hash) && isInBlock(layers[i], hash)) {
+                return true;
+            }
+        }
+        return false;
     }
+
+    /** Whether the block that the tree stands at may have an item. */
+    protected abstract boolean isInBlock(int layer, long hash);
 
     /** Opens the filter at the key that argument 1 names. Returns false if there is none. */
     public final boolean open(Call call, OpenTree.Purpose purpose) {
@@ -102,7 +106,7 @@ public abstract class OpenFilter extends ModuleTree {
             maybeTakeLongToRead(entriesOf(call.count() - 2));
         }
         for (int i = 2; i < call.count(); i++) {
-            call.reply().bool(isThere && mayContain(hash(call, i)));
+            call.reply().bool(isThere && mayContain(ModuleType.hash(call, i)));
         }
     }
 

@@ -1,6 +1,7 @@
 /**
  * What Bloom filters and Cuckoo filters have in common: layers of blocks, counts that merge, and chunks. Uses {@code
- * command} and {@code collection}. Start at {@link io.ringtail.server.command.filter.OpenFilter}.
+ * command}, {@code command.module} and {@code collection}. Start at {@link
+ * io.ringtail.server.command.filter.OpenFilter}.
  */
 @NullMarked
 package io.ringtail.server.command.filter;

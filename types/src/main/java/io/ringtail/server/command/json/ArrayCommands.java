@@ -24,7 +24,6 @@ final class ArrayCommands {
         JsonType.addWrite(table, "json.arrappend", -4, ArrayCommands::append)
                 .flags(CommandFlag.DENYOOM)
                 .docs(
-                        "json",
                         "1.0.0",
                         "O(log N) for each value",
                         "Adds values at the end of arrays.",
@@ -32,30 +31,22 @@ final class ArrayCommands {
         JsonType.addWrite(table, "json.arrinsert", -5, ArrayCommands::insert)
                 .flags(CommandFlag.DENYOOM)
                 .docs(
-                        "json",
                         "1.0.0",
                         "O(log N) for each value",
                         "Inserts values into arrays.",
                         "key path index value [value ...]");
         JsonType.addWrite(table, "json.arrpop", -2, ArrayCommands::pop)
                 .docs(
-                        "json",
                         "1.0.0",
                         "O(log N) for each match",
                         "Takes an element out of arrays.",
                         "key [FORMAT STRINGS|EXPAND1|EXPAND] [path [index]]");
         JsonType.addWrite(table, "json.arrtrim", 5, ArrayCommands::trim)
+                .docs("1.0.0", "O(N), N elements removed", "Keeps only a stretch of arrays.", "key path start stop");
+        table.addRead("json.arrlen", -2, ArrayCommands::length)
+                .docs("1.0.0", "O(log N) for each match", "Counts the elements of arrays.", "key [path]");
+        table.addRead("json.arrindex", -4, ArrayCommands::index)
                 .docs(
-                        "json",
-                        "1.0.0",
-                        "O(N), N elements removed",
-                        "Keeps only a stretch of arrays.",
-                        "key path start stop");
-        JsonType.addRead(table, "json.arrlen", -2, ArrayCommands::length)
-                .docs("json", "1.0.0", "O(log N) for each match", "Counts the elements of arrays.", "key [path]");
-        JsonType.addRead(table, "json.arrindex", -4, ArrayCommands::index)
-                .docs(
-                        "json",
                         "1.0.0",
                         "O(N), N elements",
                         "Finds where a value first stands in arrays.",

@@ -34,11 +34,7 @@ final class Part {
         this(key, sequence, depth, text, null);
     }
 
-    Part(byte[] key, int depth, byte[] text, RunArray.Stretch stretch) {
-        this(key, 0, depth, text, stretch);
-    }
-
-    private Part(byte[] key, long sequence, int depth, byte[] text, RunArray.@Nullable Stretch stretch) {
+    Part(byte[] key, long sequence, int depth, byte[] text, RunArray.@Nullable Stretch stretch) {
         this.key = key;
         this.sequence = sequence;
         this.depth = depth;

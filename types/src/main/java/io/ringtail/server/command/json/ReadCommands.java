@@ -23,43 +23,36 @@ final class ReadCommands {
     private ReadCommands() {}
 
     static void register(CommandTable table) {
-        JsonType.addRead(table, "json.get", -2, ReadCommands::get)
+        table.addRead("json.get", -2, ReadCommands::get)
                 .docs(
-                        "json",
                         "1.0.0",
                         "O(N), N bytes answered",
                         "Answers the values at paths as JSON text.",
                         "key [INDENT indent] [NEWLINE newline] [SPACE space] [FORMAT STRING|EXPAND1|EXPAND] [path"
                                 + " [path ...]]");
-        JsonType.addRead(table, "json.mget", -3, ReadCommands::mget)
+        table.addRead("json.mget", -3, ReadCommands::mget)
                 .flags(CommandFlag.EXCLUSIVE)
                 .keys(1, -2, 1)
                 .docs(
-                        "json",
                         "1.0.0",
                         "O(N), N bytes answered",
                         "Answers the values at one path of several keys.",
                         "key [key ...] path");
-        JsonType.addRead(table, "json.type", -2, ReadCommands::type)
-                .docs("json", "1.0.0", "O(log N) for each match", "Answers the types of values.", "key [path]");
-        JsonType.addRead(table, "json.resp", -2, ReadCommands::resp)
-                .docs("json", "1.0.0", "O(N), N values answered", "Answers values as nested replies.", "key [path]");
-        JsonType.addRead(table, "json.objkeys", -2, ReadCommands::objkeys)
-                .docs("json", "1.0.0", "O(N log N), N members", "Lists the names in objects.", "key [path]");
-        JsonType.addRead(table, "json.objlen", -2, ReadCommands::objlen)
-                .docs("json", "1.0.0", "O(log N) for each match", "Counts the members of objects.", "key [path]");
+        table.addRead("json.type", -2, ReadCommands::type)
+                .docs("1.0.0", "O(log N) for each match", "Answers the types of values.", "key [path]");
+        table.addRead("json.resp", -2, ReadCommands::resp)
+                .docs("1.0.0", "O(N), N values answered", "Answers values as nested replies.", "key [path]");
+        table.addRead("json.objkeys", -2, ReadCommands::objkeys)
+                .docs("1.0.0", "O(N log N), N members", "Lists the names in objects.", "key [path]");
+        table.addRead("json.objlen", -2, ReadCommands::objlen)
+                .docs("1.0.0", "O(log N) for each match", "Counts the members of objects.", "key [path]");
 
         Command debug = table.container("json.debug")
-                .docs("json", "1.0.0", "Depends on the subcommand", "About how documents are stored.", "");
+                .docs("1.0.0", "Depends on the subcommand", "About how documents are stored.", "");
         debug.subcommand("memory", -3, ReadCommands::memory)
                 .flags(CommandFlag.READONLY)
                 .keys(2, 2, 1)
-                .docs(
-                        "json",
-                        "1.0.0",
-                        "O(N), N bytes of the values",
-                        "Answers the bytes that values take.",
-                        "key [path]");
+                .docs("1.0.0", "O(N), N bytes of the values", "Answers the bytes that values take.", "key [path]");
         HelpText.addTo(debug);
     }
 
@@ -264,42 +257,37 @@ final class ReadCommands {
     // ---- objects
 
     private static void objlen(Call call) {
-        Query query = Query.reading(call).atMost(3);
-        answerForObjects(query, object -> call.reply().integer(query.document().count(object)));
+        Query query = Query.reading(call);
+        answerLengths(query, JsonKind.OBJECT, object -> query.document().count(object));
     }
 
     private static void objkeys(Call call) {
-        Query query = Query.reading(call).atMost(3);
-        answerForObjects(query, object -> {
+        Query query = Query.reading(call);
+        answerForKind(query, JsonKind.OBJECT, object -> {
             call.reply().arrayHeader(Math.toIntExact(query.document().count(object)));
             query.document().forEachChild(object, member -> call.reply().bulk(JsonText.unquote(member.name())));
         });
     }
 
-    /** Unlike for strings and arrays, a legacy path without a match is no error. */
-    private static void answerForObjects(Query query, Consumer<JsonValue> answer) {
-        JsonPath path = query.path(2);
-        if (!path.isLegacy()) {
-            query.openExisting();
-            query.answerEach(path, JsonKind.OBJECT, answer);
-        } else if (query.open(1) && query.first(path) instanceof JsonValue first) {
-            Query.answerOne(first, JsonKind.OBJECT, answer);
-        } else {
-            query.call.reply().nullBulk();
-        }
+    /** {@code JSON.STRLEN}, {@code JSON.ARRLEN} and {@code JSON.OBJLEN}. */
+    static void answerLengths(Query query, JsonKind kind, ToLongFunction<JsonValue> length) {
+        answerForKind(query, kind, match -> query.call.reply().integer(length.applyAsLong(match)));
     }
 
-    /** {@code JSON.STRLEN} and {@code JSON.ARRLEN}. */
-    static void answerLengths(Query query, JsonKind kind, ToLongFunction<JsonValue> length) {
+    /** A legacy path without a match is an error for strings and arrays, but not for objects. */
+    private static void answerForKind(Query query, JsonKind kind, Consumer<JsonValue> answer) {
         JsonPath path = query.atMost(3).path(2);
-        Consumer<JsonValue> answer = match -> query.call.reply().integer(length.applyAsLong(match));
         if (!path.isLegacy()) {
             query.openExisting();
             query.answerEach(path, kind, answer);
-        } else if (query.open(1)) {
-            Query.answerOne(query.requireFirst(path, 2), kind, answer);
-        } else {
+        } else if (!query.open(1)) {
             query.call.reply().nullBulk();
+        } else if (query.first(path) instanceof JsonValue first) {
+            Query.answerOne(first, kind, answer);
+        } else if (kind == JsonKind.OBJECT) {
+            query.call.reply().nullBulk();
+        } else {
+            throw query.noMatch(2, "");
         }
     }
 }

@@ -75,7 +75,7 @@ final class RunArray {
         byte[] text = read(leaf.number());
         byte[] key = index.key(~leaf.from()).copy();
         Stretch stretch = new Stretch(id, leaf.from(), leaf.to(), text[0] != JsonEntries.REFERENCE);
-        return entries.withString(new Part(key, depth, text, stretch));
+        return entries.withString(new Part(key, 0, depth, text, stretch));
     }
 
     private Tree moveTo(long number) {

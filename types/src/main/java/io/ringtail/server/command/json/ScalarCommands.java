@@ -17,18 +17,18 @@ final class ScalarCommands {
 
     static void register(CommandTable table) {
         JsonType.addWrite(table, "json.numincrby", 4, call -> calculate(call, Operation.ADD, "json.numincrby"))
-                .docs("json", "1.0.0", "O(log N) for each match", "Adds to numbers.", "key path value");
+                .docs("1.0.0", "O(log N) for each match", "Adds to numbers.", "key path value");
         JsonType.addWrite(table, "json.nummultby", 4, call -> calculate(call, Operation.MULTIPLY, "json.nummultby"))
-                .docs("json", "1.0.0", "O(log N) for each match", "Multiplies numbers.", "key path value");
+                .docs("1.0.0", "O(log N) for each match", "Multiplies numbers.", "key path value");
         JsonType.addWrite(table, "json.numpowby", 4, call -> calculate(call, Operation.POWER, "json.numpowby"))
-                .docs("json", "1.0.0", "O(log N) for each match", "Raises numbers to a power.", "key path value");
+                .docs("1.0.0", "O(log N) for each match", "Raises numbers to a power.", "key path value");
         JsonType.addWrite(table, "json.toggle", -2, ScalarCommands::toggle)
-                .docs("json", "2.0.0", "O(log N) for each match", "Negates booleans.", "key [path]");
+                .docs("2.0.0", "O(log N) for each match", "Negates booleans.", "key [path]");
         JsonType.addWrite(table, "json.strappend", -3, ScalarCommands::strappend)
                 .flags(CommandFlag.DENYOOM)
-                .docs("json", "1.0.0", "O(N), N bytes of the strings", "Appends to strings.", "key [path] value");
-        JsonType.addRead(table, "json.strlen", -2, ScalarCommands::strlen)
-                .docs("json", "1.0.0", "O(N), N bytes of the strings", "Counts the bytes of strings.", "key [path]");
+                .docs("1.0.0", "O(N), N bytes of the strings", "Appends to strings.", "key [path] value");
+        table.addRead("json.strlen", -2, ScalarCommands::strlen)
+                .docs("1.0.0", "O(N), N bytes of the strings", "Counts the bytes of strings.", "key [path]");
     }
 
     private static void calculate(Call call, Operation operation, String event) {

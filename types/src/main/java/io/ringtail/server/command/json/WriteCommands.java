@@ -34,7 +34,6 @@ final class WriteCommands {
         JsonType.addWrite(table, "json.set", -4, WriteCommands::set)
                 .flags(CommandFlag.DENYOOM)
                 .docs(
-                        "json",
                         "1.0.0",
                         "O(M + N), M bytes replaced and N set",
                         "Sets the values at a path.",
@@ -43,7 +42,6 @@ final class WriteCommands {
                 .flags(CommandFlag.DENYOOM)
                 .keys(1, -1, 3)
                 .docs(
-                        "json",
                         "2.6.0",
                         "O(M + N), M bytes replaced and N set",
                         "Sets several values at one moment.",
@@ -51,22 +49,16 @@ final class WriteCommands {
         JsonType.addWrite(table, "json.merge", 4, WriteCommands::merge)
                 .flags(CommandFlag.DENYOOM)
                 .docs(
-                        "json",
                         "2.6.0",
                         "O(M + N), M bytes replaced and N of the patch",
                         "Applies a merge patch to the values at a path.",
                         "key path value");
         for (String name : List.of("json.del", "json.forget")) {
             JsonType.addWrite(table, name, -2, WriteCommands::delete)
-                    .docs("json", "1.0.0", "O(N), N bytes removed", "Removes the values at a path.", "key [path]");
+                    .docs("1.0.0", "O(N), N bytes removed", "Removes the values at a path.", "key [path]");
         }
         JsonType.addWrite(table, "json.clear", -2, WriteCommands::clear)
-                .docs(
-                        "json",
-                        "2.0.0",
-                        "O(N), N bytes removed",
-                        "Empties containers, and sets numbers to 0.",
-                        "key [path]");
+                .docs("2.0.0", "O(N), N bytes removed", "Empties containers, and sets numbers to 0.", "key [path]");
     }
 
     // ---- setting

@@ -3,6 +3,8 @@ package io.ringtail.server.command.module;
 import io.ringtail.cluster.collection.CollectionView;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.ModuleTree;
 import io.ringtail.server.collection.OpenTrees;
 import io.ringtail.server.command.Call;
@@ -10,10 +12,8 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.dump.EntryDump;
 import io.ringtail.server.command.dump.ModuleId;
 import io.ringtail.server.command.dump.ModuleReader;
-import io.ringtail.server.command.dump.ModuleWriter;
 import io.ringtail.server.command.dump.RdbWriter;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A type that Redis has as a module: its tree, its commands and its dumps. A subclass has one instance, which {@code
@@ -39,19 +39,6 @@ public abstract class ModuleType<T extends ModuleTree> implements ModuleTree.Fac
         }
     }
 
-    /** Writes and reads the payload that the module of Redis has for a type. Stateless. */
-    public interface RedisPayload<T> {
-        /** The version of the encoding that {@link #write} writes. */
-        int version();
-
-        void write(T tree, ModuleWriter out);
-
-        boolean reads(int version);
-
-        /** Fills a tree that was opened to be replaced. The payload may be anything, so all of it is checked. */
-        void read(int version, ModuleReader in, T into);
-    }
-
     private final CollectionType type;
     private final String category;
     private final Module module;
@@ -67,11 +54,6 @@ public abstract class ModuleType<T extends ModuleTree> implements ModuleTree.Fac
     }
 
     protected abstract void addCommands(CommandTable table);
-
-    /** Null if the type is dumped in {@linkplain EntryDump Ringtail's own form}, which Redis cannot read. */
-    protected @Nullable RedisPayload<T> redisPayload() {
-        return null;
-    }
 
     @Override
     public final CollectionType type() {
@@ -92,44 +74,47 @@ public abstract class ModuleType<T extends ModuleTree> implements ModuleTree.Fac
         return call.trees().of(this);
     }
 
-    /** For the second key of a command. */
-    public final T otherTree(Call call) {
-        return call.otherTrees().of(this);
-    }
-
     public final void register(CommandTable table) {
         int countBefore = table.all().size();
-        addCommands(table);
+        table.addGroup(category, this::addCommands);
         table.all().stream().skip(countBefore).forEach(command -> command.ofModule(type, category));
     }
 
-    /** The payload of the tree of this type that is open among {@code trees}. */
-    public final RdbWriter dump(OpenTrees trees) {
-        RedisPayload<T> payload = redisPayload();
-        if (payload == null) {
-            return EntryDump.write(trees.of(this));
-        }
-        ModuleWriter out = new ModuleWriter(new ModuleId(type.title(), payload.version()));
-        payload.write(trees.of(this), out);
-        return out.finish();
+    /**
+     * The payload of the tree of this type that is open among {@code trees}. It has {@linkplain EntryDump Ringtail's
+     * own form}, which Redis cannot read, unless a type overrides this method and the next two.
+     */
+    public RdbWriter dump(OpenTrees trees) {
+        return EntryDump.write(trees.of(this));
     }
 
     /** Whether {@link #restore} takes a payload that has this id. */
-    public final boolean reads(ModuleId id) {
-        RedisPayload<T> payload = redisPayload();
-        return payload == null
-                ? id.equals(EntryDump.idOf(type))
-                : id.name().equals(type.title()) && payload.reads(id.version());
+    public boolean reads(ModuleId id) {
+        return id.equals(EntryDump.idOf(type));
     }
 
     /** Fills the tree of this type among {@code trees}, opened to be replaced. Throws if the bytes are wrong. */
-    public final void restore(ModuleReader in, OpenTrees trees) {
-        RedisPayload<T> payload = redisPayload();
-        if (payload == null) {
-            EntryDump.read(in, trees.of(this));
-        } else {
-            payload.read(in.id().version(), in, trees.of(this));
-        }
+    public void restore(ModuleReader in, OpenTrees trees) {
+        EntryDump.read(in, trees.of(this));
         in.requireEnd();
+    }
+
+    /** The hash of the item that an argument is. */
+    public static long hash(Call call, int index) {
+        Request request = call.request();
+        return MemberKeys.hash(request.array(), request.offset(index), request.size(index));
+    }
+
+    /** Answers one pair of the map that describes a value. */
+    public static void figure(Call call, String title, long value) {
+        call.reply().simpleString(title);
+        call.reply().integer(value);
+    }
+
+    /** Ends a command that has changed the tree at its first key, and answers OK. */
+    public static void finish(Call call, ModuleTree tree, String event) {
+        tree.commit();
+        call.changed(event, 1);
+        call.reply().ok();
     }
 }

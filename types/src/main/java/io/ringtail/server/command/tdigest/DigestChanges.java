@@ -3,6 +3,7 @@ package io.ringtail.server.command.tdigest;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
+import static io.ringtail.server.command.module.ModuleType.finish;
 import static io.ringtail.server.command.tdigest.DigestType.TYPE;
 import static io.ringtail.server.command.tdigest.DigestType.error;
 import static io.ringtail.server.command.tdigest.DigestType.open;
@@ -139,11 +140,5 @@ final class DigestChanges {
             maybeCompress(gathered, compression);
         }
         return gathered;
-    }
-
-    private static void finish(Call call, OpenDigest digest, String event) {
-        digest.commit();
-        call.changed(event, 1);
-        call.reply().ok();
     }
 }

@@ -1,10 +1,10 @@
 package io.ringtail.server.command.tdigest;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
+import static io.ringtail.server.command.module.ModuleType.figure;
 import static io.ringtail.server.command.tdigest.DigestType.error;
 import static io.ringtail.server.command.tdigest.DigestType.open;
 
-import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 
@@ -108,22 +108,16 @@ final class DigestQueries {
         OpenDigest digest = open(call, 1, READ);
         Centroids all = digest.centroids();
         Centroids merged = digest.mergedCentroids();
-        ReplyWriter reply = call.reply();
-        reply.mapHeader(9);
-        field(reply, "Compression", digest.compression());
+        call.reply().mapHeader(9);
+        figure(call, "Compression", digest.compression());
         // This is Redis' figure. The buffer and the merged centroids of one writer stay about within it.
-        field(reply, "Capacity", 6L * digest.compression() + 10);
-        field(reply, "Merged nodes", merged.count());
-        field(reply, "Unmerged nodes", all.count() - merged.count());
-        field(reply, "Merged weight", merged.weight());
-        field(reply, "Unmerged weight", all.weight() - merged.weight());
-        field(reply, "Observations", all.weight());
-        field(reply, "Total compressions", digest.compressionCount());
-        field(reply, "Memory usage", (long) all.count() * Centroids.BYTES);
-    }
-
-    private static void field(ReplyWriter reply, String name, long value) {
-        reply.simpleString(name);
-        reply.integer(value);
+        figure(call, "Capacity", 6L * digest.compression() + 10);
+        figure(call, "Merged nodes", merged.count());
+        figure(call, "Unmerged nodes", all.count() - merged.count());
+        figure(call, "Merged weight", merged.weight());
+        figure(call, "Unmerged weight", all.weight() - merged.weight());
+        figure(call, "Observations", all.weight());
+        figure(call, "Total compressions", digest.compressionCount());
+        figure(call, "Memory usage", (long) all.count() * Centroids.BYTES);
     }
 }

@@ -1,14 +1,9 @@
 package io.ringtail.server.command.tdigest;
 
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
-import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.engine.record.CollectionType;
@@ -33,27 +28,18 @@ public final class DigestType extends ModuleType<OpenDigest> {
 
     @Override
     protected void addCommands(CommandTable table) {
-        table.add("tdigest.create", -2, DigestChanges::create)
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs(GROUP, SINCE, "O(1)", "Creates a t-digest.", "key [COMPRESSION compression]");
-        table.add("tdigest.reset", 2, DigestChanges::reset)
-                .flags(WRITE, CHANGES_COLLECTION, FAST)
-                .keys(1, 1, 1)
-                .docs(GROUP, SINCE, "O(N), N centroids", "Empties a t-digest.", "key");
-        table.add("tdigest.add", -3, DigestChanges::add)
-                .flags(WRITE, CHANGES_COLLECTION, READS_FIRST, DENYOOM, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .docs(GROUP, SINCE, "O(N), N values", "Adds observations to a t-digest.", "key value [value ...]");
-        table.add("tdigest.merge", -4, DigestChanges::merge)
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .keyFinder((request, keys) -> {
-                    keys.accept(1);
-                    KeyPositions.countedAt(2).find(request, keys);
-                })
+        table.addChange("tdigest.create", -2, DigestChanges::create)
+                .flags(DENYOOM, FAST)
+                .docs(SINCE, "O(1)", "Creates a t-digest.", "key [COMPRESSION compression]");
+        table.addChange("tdigest.reset", 2, DigestChanges::reset)
+                .flags(FAST)
+                .docs(SINCE, "O(N), N centroids", "Empties a t-digest.", "key");
+        table.addChange("tdigest.add", -3, DigestChanges::add)
+                .flags(READS_FIRST, DENYOOM, MAY_TAKE_LONG)
+                .docs(SINCE, "O(N), N values", "Adds observations to a t-digest.", "key value [value ...]");
+        table.addStore("tdigest.merge", -4, DigestChanges::merge)
+                .keyFinder(KeyPositions::findStoredAndCounted)
                 .docs(
-                        GROUP,
                         SINCE,
                         BY_CENTROIDS,
                         "Adds the observations of t-digests to another one.",
@@ -81,10 +67,7 @@ public final class DigestType extends ModuleType<OpenDigest> {
 
     private static void query(
             CommandTable table, String name, int arity, CommandHandler handler, String summary, String syntax) {
-        table.add("tdigest." + name, arity, handler)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs(GROUP, SINCE, BY_CENTROIDS, summary, syntax);
+        table.addRead("tdigest." + name, arity, handler).docs(SINCE, BY_CENTROIDS, summary, syntax);
     }
 
     /** Opens the digest that an argument names. */

@@ -2,18 +2,14 @@ package io.ringtail.server.command.topk;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WALKS;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.engine.record.CollectionType;
-import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.Grid;
@@ -41,34 +37,25 @@ public final class TopKType extends ModuleType<OpenTopK> {
 
     @Override
     protected void addCommands(CommandTable table) {
-        table.add("topk.reserve", -3, TopKType::reserve)
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, FAST)
-                .keys(1, 1, 1)
-                .docs("topk", "2.0.0", "O(1)", "Creates a top-k sketch.", "key topk [width depth decay]");
-        table.add("topk.add", -3, call -> add(call, false))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .docs("topk", "2.0.0", "O(N), N items", "Counts items once each.", "key item [item ...]");
-        table.add("topk.incrby", -4, call -> add(call, true))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .docs("topk", "2.0.0", "O(N), N items", "Counts items.", "key item increment [item increment ...]");
-        table.add("topk.query", -3, TopKType::query)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("topk", "2.0.0", "O(N), N items", "Tells whether items are listed.", "key item [item ...]");
-        table.add("topk.count", -3, TopKType::count)
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("topk", "2.0.0", "O(N), N items", "Estimates the counts of items.", "key item [item ...]");
-        table.add("topk.list", -2, TopKType::list)
-                .flags(READONLY, WALKS)
-                .keys(1, 1, 1)
-                .docs("topk", "2.0.0", "O(k log k)", "Lists the most frequent items.", "key [WITHCOUNT]");
-        table.add("topk.info", 2, TopKType::info)
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
-                .docs("topk", "2.0.0", "O(1)", "Tells the parameters of a top-k sketch.", "key");
+        table.addChange("topk.reserve", -3, TopKType::reserve)
+                .flags(DENYOOM, FAST)
+                .docs("2.0.0", "O(1)", "Creates a top-k sketch.", "key topk [width depth decay]");
+        table.addChange("topk.add", -3, call -> add(call, false))
+                .flags(DENYOOM, MAY_TAKE_LONG)
+                .docs("2.0.0", "O(N), N items", "Counts items once each.", "key item [item ...]");
+        table.addChange("topk.incrby", -4, call -> add(call, true))
+                .flags(DENYOOM, MAY_TAKE_LONG)
+                .docs("2.0.0", "O(N), N items", "Counts items.", "key item increment [item increment ...]");
+        table.addRead("topk.query", -3, TopKType::query)
+                .docs("2.0.0", "O(N), N items", "Tells whether items are listed.", "key item [item ...]");
+        table.addRead("topk.count", -3, TopKType::count)
+                .docs("2.0.0", "O(N), N items", "Estimates the counts of items.", "key item [item ...]");
+        table.addRead("topk.list", -2, TopKType::list)
+                .flags(WALKS)
+                .docs("2.0.0", "O(k log k)", "Lists the most frequent items.", "key [WITHCOUNT]");
+        table.addRead("topk.info", 2, TopKType::info)
+                .flags(FAST)
+                .docs("2.0.0", "O(1)", "Tells the parameters of a top-k sketch.", "key");
     }
 
     private static OpenTopK open(Call call, OpenTree.Purpose purpose) {
@@ -102,9 +89,7 @@ public final class TopKType extends ModuleType<OpenTopK> {
                     + Grid.DEPTH_MAX);
         }
         sketch.create(k, width, depth, decay);
-        sketch.commit();
-        call.changed("topk.reserve", 1);
-        call.reply().ok();
+        finish(call, sketch, "topk.reserve");
     }
 
     private static void add(Call call, boolean hasIncrements) {
@@ -140,7 +125,7 @@ public final class TopKType extends ModuleType<OpenTopK> {
         sketch.maybeTakeLongToRead(call.count() / Grid.CELLS_OF_ENTRY);
         call.reply().arrayHeader(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
-            call.reply().bool(sketch.isListed(hash(call.request(), i)));
+            call.reply().bool(sketch.isListed(hash(call, i)));
         }
     }
 
@@ -149,12 +134,8 @@ public final class TopKType extends ModuleType<OpenTopK> {
         sketch.maybeTakeLongToRead(call.count() * (sketch.depth() + 1) / Grid.CELLS_OF_ENTRY);
         call.reply().arrayHeader(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
-            call.reply().integer(sketch.estimate(hash(call.request(), i)));
+            call.reply().integer(sketch.estimate(hash(call, i)));
         }
-    }
-
-    private static long hash(Request request, int index) {
-        return MemberKeys.hash(request.array(), request.offset(index), request.size(index));
     }
 
     private static void list(Call call) {
@@ -180,12 +161,9 @@ public final class TopKType extends ModuleType<OpenTopK> {
         OpenTopK sketch = open(call, READ);
         ReplyWriter reply = call.reply();
         reply.mapHeader(4);
-        reply.simpleString("k");
-        reply.integer(sketch.k());
-        reply.simpleString("width");
-        reply.integer(sketch.width());
-        reply.simpleString("depth");
-        reply.integer(sketch.depth());
+        figure(call, "k", sketch.k());
+        figure(call, "width", sketch.width());
+        figure(call, "depth", sketch.depth());
         reply.simpleString("decay");
         reply.doubleValue(sketch.decay());
     }
