@@ -154,6 +154,11 @@ public final class Command {
         return subcommand;
     }
 
+    /** Adds a subcommand that only reads the key behind its name. */
+    public Command readSubcommand(String subcommandName, int subcommandArity, CommandHandler subcommandHandler) {
+        return subcommand(subcommandName, subcommandArity, subcommandHandler).flags(CommandFlag.READONLY).keys(2, 2, 1);
+    }
+
     public String name() {
         return name;
     }

@@ -19,7 +19,7 @@ public final class RdbInput {
     private final InputStream source;
     private final String name;
 
-    private byte[] buffer;
+    private byte[] buffer = new byte[BUFFER_BYTES];
     private long bufferOffset;
     private int marked;
     private int at;
@@ -32,14 +32,6 @@ public final class RdbInput {
     public RdbInput(InputStream source, String name) {
         this.source = source;
         this.name = name;
-        this.buffer = new byte[BUFFER_BYTES];
-    }
-
-    RdbInput(byte[] payload) {
-        source = InputStream.nullInputStream();
-        name = "a dumped value";
-        buffer = payload;
-        end = payload.length;
     }
 
     /** How many bytes have been read. */

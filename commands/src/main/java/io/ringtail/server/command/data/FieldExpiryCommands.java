@@ -21,6 +21,9 @@ final class FieldExpiryCommands {
     private static final long NO_FIELD = -2;
     private static final long NO_END = -1;
 
+    /** An end that removes a field. Zero is never, and the beginning of 1970 is past. */
+    private static final long PAST = 1;
+
     private FieldExpiryCommands() {}
 
     static void register(CommandTable table) {
@@ -48,7 +51,7 @@ final class FieldExpiryCommands {
                         "key [NX|XX] [FNX|FXX] [EX seconds|PX milliseconds"
                                 + "|EXAT unix-time-seconds|PXAT unix-time-milliseconds|KEEPTTL]"
                                 + " FIELDS numfields field value [field value ...]");
-        table.addChange("hgetdel", -5, FieldExpiryCommands::getAndRemove)
+        table.addChange("hgetdel", -5, call -> getAndEnd(call, 2, PAST))
                 .flags(FAST)
                 .elements(HASH, 0, 1)
                 .docs("8.0.0", "O(N), N fields named", "Answers the values of fields and removes them.",
@@ -132,8 +135,7 @@ final class FieldExpiryCommands {
             if (!ExpiryCommands.allows(options, call.collection().endMillis(), endMillis)) {
                 return 0;
             }
-            // Zero is never, and the beginning of 1970 is past.
-            end(call, field, Math.max(1, endMillis));
+            end(call, field, Math.max(PAST, endMillis));
             return endMillis <= call.data().nowMillis() ? 2 : 1;
         });
     }
@@ -210,17 +212,22 @@ final class FieldExpiryCommands {
 
     private static void getAndExpire(Call call) {
         Ends ends = Ends.read(call, "hgetex", "PERSIST");
-        int first = firstField(call, ends.at, 1);
+        getAndEnd(call, ends.at, ends.endMillis);
+    }
+
+    /** @param at the argument that has to be {@code FIELDS} */
+    private static void getAndEnd(Call call, int at, long endMillis) {
+        int first = firstField(call, at, 1);
         boolean found = call.open(HASH);
         call.reply().arrayHeader(call.count() - first);
         for (int i = first; i < call.count(); i++) {
             boolean isThere = found && call.finds(i);
             HashCommands.value(call, isThere);
-            if (isThere && ends.endMillis != Ends.UNCHANGED && ends.endMillis != call.collection().endMillis()) {
-                end(call, i, ends.endMillis);
+            if (isThere && endMillis != Ends.UNCHANGED && endMillis != call.collection().endMillis()) {
+                end(call, i, endMillis);
             }
         }
-        commit(call, ends.endMillis);
+        commit(call, endMillis);
     }
 
     private static void setAndExpire(Call call) {
@@ -262,21 +269,5 @@ final class FieldExpiryCommands {
         for (int i = first; i < call.count(); i += 2) {
             call.changesField(i);
         }
-    }
-
-    private static void getAndRemove(Call call) {
-        int first = firstField(call, 2, 1);
-        boolean found = call.open(HASH);
-        Request request = call.request();
-        call.reply().arrayHeader(call.count() - first);
-        for (int i = first; i < call.count(); i++) {
-            boolean isThere = found && call.finds(i);
-            HashCommands.value(call, isThere);
-            if (isThere) {
-                call.collection().remove(request.array(), request.offset(i), request.size(i));
-                call.changesField(i);
-            }
-        }
-        commit(call, Ends.UNCHANGED);
     }
 }

@@ -1,7 +1,6 @@
 package io.ringtail.server.command.data;
 
 import static io.ringtail.server.command.CommandFlag.LOADING;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.STALE;
 
 import io.ringtail.cluster.collection.OpenCollection;
@@ -69,33 +68,23 @@ public final class InspectionCommands {
     static void register(CommandTable table) {
         Command object = table.add("object", -2, call -> unknownSubcommand(call, "OBJECT"))
                 .docs("2.2.3", "Depends on the subcommand", "Answers what is known of a value's form.", "");
-        object.subcommand("encoding", 3, InspectionCommands::encoding)
-                .flags(READONLY)
-                .keys(2, 2, 1)
+        object.readSubcommand("encoding", 3, InspectionCommands::encoding)
                 .docs("2.2.3", "O(1)", "Names the form in which a value is kept.", "key");
-        object.subcommand("freq", 3, InspectionCommands::freq)
-                .flags(READONLY)
-                .keys(2, 2, 1)
+        object.readSubcommand("freq", 3, InspectionCommands::freq)
                 .docs("4.0.0", "O(1)", "Says how often a key is accessed.", "key");
         object.subcommand("help", 2, call -> help(call.reply(), OBJECT_HELP))
                 .flags(LOADING, STALE)
                 .docs("6.2.0", "O(1)", "Explains the subcommands.", "");
-        object.subcommand("idletime", 3, InspectionCommands::idletime)
-                .flags(READONLY)
-                .keys(2, 2, 1)
+        object.readSubcommand("idletime", 3, InspectionCommands::idletime)
                 .docs("2.2.3", "O(1)", "Counts the seconds since a key was last written.", "key");
-        object.subcommand("refcount", 3, InspectionCommands::refcount)
-                .flags(READONLY)
-                .keys(2, 2, 1)
+        object.readSubcommand("refcount", 3, InspectionCommands::refcount)
                 .docs("2.2.3", "O(1)", "Counts the references to a value, which is one.", "key");
         Command memory = table.add("memory", -2, call -> unknownSubcommand(call, "MEMORY"))
                 .docs("server", "4.0.0", "Depends on the subcommand", "Answers how memory is used.", "");
         memory.subcommand("help", 2, call -> help(call.reply(), MEMORY_HELP))
                 .flags(LOADING, STALE)
                 .docs("server", "4.0.0", "O(1)", "Explains the subcommands.", "");
-        memory.subcommand("usage", -3, InspectionCommands::usage)
-                .flags(READONLY)
-                .keys(2, 2, 1)
+        memory.readSubcommand("usage", -3, InspectionCommands::usage)
                 .docs("server", "4.0.0", "O(1)", "Counts the bytes that a key and its value take.", "key [SAMPLES count]");
     }
 

@@ -9,7 +9,8 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The longest common subsequence of two values: {@code LCS}. Stateless; the handler is confined to the thread that runs
@@ -86,16 +87,15 @@ final class LcsCommands {
         if (length) {
             reply.integer(table.length);
         } else if (indexes) {
-            Matches matches = new Matches();
-            table.walkBack(new byte[table.length], matches);
+            List<Match> matches = table.walkBack(new byte[table.length], minMatchLength);
             reply.mapHeader(2);
             reply.bulk("matches");
-            matches.writeTo(reply, minMatchLength, matchLengths);
+            writeMatches(reply, matches, matchLengths);
             reply.bulk("len");
             reply.integer(table.length);
         } else {
             byte[] common = new byte[table.length];
-            table.walkBack(common, new Matches());
+            table.walkBack(common, 0);
             reply.bulk(common);
         }
     }
@@ -150,17 +150,22 @@ final class LcsCommands {
             return (i - 1L) * b.length + (j - 1);
         }
 
-        /** Fills {@code common} from its end, and reports the stretches both have, last first. */
-        void walkBack(byte[] common, Matches matches) {
+        /** Fills {@code common} from its end. Returns the matches of at least some length, last first. */
+        List<Match> walkBack(byte[] common, long minLength) {
+            List<Match> matches = new ArrayList<>();
             int left = common.length;
             int i = a.length;
             int j = b.length;
             while (i > 0 && j > 0) {
                 if (a[i - 1] == b[j - 1]) {
-                    i--;
-                    j--;
-                    common[--left] = a[i];
-                    matches.match(i, j);
+                    int end = i;
+                    while (i > 0 && j > 0 && a[i - 1] == b[j - 1]) {
+                        j--;
+                        common[--left] = a[--i];
+                    }
+                    if (end - i >= minLength) {
+                        matches.add(new Match(i, j, end - i));
+                    }
                 } else {
                     long cell = cell(i, j);
                     if ((up[(int) (cell >>> 6)] >>> cell & 1) != 0) {
@@ -170,56 +175,28 @@ final class LcsCommands {
                     }
                 }
             }
+            return matches;
         }
     }
 
-    /** Stretches of bytes next to each other in both values, met from the end. */
-    private static final class Matches {
-        /** Start in a, start in b, length; three to a match. */
-        private int[] matches = new int[30];
+    /** A stretch of bytes that are next to each other in both values, by its starts in them. */
+    private record Match(int inA, int inB, int length) {}
 
-        private int count;
-
-        void match(int a, int b) {
-            int last = 3 * (count - 1);
-            if (count > 0 && matches[last] == a + 1 && matches[last + 1] == b + 1) {
-                matches[last]--;
-                matches[last + 1]--;
-                matches[last + 2]++;
-                return;
-            }
-            int at = 3 * count++;
-            if (at == matches.length) {
-                matches = Arrays.copyOf(matches, 2 * at);
-            }
-            matches[at] = a;
-            matches[at + 1] = b;
-            matches[at + 2] = 1;
-        }
-
-        void writeTo(ReplyWriter reply, long minLength, boolean withLengths) {
-            int shown = 0;
-            for (int i = 0; i < count; i++) {
-                shown += matches[3 * i + 2] >= minLength ? 1 : 0;
-            }
-            reply.arrayHeader(shown);
-            for (int i = 0; i < count; i++) {
-                int length = matches[3 * i + 2];
-                if (length >= minLength) {
-                    reply.arrayHeader(withLengths ? 3 : 2);
-                    writeRange(reply, matches[3 * i], length);
-                    writeRange(reply, matches[3 * i + 1], length);
-                    if (withLengths) {
-                        reply.integer(length);
-                    }
-                }
+    private static void writeMatches(ReplyWriter reply, List<Match> matches, boolean withLengths) {
+        reply.arrayHeader(matches.size());
+        for (Match match : matches) {
+            reply.arrayHeader(withLengths ? 3 : 2);
+            writeRange(reply, match.inA, match.length);
+            writeRange(reply, match.inB, match.length);
+            if (withLengths) {
+                reply.integer(match.length);
             }
         }
+    }
 
-        private static void writeRange(ReplyWriter reply, int start, int length) {
-            reply.arrayHeader(2);
-            reply.integer(start);
-            reply.integer(start + length - 1L);
-        }
+    private static void writeRange(ReplyWriter reply, int start, int length) {
+        reply.arrayHeader(2);
+        reply.integer(start);
+        reply.integer(start + length - 1L);
     }
 }

@@ -15,8 +15,10 @@ import java.util.regex.Pattern;
  * <p>Held as the exact decimal expansion, rounded half to even to that format after each operation. Immutable. Work is
  * bounded: text is at most {@link #MAX_TEXT_SIZE} bytes, and exponents beyond the format are refused before anything is
  * computed with them.
+ *
+ * @param value of an infinity only the sign counts
  */
-final class LongDouble {
+record LongDouble(BigDecimal value, boolean isFinite) {
     /** Bytes of the longest text that is read as a number. */
     static final int MAX_TEXT_SIZE = 5 * 1024 - 1;
 
@@ -43,31 +45,18 @@ final class LongDouble {
                     .shiftLeft(EXPONENT_LIMIT - MANTISSA_BITS)),
             true);
 
-    /** Of an infinity only the sign counts. */
-    private final BigDecimal value;
-    private final boolean finite;
-
-    private LongDouble(BigDecimal value, boolean finite) {
-        this.value = value;
-        this.finite = finite;
-    }
-
-    boolean isFinite() {
-        return finite;
-    }
-
     LongDouble plus(LongDouble other) {
-        return finite && other.finite ? ofDecimal(value.add(other.value)) : INFINITE;
+        return isFinite && other.isFinite ? ofDecimal(value.add(other.value)) : INFINITE;
     }
 
     LongDouble negated() {
-        return new LongDouble(value.negate(), finite);
+        return new LongDouble(value.negate(), isFinite);
     }
 
     boolean isBelow(LongDouble other) {
-        return finite && other.finite
+        return isFinite && other.isFinite
                 ? value.compareTo(other.value) < 0
-                : (finite ? 0 : value.signum()) < (other.finite ? 0 : other.value.signum());
+                : (isFinite ? 0 : value.signum()) < (other.isFinite ? 0 : other.value.signum());
     }
 
     /** As Redis shows it: 17 digits behind the point, zeros at the end cut off, never an exponent. */
@@ -114,7 +103,7 @@ final class LongDouble {
         LongDouble number = hexadecimal
                 ? ofBinary(mantissa, exponent - 4L * fractionDigits)
                 : ofDecimalParts(mantissa, exponent - fractionDigits);
-        if (!number.finite || number.value.signum() == 0) {
+        if (!number.isFinite || number.value.signum() == 0) {
             throw CommandException.NOT_A_FLOAT;
         }
         return number;

@@ -13,41 +13,23 @@ abstract sealed class SetJoin implements AutoCloseable {
     /** Of each set whether it stands at a member, and not behind its last. */
     final boolean[] at;
 
-    private boolean started;
-    private MemberStream current = MemberStream.NONE;
+    /** The set that stands at the member given out last. */
+    private @Nullable MemberStream current;
 
     private SetJoin(MemberStream[] sets) {
         this.sets = sets;
         this.at = new boolean[sets.length];
     }
 
-    static SetJoin intersection(MemberStream[] sets) {
-        return new Intersection(sets);
-    }
-
-    static SetJoin union(MemberStream[] sets) {
-        return new Union(sets);
-    }
-
-    /** What is in the first and in no other. */
-    static SetJoin difference(MemberStream[] sets) {
-        return new Difference(sets);
-    }
-
-    /** Moves to the next member; false behind the last. */
-    boolean next() {
-        if (!started) {
-            started = true;
+    /** The set that stands at the next member. Returns null behind the last, and is not called again then. */
+    @Nullable MemberStream next() {
+        if (current == null) {
             begin();
         } else {
             pass(current);
         }
-        MemberStream found = find();
-        if (found == null) {
-            return false;
-        }
-        current = found;
-        return true;
+        current = find();
+        return current;
     }
 
     /** Moves each set to its first member. */
@@ -65,23 +47,11 @@ abstract sealed class SetJoin implements AutoCloseable {
     /** Which set stands at the next member of what they come to; null when there is none. */
     abstract @Nullable MemberStream find();
 
-    byte[] array() {
-        return current.array;
-    }
-
-    int offset() {
-        return current.offset;
-    }
-
-    int size() {
-        return current.size;
-    }
-
     /** How many members there are, if not more than {@code limit}, and closes. */
     long count(long limit) {
         try (this) {
             long count = 0;
-            while (count < limit && next()) {
+            while (count < limit && next() != null) {
                 count++;
             }
             return count;
@@ -95,7 +65,7 @@ abstract sealed class SetJoin implements AutoCloseable {
         }
     }
 
-    private static final class Union extends SetJoin {
+    static final class Union extends SetJoin {
         /** The sets that stand at a member, but for the one that has given out the last. */
         private final PriorityQueue<MemberStream> waiting = new PriorityQueue<>(MemberStream::compareTo);
 
@@ -128,7 +98,7 @@ abstract sealed class SetJoin implements AutoCloseable {
         }
     }
 
-    private static final class Intersection extends SetJoin {
+    static final class Intersection extends SetJoin {
         Intersection(MemberStream[] sets) {
             super(sets);
         }
@@ -162,7 +132,8 @@ abstract sealed class SetJoin implements AutoCloseable {
         }
     }
 
-    private static final class Difference extends SetJoin {
+    /** What is in the first and in no other. */
+    static final class Difference extends SetJoin {
         Difference(MemberStream[] sets) {
             super(sets);
         }

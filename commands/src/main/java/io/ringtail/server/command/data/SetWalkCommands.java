@@ -57,15 +57,15 @@ final class SetWalkCommands {
         table.addRead("sscan", -3, call -> ElementScan.run(call, SET, INSTEAD))
                 .docs("2.8.0", "O(1) a call, O(N) for all N members", "Walks the members of a set, a batch a call.",
                         "key cursor [MATCH pattern] [COUNT count]");
-        table.addRead("sinter", -2, call -> reply(call, SetJoin.intersection(streams(call, 1, call.count() - 1))))
+        table.addRead("sinter", -2, call -> reply(call, new SetJoin.Intersection(streams(call, 1, call.count() - 1))))
                 .flags(WALKS)
                 .keys(1, -1, 1)
                 .docs("1.0.0", "O(N), N members", "Lists what is in all of several sets.", "key [key ...]");
-        table.addRead("sunion", -2, call -> reply(call, SetJoin.union(streams(call, 1, call.count() - 1))))
+        table.addRead("sunion", -2, call -> reply(call, new SetJoin.Union(streams(call, 1, call.count() - 1))))
                 .flags(WALKS)
                 .keys(1, -1, 1)
                 .docs("1.0.0", "O(N), N members", "Lists what is in any of several sets.", "key [key ...]");
-        table.addRead("sdiff", -2, call -> reply(call, SetJoin.difference(streams(call, 1, call.count() - 1))))
+        table.addRead("sdiff", -2, call -> reply(call, new SetJoin.Difference(streams(call, 1, call.count() - 1))))
                 .flags(WALKS)
                 .keys(1, -1, 1)
                 .docs("1.0.0", "O(N), N members", "Lists what is in the first of several sets and in no other.",
@@ -79,17 +79,17 @@ final class SetWalkCommands {
                 })
                 .docs("7.0.0", "O(N), N members", "Counts what is in all of several sets.",
                         "numkeys key [key ...] [LIMIT limit]");
-        table.addStore("sinterstore", -3, call -> store(call, SetJoin::intersection, KeyEvent.SINTERSTORE))
+        table.addStore("sinterstore", -3, call -> store(call, SetJoin.Intersection::new, KeyEvent.SINTERSTORE))
                 .flags(WALKS)
                 .keys(1, -1, 1)
                 .docs("1.0.0", "O(N), N members", "Stores what is in all of several sets.",
                         "destination key [key ...]");
-        table.addStore("sunionstore", -3, call -> store(call, SetJoin::union, KeyEvent.SUNIONSTORE))
+        table.addStore("sunionstore", -3, call -> store(call, SetJoin.Union::new, KeyEvent.SUNIONSTORE))
                 .flags(WALKS)
                 .keys(1, -1, 1)
                 .docs("1.0.0", "O(N), N members", "Stores what is in any of several sets.",
                         "destination key [key ...]");
-        table.addStore("sdiffstore", -3, call -> store(call, SetJoin::difference, KeyEvent.SDIFFSTORE))
+        table.addStore("sdiffstore", -3, call -> store(call, SetJoin.Difference::new, KeyEvent.SDIFFSTORE))
                 .flags(WALKS)
                 .keys(1, -1, 1)
                 .docs("1.0.0", "O(N), N members", "Stores what is in the first of several sets and in no other.",
@@ -168,8 +168,8 @@ final class SetWalkCommands {
     private static void reply(Call call, SetJoin join) {
         KeyBatch batch = new KeyBatch(INSTEAD);
         try (join) {
-            while (join.next()) {
-                batch.add(join.array(), join.offset(), join.size());
+            for (MemberStream member = join.next(); member != null; member = join.next()) {
+                batch.add(member.array, member.offset, member.size);
             }
         }
         batch.writeSetTo(call.reply());
@@ -179,8 +179,8 @@ final class SetWalkCommands {
         Key key = call.key(1, new Key());
         StoredElements stored = new StoredElements(call, key, SET);
         try (SetJoin join = joining.apply(sources(call))) {
-            while (join.next()) {
-                stored.add(join.array(), join.offset(), join.size(), NO_VALUE, 0, 0, 0);
+            for (MemberStream member = join.next(); member != null; member = join.next()) {
+                stored.add(member.array, member.offset, member.size, NO_VALUE, 0, 0, 0);
             }
         }
         if (stored.count() > 0) {
@@ -204,7 +204,7 @@ final class SetWalkCommands {
             return;
         }
         if (found && set.isLarge()) {
-            reply(call, SetJoin.union(streams(call, 1, 1)));
+            reply(call, new SetJoin.Union(streams(call, 1, 1)));
             return;
         }
         ReplyWriter reply = call.reply();
@@ -228,7 +228,8 @@ final class SetWalkCommands {
             }
             limit = call.integer(i + 1, 0, "ERR LIMIT can't be negative");
         }
-        call.reply().integer(SetJoin.intersection(streams(call, 2, (int) count)).count(limit == 0 ? Long.MAX_VALUE : limit));
+        SetJoin common = new SetJoin.Intersection(streams(call, 2, (int) count));
+        call.reply().integer(common.count(limit == 0 ? Long.MAX_VALUE : limit));
     }
 
     private static void srandmember(Call call) {

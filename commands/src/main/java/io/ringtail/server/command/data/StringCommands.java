@@ -7,6 +7,7 @@ import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.OVERWRITES;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
+import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.Key;
@@ -18,6 +19,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
+import io.ringtail.server.command.ManyStrings;
 
 /**
  * Strings read, written and cut: {@code GET}, {@code SET} and their relatives.
@@ -97,7 +99,15 @@ final class StringCommands {
                         "O(N), N keys",
                         "Stores several values at one moment, if none of the keys holds one.",
                         "key value [key value ...]");
-        SetManyCommand.register(table);
+        table.add("msetex", -4, StringCommands::msetex)
+                .flags(WRITE, DENYOOM)
+                .keyFinder(ManyStrings::keys)
+                .docs(
+                        "8.4.0",
+                        "O(N), N keys",
+                        "Stores several values at one moment, on a condition and with an expiry if asked.",
+                        "numkeys key value [key value ...] [NX|XX] [EX seconds|PX milliseconds"
+                                + "|EXAT unix-time-seconds|PXAT unix-time-milliseconds|KEEPTTL]");
         table.addWrite("append", 3, StringCommands::append)
                 .flags(DENYOOM, FAST, CHANGES_PART, READS_FIRST)
                 .docs(
@@ -266,6 +276,42 @@ final class StringCommands {
         }
         storePairs(call);
         call.reply().integer(1);
+    }
+
+    private static void msetex(Call call) {
+        Request request = call.request();
+        ManyStrings arguments = ManyStrings.of(request);
+        boolean hasTime = arguments.hasTime(request);
+        long endMillis = hasTime ? ExpireTime.ofNamed(call, arguments.expiry(), "msetex") : 0;
+        if (arguments.condition() != ManyStrings.Condition.ANY && !arguments.isMetBy(countExisting(call, arguments))) {
+            call.reply().integer(0);
+            return;
+        }
+        DataView data = call.data();
+        for (int i = ManyStrings.FIRST; i < arguments.end(); i += 2) {
+            Key key = call.key(i);
+            if (hasTime && endMillis <= data.nowMillis()) {
+                data.delete(key);
+                call.changed(KeyEvent.DEL, i);
+                continue;
+            }
+            boolean keepsEnd = !hasTime && arguments.expiry() > 0 && data.read(key, call.record(), ValuePart.NONE);
+            long keyEndMillis = keepsEnd ? call.record().expireAtMillis() : endMillis;
+            data.write(key, request.array(), request.offset(i + 1), request.size(i + 1), keyEndMillis);
+            if (hasTime) {
+                call.changed(KeyEvent.EXPIRE, i);
+            }
+            call.changed(KeyEvent.SET, i);
+        }
+        call.reply().integer(1);
+    }
+
+    private static int countExisting(Call call, ManyStrings arguments) {
+        int count = 0;
+        for (int i = ManyStrings.FIRST; i < arguments.end(); i += 2) {
+            count += call.data().exists(call.key(i)) ? 1 : 0;
+        }
+        return count;
     }
 
     private static void checkPairs(Call call, String command) {

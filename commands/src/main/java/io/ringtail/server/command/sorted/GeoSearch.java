@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One search for the places in an area. Made for the command; confined to its thread. */
 final class GeoSearch {
+    private static final String COMPLEXITY = "O(log N + M), M places nearby";
     private static final String AREA = "[FROMMEMBER member|FROMLONLAT longitude latitude]"
             + " <BYRADIUS radius <M|KM|FT|MI>|BYBOX width height <M|KM|FT|MI>"
             + "|BYPOLYGON num-vertices longitude latitude [longitude latitude ...]>";
@@ -54,32 +55,28 @@ final class GeoSearch {
 
     static void register(CommandTable table) {
         table.addRead("geosearch", -7, call -> new GeoSearch(call, 1).search(false))
-                .docs("6.2.0", "O(log N + M), M places nearby", "Finds the places in an area.",
+                .docs("6.2.0", COMPLEXITY, "Finds the places in an area.",
                         "key " + AREA + " [COUNT count [ANY]] [ASC|DESC] [WITHCOORD] [WITHDIST] [WITHHASH]");
         table.addStore("geosearchstore", -8, call -> new GeoSearch(call, 2).search(true))
                 .keys(1, 2, 1)
-                .docs("6.2.0", "O(log N + M), M places nearby", "Stores the places in an area.",
+                .docs("6.2.0", COMPLEXITY, "Stores the places in an area.",
                         "destination source " + AREA + " [COUNT count [ANY]] [ASC|DESC] [STOREDIST]");
-        table.addWrite("georadius", -6, call -> new GeoSearch(call, 1).radius(false, true))
+        addRadius(table, "georadius", false);
+        addRadius(table, "georadiusbymember", true);
+    }
+
+    /** Adds a search around a point or a member, and its form that stores nothing. */
+    private static void addRadius(CommandTable table, String name, boolean byMember) {
+        int firstOption = byMember ? 5 : 6;
+        String places = "the places around a " + (byMember ? "place." : "point.");
+        String syntax = (byMember ? "key member" : "key longitude latitude")
+                + " radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT count [ANY]] [ASC|DESC]";
+        table.addWrite(name, -firstOption, call -> new GeoSearch(call, 1).radius(byMember, true))
                 .flags(DENYOOM, KEYWISE, LAST_KEY, MAY_TAKE_LONG)
-                .keyFinder((request, keys) -> keys(request, 6, keys))
-                .docs("3.2.0", "O(log N + M), M places nearby", "Finds or stores the places around a point.",
-                        "key longitude latitude radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH]"
-                                + " [COUNT count [ANY]] [ASC|DESC] [STORE key|STOREDIST key]");
-        table.addRead("georadius_ro", -6, call -> new GeoSearch(call, 1).radius(false, false))
-                .docs("3.2.10", "O(log N + M), M places nearby", "Finds the places around a point.",
-                        "key longitude latitude radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH]"
-                                + " [COUNT count [ANY]] [ASC|DESC]");
-        table.addWrite("georadiusbymember", -5, call -> new GeoSearch(call, 1).radius(true, true))
-                .flags(DENYOOM, KEYWISE, LAST_KEY, MAY_TAKE_LONG)
-                .keyFinder((request, keys) -> keys(request, 5, keys))
-                .docs("3.2.0", "O(log N + M), M places nearby", "Finds or stores the places around a place.",
-                        "key member radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT count"
-                                + " [ANY]] [ASC|DESC] [STORE key|STOREDIST key]");
-        table.addRead("georadiusbymember_ro", -5, call -> new GeoSearch(call, 1).radius(true, false))
-                .docs("3.2.10", "O(log N + M), M places nearby", "Finds the places around a place.",
-                        "key member radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT count"
-                                + " [ANY]] [ASC|DESC]");
+                .keyFinder((request, keys) -> keys(request, firstOption, keys))
+                .docs("3.2.0", COMPLEXITY, "Finds or stores " + places, syntax + " [STORE key|STOREDIST key]");
+        table.addRead(name + "_ro", -firstOption, call -> new GeoSearch(call, 1).radius(byMember, false))
+                .docs("3.2.10", COMPLEXITY, "Finds " + places, syntax);
     }
 
     private static void keys(Request request, int firstOption, IntConsumer keys) {

@@ -11,6 +11,7 @@ import io.ringtail.server.collection.StreamId;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.KeyEvent;
@@ -26,30 +27,26 @@ final class GroupCommands {
     static void register(CommandTable table) {
         Command xgroup = table.add("xgroup", -2, HelpText.containerAlone("xgroup"))
                 .docs("5.0.0", "Depends on the subcommand", "Makes and removes groups and consumers.", "");
-        xgroup.subcommand("create", -5, call -> place(call, true))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM)
-                .keys(2, 2, 1)
+        addChange(xgroup, "create", -5, call -> place(call, true))
+                .flags(DENYOOM)
                 .docs("5.0.0", "O(log N)", "Makes a consumer group.",
                         "key group id [MKSTREAM] [ENTRIESREAD entries-read]");
-        xgroup.subcommand("setid", -5, call -> place(call, false))
-                .flags(WRITE, CHANGES_COLLECTION)
-                .keys(2, 2, 1)
+        addChange(xgroup, "setid", -5, call -> place(call, false))
                 .docs("5.0.0", "O(log N)", "Sets the id behind which a group reads.",
                         "key group id [ENTRIESREAD entries-read]");
-        xgroup.subcommand("destroy", 4, GroupCommands::destroy)
-                .flags(WRITE, CHANGES_COLLECTION)
-                .keys(2, 2, 1)
+        addChange(xgroup, "destroy", 4, GroupCommands::destroy)
                 .docs("5.0.0", "O(M), M pending entries", "Removes a group.", "key group");
-        xgroup.subcommand("createconsumer", 5, GroupCommands::createConsumer)
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM)
-                .keys(2, 2, 1)
+        addChange(xgroup, "createconsumer", 5, GroupCommands::createConsumer)
+                .flags(DENYOOM)
                 .docs("6.2.0", "O(log N)", "Adds a consumer to a group.", "key group consumer");
-        xgroup.subcommand("delconsumer", 5, GroupCommands::deleteConsumer)
-                .flags(WRITE, CHANGES_COLLECTION)
-                .keys(2, 2, 1)
+        addChange(xgroup, "delconsumer", 5, GroupCommands::deleteConsumer)
                 .docs("5.0.0", "O(M), M pending entries", "Removes a consumer and its pending entries.",
                         "key group consumer");
         HelpText.addTo(xgroup);
+    }
+
+    private static Command addChange(Command xgroup, String name, int arity, CommandHandler handler) {
+        return xgroup.subcommand(name, arity, handler).flags(WRITE, CHANGES_COLLECTION).keys(KEY, KEY, 1);
     }
 
     /** The name of a group or a consumer that may be stored. */

@@ -15,7 +15,11 @@ final class Idempotence {
     private final byte[] producer;
     private byte[] name;
 
-    private Idempotence(Call call, int index) {
+    /** @param earlier what the command has said before */
+    Idempotence(Call call, int index, @Nullable Idempotence earlier) {
+        if (earlier != null) {
+            throw new CommandException("ERR syntax error, IDMP/IDMPAUTO specified multiple times");
+        }
         this.call = call;
         isAutomatic = call.is(index, "IDMPAUTO");
         producer = notEmpty(index + 1, "producer");
@@ -25,14 +29,6 @@ final class Idempotence {
     static boolean isAt(Call call, int index) {
         int left = call.count() - index - 1;
         return (left > 0 && call.is(index, "IDMPAUTO")) || (left > 1 && call.is(index, "IDMP"));
-    }
-
-    /** @param earlier what the command has said before */
-    static Idempotence read(Call call, int index, @Nullable Idempotence earlier) {
-        if (earlier != null) {
-            throw new CommandException("ERR syntax error, IDMP/IDMPAUTO specified multiple times");
-        }
-        return new Idempotence(call, index);
     }
 
     private String option() {

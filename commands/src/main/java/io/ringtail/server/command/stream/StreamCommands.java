@@ -86,7 +86,7 @@ public final class StreamCommands {
         Idempotence idempotence = null;
         for (int taken = 1; taken > 0 && at < call.count() && !call.is(at, "*"); at += taken) {
             if (Idempotence.isAt(call, at)) {
-                idempotence = Idempotence.read(call, at, idempotence);
+                idempotence = new Idempotence(call, at, idempotence);
                 taken = idempotence.argumentCount();
             } else {
                 creates &= !call.is(at, "NOMKSTREAM");

@@ -1,7 +1,6 @@
 package io.ringtail.server.command.stream;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
-import static io.ringtail.server.command.CommandFlag.READONLY;
 
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.collection.ConsumerGroup;
@@ -28,17 +27,11 @@ final class StreamInfoCommands {
     static void register(CommandTable table) {
         Command xinfo = table.add("xinfo", -2, HelpText.containerAlone("xinfo"))
                 .docs("5.0.0", "Depends on the subcommand", "Describes streams, groups and consumers.", "");
-        xinfo.subcommand("stream", -3, call -> new StreamInfoCommands(call).stream())
-                .flags(READONLY)
-                .keys(2, 2, 1)
+        xinfo.readSubcommand("stream", -3, call -> new StreamInfoCommands(call).stream())
                 .docs("5.0.0", "O(P log N), P producers", "Describes a stream.", "key [FULL [COUNT count]]");
-        xinfo.subcommand("groups", 3, call -> new StreamInfoCommands(call).groups())
-                .flags(READONLY)
-                .keys(2, 2, 1)
+        xinfo.readSubcommand("groups", 3, call -> new StreamInfoCommands(call).groups())
                 .docs("5.0.0", "O(M), M consumers", "Describes the groups of a stream.", "key");
-        xinfo.subcommand("consumers", 4, call -> new StreamInfoCommands(call).consumers())
-                .flags(READONLY)
-                .keys(2, 2, 1)
+        xinfo.readSubcommand("consumers", 4, call -> new StreamInfoCommands(call).consumers())
                 .docs("5.0.0", "O(M), M consumers", "Describes the consumers of a group.", "key group");
         HelpText.addTo(xinfo);
     }

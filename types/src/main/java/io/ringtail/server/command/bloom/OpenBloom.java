@@ -3,6 +3,7 @@ package io.ringtail.server.command.bloom;
 import io.ringtail.cluster.collection.CollectionView;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
+import io.ringtail.server.collection.Grid;
 import io.ringtail.server.command.filter.FilterRule;
 import io.ringtail.server.command.filter.Layer;
 import io.ringtail.server.command.filter.OpenFilter;
@@ -116,10 +117,7 @@ final class OpenBloom extends OpenFilter {
      * its hash. Double hashing would give a block too few patterns for low error rates.
      */
     private static int position(long hash, int index) {
-        long word = hash + (index / POSITIONS_IN_WORD + 1) * 0x9E3779B97F4A7C15L;
-        word = (word ^ word >>> 30) * 0xBF58476D1CE4E5B9L;
-        word = (word ^ word >>> 27) * 0x94D049BB133111EBL;
-        word ^= word >>> 31;
+        long word = Grid.random(hash, index / POSITIONS_IN_WORD);
         return (int) (word >>> index % POSITIONS_IN_WORD * POSITION_BITS) & BloomSizing.BLOCK_BITS - 1;
     }
 

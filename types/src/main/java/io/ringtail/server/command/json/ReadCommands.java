@@ -49,9 +49,7 @@ final class ReadCommands {
 
         Command debug = table.container("json.debug")
                 .docs("1.0.0", "Depends on the subcommand", "About how documents are stored.", "");
-        debug.subcommand("memory", -3, ReadCommands::memory)
-                .flags(CommandFlag.READONLY)
-                .keys(2, 2, 1)
+        debug.readSubcommand("memory", -3, ReadCommands::memory)
                 .docs("1.0.0", "O(N), N bytes of the values", "Answers the bytes that values take.", "key [path]");
         HelpText.addTo(debug);
     }
