@@ -40,11 +40,11 @@ public final class Command {
      * @param arity arguments with the name (and the container's name) included; negative: at least so many
      */
     Command(String name, int arity, CommandHandler handler, String group) {
-        this.group = group;
         this.name = name;
         this.fullName = name;
         this.arity = arity;
         this.handler = handler;
+        this.group = group;
     }
 
     /** Finds the keys of a command whose key positions depend on its arguments. */

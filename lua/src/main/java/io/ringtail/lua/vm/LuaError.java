@@ -14,6 +14,10 @@ public final class LuaError extends RuntimeException {
 
     private final boolean isOutOfMemory;
 
+    private LuaError(@Nullable Object value, int level) {
+        this(value, level, false);
+    }
+
     private LuaError(@Nullable Object value, int level, boolean isOutOfMemory) {
         super(null, null, false, false);
         this.isOutOfMemory = isOutOfMemory;
@@ -23,7 +27,7 @@ public final class LuaError extends RuntimeException {
 
     /** An error with exactly this value. */
     public static LuaError of(@Nullable Object value) {
-        return new LuaError(value, -1, false);
+        return new LuaError(value, -1);
     }
 
     /** The script has met the limit of its memory. */
@@ -37,12 +41,12 @@ public final class LuaError extends RuntimeException {
 
     /** An operation of the language has failed. */
     public static LuaError runtime(String message) {
-        return new LuaError(message, 0, false);
+        return new LuaError(message, 0);
     }
 
     /** A builtin blames its caller. */
     public static LuaError library(String message) {
-        return new LuaError(message, 1, false);
+        return new LuaError(message, 1);
     }
 
     /**

@@ -5,7 +5,6 @@ package io.ringtail.server.command.dump;
  * another item comes than it was asked for. Made for one value and dropped with it.
  */
 public final class ModuleReader {
-
     private final RdbReader in;
     private final ModuleId id;
 

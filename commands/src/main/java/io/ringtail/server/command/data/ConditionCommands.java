@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Conditions on the value of a string, with which a lock is given back or prolonged without a script. Stateless. */
 final class ConditionCommands {
-
     private static final int DIGEST_SIZE = 16;
     private static final List<String> CONDITIONS = List.of("IFEQ", "IFNE", "IFDEQ", "IFDNE");
 

@@ -67,7 +67,7 @@ final class Adding {
 
     /** Adds the members at the arguments {@code first}, {@code first + step} and so on, and answers. */
     void run(double[] scores, int first, int step) {
-        OpenSortedSet set = SortedSetCommands.open(call, CHANGE);
+        OpenSortedSet set = SortedSetCommands.open(call, 1, CHANGE);
         long before = set.size();
         double last = Double.NaN;
         for (int i = 0; i < scores.length; i++) {

@@ -61,7 +61,7 @@ final class GeoCommands {
     }
 
     private static void each(Call call, Consumer<GeoPoint> found, Runnable missing) {
-        OpenSortedSet set = SortedSetCommands.open(call, READ);
+        OpenSortedSet set = SortedSetCommands.open(call, 1, READ);
         call.reply().arrayHeader(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
             double score = SortedSetCommands.find(call, set, i);
@@ -78,7 +78,7 @@ final class GeoCommands {
             throw CommandException.SYNTAX;
         }
         double unit = call.count() == 5 ? metersOfUnit(call, 4) : 1;
-        OpenSortedSet set = SortedSetCommands.open(call, READ);
+        OpenSortedSet set = SortedSetCommands.open(call, 1, READ);
         double from = SortedSetCommands.find(call, set, 2);
         double to = SortedSetCommands.find(call, set, 3);
         if (Double.isNaN(from) || Double.isNaN(to)) {

@@ -94,8 +94,7 @@ final class GeoSearch {
 
     private GeoSearch(Call call, int source) {
         this.call = call;
-        this.set = call.trees().sortedSet();
-        boolean ignored = call.open(set, source, READ);
+        this.set = SortedSetCommands.open(call, source, READ);
     }
 
     // ---- arguments

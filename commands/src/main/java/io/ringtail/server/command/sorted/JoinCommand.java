@@ -188,11 +188,6 @@ final class JoinCommand {
         return call.collection();
     }
 
-    private OpenSortedSet sorted(int key) {
-        boolean ignored = call.open(call.trees().sortedSet(), key, READ);
-        return call.trees().sortedSet();
-    }
-
     private static double numberOrZero(double score) {
         return Double.isNaN(score) ? 0 : score;
     }
@@ -203,7 +198,7 @@ final class JoinCommand {
             forEachOfPlain(input, slice, member -> add(member, weight));
             return;
         }
-        OpenSortedSet set = sorted(input.key);
+        OpenSortedSet set = SortedSetCommands.open(call, input.key, READ);
         long end = slice.to == Slice.END ? set.size() : set.countBelowHash((int) slice.to);
         for (long place = slice.from == 0 ? 0 : set.countBelowHash((int) slice.from); place < end; place++) {
             int ignored = set.atHashed(place);
@@ -233,7 +228,8 @@ final class JoinCommand {
 
     /** Keeps the members that the input has too, or for a difference those that it has not. */
     private void filterBy(Input input, Slice slice) {
-        ToDoubleFunction<byte[]> scoreOf = input.isPlain ? lookUpInPlain(input, slice) : sorted(input.key)::find;
+        ToDoubleFunction<byte[]> scoreOf =
+                input.isPlain ? lookUpInPlain(input, slice) : SortedSetCommands.open(call, input.key, READ)::find;
         scores.entrySet().removeIf(entry -> {
             double score = scoreOf.applyAsDouble(entry.getKey().array());
             if (join == Join.INTER) {

@@ -28,7 +28,6 @@ import java.util.stream.LongStream;
  * see {@link Taking}. Stateless; each handler is confined to the thread of its call.
  */
 final class PickCommands {
-
     private PickCommands() {}
 
     static void register(CommandTable table) {
@@ -72,7 +71,7 @@ final class PickCommands {
             throw CommandException.SYNTAX;
         }
         long count = call.count() == 3 ? call.integer(2, 0, "ERR value is out of range, must be positive") : 1;
-        OpenSortedSet set = SortedSetCommands.open(call, CHANGE);
+        OpenSortedSet set = SortedSetCommands.open(call, 1, CHANGE);
         Listing listing = call.count() == 3 ? Listing.of(call.reply(), true) : Listing.FLAT;
         listing.begin(call.reply(), new Ranks(0, Math.min(count, set.size())).replyCount());
         take(call, 1, least, count, listing);
@@ -117,7 +116,7 @@ final class PickCommands {
         if (withScores && Math.abs(wanted) > Long.MAX_VALUE / 2) {
             throw new CommandException("ERR value is out of range");
         }
-        OpenSortedSet set = SortedSetCommands.open(call, READ);
+        OpenSortedSet set = SortedSetCommands.open(call, 1, READ);
         long count = set.size() == 0 ? 0 : wanted < 0 ? -wanted : Math.min(wanted, set.size());
         RandomElements.checkRepeated(count, "members");
         Listing listing = Listing.of(call.reply(), withScores);

@@ -97,8 +97,7 @@ final class RangeCommands {
             throw new CommandException("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
         }
         Function<OpenSortedSet, Ranks> range = kind.parse(call, key + 1, backwards);
-        OpenSortedSet set = call.trees().sortedSet();
-        boolean ignored = call.open(set, key, READ);
+        OpenSortedSet set = SortedSetCommands.open(call, key, READ);
         Ranks ranks = range.apply(set).limit(kind == RangeKind.RANK ? 0 : skipped, most, backwards);
         return new Stretch(set, ranks, backwards, withScores);
     }
@@ -127,11 +126,11 @@ final class RangeCommands {
     }
 
     private static void count(Call call, RangeKind kind) {
-        call.reply().integer(kind.parse(call, 2, false).apply(SortedSetCommands.open(call, READ)).count());
+        call.reply().integer(kind.parse(call, 2, false).apply(SortedSetCommands.open(call, 1, READ)).count());
     }
 
     private static void remove(Call call, RangeKind kind, KeyEvent event) {
-        Ranks ranks = kind.parse(call, 2, false).apply(SortedSetCommands.open(call, CHANGE));
+        Ranks ranks = kind.parse(call, 2, false).apply(SortedSetCommands.open(call, 1, CHANGE));
         OpenSortedSet set = call.trees().sortedSet();
         set.remove(ranks.from(), ranks.to());
         set.commit();

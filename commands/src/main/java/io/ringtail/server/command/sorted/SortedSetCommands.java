@@ -31,10 +31,10 @@ public final class SortedSetCommands {
         table.addChange("zrem", -3, SortedSetCommands::zrem)
                 .flags(READS_FIRST, FAST)
                 .docs("1.2.0", "O(log N) for each member", "Removes members.", "key member [member ...]");
-        table.addRead("zcard", 2, call -> call.reply().integer(open(call, READ).size()))
+        table.addRead("zcard", 2, call -> call.reply().integer(open(call, 1, READ).size()))
                 .flags(FAST)
                 .docs("1.2.0", "O(1)", "Counts the members of a sorted set.", "key");
-        table.addRead("zscore", 3, call -> replyScore(call, find(call, open(call, READ), 2)))
+        table.addRead("zscore", 3, call -> replyScore(call, find(call, open(call, 1, READ), 2)))
                 .flags(FAST)
                 .docs("1.2.0", "O(log N)", "Answers the score of a member.", "key member");
         table.addRead("zmscore", -3, SortedSetCommands::zmscore)
@@ -53,10 +53,10 @@ public final class SortedSetCommands {
         table.addGroup("geo", GeoSearch::register);
     }
 
-    /** The sorted set that argument 1 names. */
-    static OpenSortedSet open(Call call, OpenTree.Purpose purpose) {
+    /** The sorted set that an argument names. */
+    static OpenSortedSet open(Call call, int key, OpenTree.Purpose purpose) {
         OpenSortedSet set = call.trees().sortedSet();
-        boolean ignored = call.open(set, 1, purpose);
+        boolean ignored = call.open(set, key, purpose);
         return set;
     }
 
@@ -92,7 +92,7 @@ public final class SortedSetCommands {
     }
 
     private static void zrem(Call call) {
-        OpenSortedSet set = open(call, CHANGE);
+        OpenSortedSet set = open(call, 1, CHANGE);
         long before = set.size();
         for (int i = 2; i < call.count(); i++) {
             if (!Double.isNaN(find(call, set, i))) {
@@ -107,7 +107,7 @@ public final class SortedSetCommands {
     }
 
     private static void zmscore(Call call) {
-        OpenSortedSet set = open(call, READ);
+        OpenSortedSet set = open(call, 1, READ);
         call.reply().arrayHeader(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
             replyScore(call, find(call, set, i));
@@ -122,7 +122,7 @@ public final class SortedSetCommands {
         if (withScore && !call.is(3, "WITHSCORE")) {
             throw CommandException.SYNTAX;
         }
-        OpenSortedSet set = open(call, READ);
+        OpenSortedSet set = open(call, 1, READ);
         double score = find(call, set, 2);
         ReplyWriter reply = call.reply();
         long rank = Double.isNaN(score) ? -1 : new Ranks(0, set.size()).at(set.rankOfFound(), backwards);

@@ -12,6 +12,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.TypeSettings;
+import java.util.Locale;
 
 /** The commands on the {@link Producers} of a stream. Stateless; each handler is confined to its call's thread. */
 final class ProducerCommands {
@@ -55,11 +56,9 @@ final class ProducerCommands {
         long size = 0;
         for (int i = 2; i < call.count(); i += 2) {
             if (i + 1 < call.count() && call.is(i, "IDMP-DURATION")) {
-                checkFirst(seconds, "IDMP-DURATION");
-                seconds = bounded(call.integer(i + 1), "IDMP-DURATION", Window.SECONDS_MAX, "seconds");
+                seconds = readLimit(call, i, seconds, Window.SECONDS_MAX, "seconds");
             } else if (i + 1 < call.count() && call.is(i, "IDMP-MAXSIZE")) {
-                checkFirst(size, "IDMP-MAXSIZE");
-                size = bounded(call.integer(i + 1), "IDMP-MAXSIZE", Window.SIZE_MAX, "entries");
+                size = readLimit(call, i, size, Window.SIZE_MAX, "entries");
             } else {
                 throw CommandException.SYNTAX;
             }
@@ -74,13 +73,13 @@ final class ProducerCommands {
         call.reply().ok();
     }
 
-    private static void checkFirst(long given, String option) {
+    /** Reads the number behind an option. {@code given} is 0 unless the option has come before. */
+    private static long readLimit(Call call, int index, long given, long most, String unit) {
+        String option = call.text(index).toUpperCase(Locale.ROOT);
         if (given > 0) {
             throw new CommandException("ERR " + option + " specified multiple times");
         }
-    }
-
-    private static long bounded(long value, String option, long most, String unit) {
+        long value = call.integer(index + 1);
         if (value < 1 || value > most) {
             throw new CommandException("ERR " + option + " must be between 1 and " + most + " " + unit);
         }
