@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -362,7 +363,8 @@ class ArchitectureTest {
     }
 
     private static Stream<String> packagesOfModuleTypes() {
-        return CODE.get(ROOT + ".server.command.module.ModuleType").getSubclasses().stream()
+        return CODE.get(ROOT + ".server.command.module.ModuleType").getAllSubclasses().stream()
+                .filter(type -> !type.getModifiers().contains(JavaModifier.ABSTRACT))
                 .map(JavaClass::getPackageName);
     }
 
