@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -243,7 +244,7 @@ class ArchitectureTest {
                             "cluster.view", "server.collection", "server.session")),
             Map.entry("server.command.dump", OF_TYPES),
             Map.entry("server.command.module", OF_MODULE_TYPES),
-            Map.entry("server.command.filter", OF_TYPES),
+            Map.entry("server.command.filter", OF_MODULE_TYPES),
             Map.entry("server.command.bloom", OF_FILTERS),
             Map.entry("server.command.cuckoo", OF_FILTERS),
             Map.entry("server.command.json", OF_JSON),
@@ -362,7 +363,8 @@ class ArchitectureTest {
     }
 
     private static Stream<String> packagesOfModuleTypes() {
-        return CODE.get(ROOT + ".server.command.module.ModuleType").getSubclasses().stream()
+        return CODE.get(ROOT + ".server.command.module.ModuleType").getAllSubclasses().stream()
+                .filter(type -> !type.getModifiers().contains(JavaModifier.ABSTRACT))
                 .map(JavaClass::getPackageName);
     }
 

@@ -1,11 +1,8 @@
 package io.ringtail.server.command.data;
 
 import static io.ringtail.engine.record.CollectionType.HASH;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.READONLY;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.protocol.Request;
@@ -20,10 +17,12 @@ import java.util.function.IntToLongFunction;
  * been removed. Stateless; each handler is confined to the thread that runs its call.
  */
 final class FieldExpiryCommands {
-    private static final String GROUP = "hash";
     private static final String FIELDS = " FIELDS numfields field [field ...]";
     private static final long NO_FIELD = -2;
     private static final long NO_END = -1;
+
+    /** An end that removes a field. Zero is never, and the beginning of 1970 is past. */
+    private static final long PAST = 1;
 
     private FieldExpiryCommands() {}
 
@@ -36,46 +35,41 @@ final class FieldExpiryCommands {
         remaining(table, "hpttl", false, true, "Answers after how many milliseconds fields end.");
         remaining(table, "hexpiretime", true, false, "Answers when fields end, in seconds since 1970.");
         remaining(table, "hpexpiretime", false, false, "Answers when fields end, in milliseconds since 1970.");
-        table.add("hpersist", -5, FieldExpiryCommands::persist)
-                .flags(WRITE, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+        table.addChange("hpersist", -5, FieldExpiryCommands::persist)
+                .flags(FAST)
                 .elements(HASH, 0, 1)
-                .docs(GROUP, "7.4.0", "O(N), N fields named", "Has fields end no more.", "key" + FIELDS);
-        table.add("hgetex", -5, FieldExpiryCommands::getAndExpire)
-                .flags(WRITE, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+                .docs("7.4.0", "O(N), N fields named", "Has fields end no more.", "key" + FIELDS);
+        table.addChange("hgetex", -5, FieldExpiryCommands::getAndExpire)
+                .flags(FAST)
                 .elements(HASH, 0, 1)
-                .docs(GROUP, "8.0.0", "O(N), N fields named", "Answers the values of fields, and says when they end.",
+                .docs("8.0.0", "O(N), N fields named", "Answers the values of fields, and says when they end.",
                         "key [EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds|PERSIST]" + FIELDS);
-        table.add("hsetex", -6, FieldExpiryCommands::setAndExpire)
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+        table.addChange("hsetex", -6, FieldExpiryCommands::setAndExpire)
+                .flags(DENYOOM, FAST)
                 .elements(HASH, 0, 2)
-                .docs(GROUP, "8.0.0", "O(N), N fields named", "Sets fields, all or none, and says when they end.",
+                .docs("8.0.0", "O(N), N fields named", "Sets fields, all or none, and says when they end.",
                         "key [NX|XX] [FNX|FXX] [EX seconds|PX milliseconds"
                                 + "|EXAT unix-time-seconds|PXAT unix-time-milliseconds|KEEPTTL]"
                                 + " FIELDS numfields field value [field value ...]");
-        table.add("hgetdel", -5, FieldExpiryCommands::getAndRemove)
-                .flags(WRITE, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+        table.addChange("hgetdel", -5, call -> getAndEnd(call, 2, PAST))
+                .flags(FAST)
                 .elements(HASH, 0, 1)
-                .docs(GROUP, "8.0.0", "O(N), N fields named", "Answers the values of fields and removes them.", "key" + FIELDS);
+                .docs("8.0.0", "O(N), N fields named", "Answers the values of fields and removes them.",
+                        "key" + FIELDS);
     }
 
     private static void expire(CommandTable table, String name, boolean seconds, boolean relative, String summary, String arguments) {
-        table.add(name, -6, call -> expire(call, seconds, relative, name))
-                .flags(WRITE, DENYOOM, FAST, CHANGES_COLLECTION)
-                .keys(1, 1, 1)
+        table.addChange(name, -6, call -> expire(call, seconds, relative, name))
+                .flags(DENYOOM, FAST)
                 .elements(HASH, 0, 1)
-                .docs(GROUP, "7.4.0", "O(N), N fields named", summary, arguments + " [NX|XX|GT|LT]" + FIELDS);
+                .docs("7.4.0", "O(N), N fields named", summary, arguments + " [NX|XX|GT|LT]" + FIELDS);
     }
 
     private static void remaining(CommandTable table, String name, boolean seconds, boolean relative, String summary) {
-        table.add(name, -5, call -> remaining(call, seconds, relative))
-                .flags(READONLY, FAST)
-                .keys(1, 1, 1)
+        table.addRead(name, -5, call -> remaining(call, seconds, relative))
+                .flags(FAST)
                 .elements(HASH, 0, 1)
-                .docs(GROUP, "7.4.0", "O(N), N fields named", summary, "key" + FIELDS);
+                .docs("7.4.0", "O(N), N fields named", summary, "key" + FIELDS);
     }
 
     /**
@@ -133,9 +127,7 @@ final class FieldExpiryCommands {
     }
 
     private static void expire(Call call, boolean seconds, boolean relative, String command) {
-        if (call.integer(2) < 0) {
-            throw new CommandException("ERR invalid expire time, must be >= 0");
-        }
+        long ignored = call.integerAtLeast(2, 0, "ERR invalid expire time, must be >= 0");
         long endMillis = ExpireTime.ofCommand(call, 2, seconds, relative, command);
         int options = ExpiryCommands.option(call, 3);
         int first = firstField(call, options == 0 ? 3 : 4, 1);
@@ -143,8 +135,7 @@ final class FieldExpiryCommands {
             if (!ExpiryCommands.allows(options, call.collection().endMillis(), endMillis)) {
                 return 0;
             }
-            // Zero is never, and the beginning of 1970 is past.
-            end(call, field, Math.max(1, endMillis));
+            end(call, field, Math.max(PAST, endMillis));
             return endMillis <= call.data().nowMillis() ? 2 : 1;
         });
     }
@@ -204,8 +195,10 @@ final class FieldExpiryCommands {
                 } else if (call.is(ends.at, keeps)) {
                     ends.endMillis = sets ? UNCHANGED : 0;
                     isGiven = true;
+                } else if (!ExpireTime.isNamed(call, ends.at) || ends.at + 1 == call.count()) {
+                    throw CommandException.SYNTAX;
                 } else {
-                    ends.readTime(call, command);
+                    ends.endMillis = ExpireTime.ofNamed(call, ends.at++, command);
                     isGiven = true;
                 }
                 ends.at++;
@@ -215,31 +208,26 @@ final class FieldExpiryCommands {
             }
             return ends;
         }
-
-        private void readTime(Call call, String command) {
-            boolean inSeconds = call.is(at, "EX") || call.is(at, "EXAT");
-            boolean isRelative = call.is(at, "EX") || call.is(at, "PX");
-            if (!inSeconds && !isRelative && !call.is(at, "PXAT") || at + 1 == call.count()) {
-                throw CommandException.SYNTAX;
-            }
-            at++;
-            endMillis = ExpireTime.ofOption(call, at, inSeconds, isRelative, command);
-        }
     }
 
     private static void getAndExpire(Call call) {
         Ends ends = Ends.read(call, "hgetex", "PERSIST");
-        int first = firstField(call, ends.at, 1);
+        getAndEnd(call, ends.at, ends.endMillis);
+    }
+
+    /** @param at the argument that has to be {@code FIELDS} */
+    private static void getAndEnd(Call call, int at, long endMillis) {
+        int first = firstField(call, at, 1);
         boolean found = call.open(HASH);
         call.reply().arrayHeader(call.count() - first);
         for (int i = first; i < call.count(); i++) {
             boolean isThere = found && call.finds(i);
             HashCommands.value(call, isThere);
-            if (isThere && ends.endMillis != Ends.UNCHANGED && ends.endMillis != call.collection().endMillis()) {
-                end(call, i, ends.endMillis);
+            if (isThere && endMillis != Ends.UNCHANGED && endMillis != call.collection().endMillis()) {
+                end(call, i, endMillis);
             }
         }
-        commit(call, ends.endMillis);
+        commit(call, endMillis);
     }
 
     private static void setAndExpire(Call call) {
@@ -281,21 +269,5 @@ final class FieldExpiryCommands {
         for (int i = first; i < call.count(); i += 2) {
             call.changesField(i);
         }
-    }
-
-    private static void getAndRemove(Call call) {
-        int first = firstField(call, 2, 1);
-        boolean found = call.open(HASH);
-        Request request = call.request();
-        call.reply().arrayHeader(call.count() - first);
-        for (int i = first; i < call.count(); i++) {
-            boolean isThere = found && call.finds(i);
-            HashCommands.value(call, isThere);
-            if (isThere) {
-                call.collection().remove(request.array(), request.offset(i), request.size(i));
-                call.changesField(i);
-            }
-        }
-        commit(call, Ends.UNCHANGED);
     }
 }

@@ -2,14 +2,10 @@ package io.ringtail.server.command.sorted;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.REPLACE;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
-import static io.ringtail.server.command.CommandFlag.FIRST_KEY;
 import static io.ringtail.server.command.CommandFlag.KEYWISE;
 import static io.ringtail.server.command.CommandFlag.LAST_KEY;
 import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
-import static io.ringtail.server.command.CommandFlag.READONLY;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.OpenSortedSet;
@@ -29,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One search for the places in an area. Made for the command; confined to its thread. */
 final class GeoSearch {
+    private static final String COMPLEXITY = "O(log N + M), M places nearby";
     private static final String AREA = "[FROMMEMBER member|FROMLONLAT longitude latitude]"
             + " <BYRADIUS radius <M|KM|FT|MI>|BYBOX width height <M|KM|FT|MI>"
             + "|BYPOLYGON num-vertices longitude latitude [longitude latitude ...]>";
@@ -57,42 +54,29 @@ final class GeoSearch {
     private boolean storesDistance;
 
     static void register(CommandTable table) {
-        table.add("geosearch", -7, call -> new GeoSearch(call, 1).search(false))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("geo", "6.2.0", "O(log N + M), M places nearby", "Finds the places in an area.",
+        table.addRead("geosearch", -7, call -> new GeoSearch(call, 1).search(false))
+                .docs("6.2.0", COMPLEXITY, "Finds the places in an area.",
                         "key " + AREA + " [COUNT count [ANY]] [ASC|DESC] [WITHCOORD] [WITHDIST] [WITHHASH]");
-        table.add("geosearchstore", -8, call -> new GeoSearch(call, 2).search(true))
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, KEYWISE, FIRST_KEY, MAY_TAKE_LONG)
+        table.addStore("geosearchstore", -8, call -> new GeoSearch(call, 2).search(true))
                 .keys(1, 2, 1)
-                .docs("geo", "6.2.0", "O(log N + M), M places nearby", "Stores the places in an area.",
+                .docs("6.2.0", COMPLEXITY, "Stores the places in an area.",
                         "destination source " + AREA + " [COUNT count [ANY]] [ASC|DESC] [STOREDIST]");
-        table.add("georadius", -6, call -> new GeoSearch(call, 1).radius(false, true))
-                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .keyFinder((request, keys) -> keys(request, 6, keys))
-                .docs("geo", "3.2.0", "O(log N + M), M places nearby", "Finds or stores the places around a point.",
-                        "key longitude latitude radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH]"
-                                + " [COUNT count [ANY]] [ASC|DESC] [STORE key|STOREDIST key]");
-        table.add("georadius_ro", -6, call -> new GeoSearch(call, 1).radius(false, false))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("geo", "3.2.10", "O(log N + M), M places nearby", "Finds the places around a point.",
-                        "key longitude latitude radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH]"
-                                + " [COUNT count [ANY]] [ASC|DESC]");
-        table.add("georadiusbymember", -5, call -> new GeoSearch(call, 1).radius(true, true))
-                .flags(WRITE, DENYOOM, KEYWISE, LAST_KEY, MAY_TAKE_LONG)
-                .keys(1, 1, 1)
-                .keyFinder((request, keys) -> keys(request, 5, keys))
-                .docs("geo", "3.2.0", "O(log N + M), M places nearby", "Finds or stores the places around a place.",
-                        "key member radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT count"
-                                + " [ANY]] [ASC|DESC] [STORE key|STOREDIST key]");
-        table.add("georadiusbymember_ro", -5, call -> new GeoSearch(call, 1).radius(true, false))
-                .flags(READONLY)
-                .keys(1, 1, 1)
-                .docs("geo", "3.2.10", "O(log N + M), M places nearby", "Finds the places around a place.",
-                        "key member radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT count"
-                                + " [ANY]] [ASC|DESC]");
+        addRadius(table, "georadius", false);
+        addRadius(table, "georadiusbymember", true);
+    }
+
+    /** Adds a search around a point or a member, and its form that stores nothing. */
+    private static void addRadius(CommandTable table, String name, boolean byMember) {
+        int firstOption = byMember ? 5 : 6;
+        String places = "the places around a " + (byMember ? "place." : "point.");
+        String syntax = (byMember ? "key member" : "key longitude latitude")
+                + " radius <M|KM|FT|MI> [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT count [ANY]] [ASC|DESC]";
+        table.addWrite(name, -firstOption, call -> new GeoSearch(call, 1).radius(byMember, true))
+                .flags(DENYOOM, KEYWISE, LAST_KEY, MAY_TAKE_LONG)
+                .keyFinder((request, keys) -> keys(request, firstOption, keys))
+                .docs("3.2.0", COMPLEXITY, "Finds or stores " + places, syntax + " [STORE key|STOREDIST key]");
+        table.addRead(name + "_ro", -firstOption, call -> new GeoSearch(call, 1).radius(byMember, false))
+                .docs("3.2.10", COMPLEXITY, "Finds " + places, syntax);
     }
 
     private static void keys(Request request, int firstOption, IntConsumer keys) {
@@ -110,8 +94,7 @@ final class GeoSearch {
 
     private GeoSearch(Call call, int source) {
         this.call = call;
-        this.set = call.trees().sortedSet();
-        boolean ignored = call.open(set, source, READ);
+        this.set = SortedSetCommands.open(call, source, READ);
     }
 
     // ---- arguments
@@ -203,10 +186,7 @@ final class GeoSearch {
     /** Reads an option that all searches have. Returns how many arguments behind it belong to it. */
     private int readOption(int index) {
         if (call.is(index, "COUNT") && index + 1 < call.count()) {
-            most = call.integer(index + 1);
-            if (most <= 0) {
-                throw new CommandException("ERR COUNT must be > 0");
-            }
+            most = call.integerAtLeast(index + 1, 1, "ERR COUNT must be > 0");
             return 1;
         }
         switch (call.quoted(index).toUpperCase(Locale.ROOT)) {

@@ -1,10 +1,8 @@
 package io.ringtail.server.command.stream;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
-import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.server.collection.OpenStream;
 import io.ringtail.server.collection.Producers;
@@ -14,26 +12,23 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.TypeSettings;
+import java.util.Locale;
 
 /** The commands on the {@link Producers} of a stream. Stateless; each handler is confined to its call's thread. */
 final class ProducerCommands {
     private ProducerCommands() {}
 
     static void register(CommandTable table) {
-        table.add("xcfgset", -2, ProducerCommands::xcfgset)
-                .flags(WRITE, CHANGES_COLLECTION, FAST)
-                .keys(1, 1, 1)
+        table.addChange("xcfgset", -2, ProducerCommands::xcfgset)
+                .flags(FAST)
                 .docs(
-                        "stream",
                         "8.6.0",
                         "O(M), M remembered messages",
                         "Sets how much a stream remembers for IDMP.",
                         "key [IDMP-DURATION idmp-duration] [IDMP-MAXSIZE idmp-maxsize]");
-        table.add("xidmprecord", 5, ProducerCommands::xidmprecord)
-                .flags(WRITE, CHANGES_COLLECTION, DENYOOM, FAST)
-                .keys(1, 1, 1)
+        table.addChange("xidmprecord", 5, ProducerCommands::xidmprecord)
+                .flags(DENYOOM, FAST)
                 .docs(
-                        "stream",
                         "8.6.2",
                         "O(log N)",
                         "Names the producer and the message of an entry, as IDMP does.",
@@ -61,11 +56,9 @@ final class ProducerCommands {
         long size = 0;
         for (int i = 2; i < call.count(); i += 2) {
             if (i + 1 < call.count() && call.is(i, "IDMP-DURATION")) {
-                checkFirst(seconds, "IDMP-DURATION");
-                seconds = bounded(call.integer(i + 1), "IDMP-DURATION", Window.SECONDS_MAX, "seconds");
+                seconds = readLimit(call, i, seconds, Window.SECONDS_MAX, "seconds");
             } else if (i + 1 < call.count() && call.is(i, "IDMP-MAXSIZE")) {
-                checkFirst(size, "IDMP-MAXSIZE");
-                size = bounded(call.integer(i + 1), "IDMP-MAXSIZE", Window.SIZE_MAX, "entries");
+                size = readLimit(call, i, size, Window.SIZE_MAX, "entries");
             } else {
                 throw CommandException.SYNTAX;
             }
@@ -80,13 +73,13 @@ final class ProducerCommands {
         call.reply().ok();
     }
 
-    private static void checkFirst(long given, String option) {
+    /** Reads the number behind an option. {@code given} is 0 unless the option has come before. */
+    private static long readLimit(Call call, int index, long given, long most, String unit) {
+        String option = call.text(index).toUpperCase(Locale.ROOT);
         if (given > 0) {
             throw new CommandException("ERR " + option + " specified multiple times");
         }
-    }
-
-    private static long bounded(long value, String option, long most, String unit) {
+        long value = call.integer(index + 1);
         if (value < 1 || value > most) {
             throw new CommandException("ERR " + option + " must be between 1 and " + most + " " + unit);
         }

@@ -3,6 +3,7 @@ package io.ringtail.server.command.bloom;
 import io.ringtail.cluster.collection.CollectionView;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.engine.record.CollectionType;
+import io.ringtail.server.collection.Grid;
 import io.ringtail.server.command.filter.FilterRule;
 import io.ringtail.server.command.filter.Layer;
 import io.ringtail.server.command.filter.OpenFilter;
@@ -63,27 +64,16 @@ final class OpenBloom extends OpenFilter {
         return value.length == BLOCK_SIZE;
     }
 
-    @Override
-    public boolean mayContain(long hash) {
-        int[] layers = layers();
-        for (int i = layers.length - 1; i >= 0; i--) {
-            if (findBlock(layers[i], hash) && hasBits(layers[i], hash)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     Addition add(long hash) {
         // The newest layer is asked last, so that the tree stands at the block that is to be written.
         int newest = ownLayers()[layerCount() - 1];
         for (int layer : layers()) {
-            if (layer != newest && findBlock(layer, hash) && hasBits(layer, hash)) {
+            if (layer != newest && findBlock(layer, hash) && isInBlock(layer, hash)) {
                 return Addition.KNOWN;
             }
         }
         boolean isStored = findBlock(newest, hash);
-        if (isStored && hasBits(newest, hash)) {
+        if (isStored && isInBlock(newest, hash)) {
             return Addition.KNOWN;
         }
         if (addedCount() >= capacity()) {
@@ -108,8 +98,9 @@ final class OpenBloom extends OpenFilter {
         return Addition.ADDED;
     }
 
-    /** Whether the block that the tree stands at has all bits of an item. */
-    private boolean hasBits(int layer, long hash) {
+    /** The block has to have all bits of the item. */
+    @Override
+    protected boolean isInBlock(int layer, long hash) {
         byte[] array = tree.valueArray();
         int offset = tree.valueOffset();
         for (int i = 0; i < Layer.bitCount(layer); i++) {
@@ -126,10 +117,7 @@ final class OpenBloom extends OpenFilter {
      * its hash. Double hashing would give a block too few patterns for low error rates.
      */
     private static int position(long hash, int index) {
-        long word = hash + (index / POSITIONS_IN_WORD + 1) * 0x9E3779B97F4A7C15L;
-        word = (word ^ word >>> 30) * 0xBF58476D1CE4E5B9L;
-        word = (word ^ word >>> 27) * 0x94D049BB133111EBL;
-        word ^= word >>> 31;
+        long word = Grid.random(hash, index / POSITIONS_IN_WORD);
         return (int) (word >>> index % POSITIONS_IN_WORD * POSITION_BITS) & BloomSizing.BLOCK_BITS - 1;
     }
 
