@@ -13,6 +13,7 @@ import io.ringtail.engine.compaction.VoidMembers;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.DiskFullException;
 import io.ringtail.engine.io.ThreadNice;
+import io.ringtail.engine.io.Threads;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;

@@ -3,6 +3,7 @@ package io.ringtail.engine;
 import io.ringtail.engine.compaction.CompactionResult;
 import io.ringtail.engine.compaction.CompactionRunner;
 import io.ringtail.engine.io.ThreadNice;
+import io.ringtail.engine.io.Threads;
 import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;

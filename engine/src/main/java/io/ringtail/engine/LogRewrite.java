@@ -1,7 +1,7 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
-import io.ringtail.engine.commitlog.EntryBatch;
+import io.ringtail.engine.commitlog.FrameBuffer;
 import io.ringtail.engine.commitlog.LogPosition;
 import io.ringtail.engine.io.Courtesy;
 import io.ringtail.engine.io.ThreadNice;
@@ -82,7 +82,7 @@ final class LogRewrite {
 
     private boolean copyRecords() throws IOException {
         try (RecordCursor cursor = active.memtable.cursor(0, -1, new ValuePart().bytes(0, BATCH_BYTES - 1));
-                EntryBatch batch = new EntryBatch()) {
+                FrameBuffer batch = new FrameBuffer()) {
             Courtesy courtesy = ThreadNice.courtesy();
             while (cursor.next()) {
                 courtesy.worked(cursor.record().size());

@@ -1,5 +1,6 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.Arrays;
@@ -40,16 +41,16 @@ public final class Notes {
      */
     public void put(long id, byte[] note, byte @Nullable [] abridged) {
         if (abridged == null) {
-            writers.current().log.addNote(id, note);
+            writers.current().log.get().addNote(id, note);
         } else {
-            writers.current().log.addAbridgedNote(id, abridged);
+            writers.current().log.get().addAbridgedNote(id, abridged);
         }
         live.put(id, note);
     }
 
     public void remove(long id) {
         if (live.remove(id) != null) {
-            writers.current().log.addNote(id, REMOVED);
+            writers.current().log.get().addNote(id, REMOVED);
         }
     }
 
@@ -79,7 +80,7 @@ public final class Notes {
     /** Returns whether the record is the quoted one, and has been logged as a quote. */
     boolean maybeLogQuote(StoreWriter writer, Record record) {
         if (record == writer.quoted) {
-            writer.log.addQuote(writer.quotedId, writer.quotedOffset, record.isCollection());
+            writer.log.get().addQuote(writer.quotedId, writer.quotedOffset, record.isCollection());
         }
         return record == writer.quoted;
     }
@@ -88,16 +89,12 @@ public final class Notes {
     boolean isQuotedExactly(StoreWriter writer, Key key, Record header) {
         byte[] note = Objects.requireNonNull(live.get(writer.quotedId));
         int size = header.size();
-        int from = writer.quotedOffset + varintSize(key.size()) + key.size() + varintSize(size);
+        int from = writer.quotedOffset + Varints.size(key.size()) + key.size() + Varints.size(size);
         // No record begins with all the bytes of another.
         return size <= note.length - from && Arrays.equals(note, from, from + size, header.encoded(), 0, size);
     }
 
-    private static int varintSize(int positive) {
-        return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(positive), 7);
-    }
-
     void logAgain() {
-        live.forEach(writers.current().log::addNote);
+        live.forEach(writers.current().log.get()::addNote);
     }
 }

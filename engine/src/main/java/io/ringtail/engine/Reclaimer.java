@@ -1,6 +1,7 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.io.ThreadNice;
+import io.ringtail.engine.io.Threads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -21,9 +22,8 @@ final class Reclaimer implements Executor {
 
     /** Without a factory there is no thread, and somebody calls {@link #runOnce}. */
     Reclaimer(@Nullable ThreadFactory threads) {
-        thread = threads == null ? null : threads.newThread(this::run);
+        thread = Threads.maybeCreate(threads, "store-reclaim", this::run);
         if (thread != null) {
-            thread.setName("store-reclaim");
             thread.start();
         }
     }

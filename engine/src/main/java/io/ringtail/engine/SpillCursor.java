@@ -1,5 +1,6 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 
@@ -27,20 +28,10 @@ final class SpillCursor {
     /** Returns where the next record goes. */
     static int write(Key key, Record record, byte[] chunk, int offset) {
         chunk[offset] = 0;
-        int at = writeVarint(key.size(), chunk, offset + 1);
+        int at = Varints.put(chunk, offset + 1, key.size());
         System.arraycopy(key.bytes(), 0, chunk, at, key.size());
-        at = writeVarint(record.size(), chunk, at + key.size());
+        at = Varints.put(chunk, at + key.size(), record.size());
         return at + record.encode(chunk, at);
-    }
-
-    private static int writeVarint(int value, byte[] chunk, int offset) {
-        int at = offset;
-        int rest = value;
-        for (; rest >= 0x80; rest >>>= 7) {
-            chunk[at++] = (byte) (rest | 0x80);
-        }
-        chunk[at] = (byte) rest;
-        return at + 1;
     }
 
     boolean next() {
@@ -62,13 +53,8 @@ final class SpillCursor {
     }
 
     private int readVarint() {
-        int value = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte next = chunk[at++];
-            value |= (next & 0x7F) << shift;
-            if (next >= 0) {
-                return value;
-            }
-        }
+        int value = Varints.read(chunk, at);
+        at += Varints.size(value);
+        return value;
     }
 }

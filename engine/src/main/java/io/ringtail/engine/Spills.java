@@ -3,6 +3,7 @@ package io.ringtail.engine;
 import io.ringtail.engine.commitlog.SpillNote;
 import io.ringtail.engine.io.ChunkFile;
 import io.ringtail.engine.io.FileSystem;
+import io.ringtail.engine.io.Threads;
 import io.ringtail.engine.lock.WriteLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -358,10 +359,8 @@ public final class Spills {
             isStopped = true;
             running = thread;
         }
-        if (running != null) {
-            LockSupport.unpark(running);
-            Threads.join(running);
-        }
+        LockSupport.unpark(running);
+        Threads.join(running);
         for (Merge merge : merges) {
             boolean ignored = merge.file.leave();
         }

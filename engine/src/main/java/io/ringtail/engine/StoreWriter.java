@@ -1,11 +1,12 @@
 package io.ringtail.engine;
 
-import io.ringtail.engine.commitlog.EntrySink;
+import io.ringtail.engine.commitlog.FrameBuffer;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.memtable.MemtableWriter;
 import io.ringtail.engine.record.Difference;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreWriter {
 
-    final EntrySink log;
+    /** Gives the buffer for the next entry. */
+    final Supplier<FrameBuffer> log;
+
     final Record patchHeader = new Record();
 
     /** See {@link Notes#quote}. */
@@ -30,7 +33,7 @@ final class StoreWriter {
     private @Nullable MemtableWriter cells;
 
     /** @param choice turns a memtable's sole writer into the one to use */
-    StoreWriter(EntrySink log, UnaryOperator<MemtableWriter> choice) {
+    StoreWriter(Supplier<FrameBuffer> log, UnaryOperator<MemtableWriter> choice) {
         this.log = log;
         this.choice = choice;
     }
@@ -48,12 +51,12 @@ final class StoreWriter {
     /** Logs the record that this writer has just merged into a memtable. */
     void logMerged(MemtableWriter active, Key key, Record record, boolean isWhole) {
         if (record.isCollection() && record.size() <= Difference.RECORD_BYTES_MAX) {
-            log.addHeader(key, record, isWhole, active.base(), active.baseSize());
+            log.get().addHeader(key, record, isWhole, active.base(), active.baseSize());
             active.keepAsBase(record);
         } else if (isWhole) {
-            log.addWhole(key, record);
+            log.get().addWhole(key, record);
         } else {
-            log.add(key, record);
+            log.get().add(key, record);
         }
     }
 }

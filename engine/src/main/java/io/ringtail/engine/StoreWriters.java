@@ -1,7 +1,7 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
-import io.ringtail.engine.commitlog.EntryBatch;
+import io.ringtail.engine.commitlog.FrameBuffer;
 import io.ringtail.engine.commitlog.LogLane;
 import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.memtable.MemtableWriter;
@@ -20,8 +20,8 @@ final class StoreWriters implements AutoCloseable {
 
     private final class OfThread {
         final Thread thread = Thread.currentThread();
-        final EntryBatch batch = new EntryBatch();
-        final StoreWriter writer = new StoreWriter(batch, MemtableWriter::beside);
+        final FrameBuffer batch = new FrameBuffer();
+        final StoreWriter writer = new StoreWriter(() -> batch, MemtableWriter::beside);
         final Runnable publisher = this::publish;
 
         final LogLane lane = log.openLane();
@@ -57,7 +57,7 @@ final class StoreWriters implements AutoCloseable {
     StoreWriters(WriteLock lock, CommitLog log) {
         this.lock = lock;
         this.log = log;
-        ofWhole = new StoreWriter(log, UnaryOperator.identity());
+        ofWhole = new StoreWriter(log::frame, UnaryOperator.identity());
     }
 
     private OfThread register() {

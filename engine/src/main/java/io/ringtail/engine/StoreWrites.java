@@ -141,7 +141,7 @@ final class StoreWrites {
                 && !active.patch(key, patch, copiedMax)) {
             return false;
         }
-        writer.log.addPatch(key, patch);
+        writer.log.get().addPatch(key, patch);
         memtables.view().active.isPatched = true;
         patch.headerInto(writer.patchHeader);
         noteChange(key, writer.patchHeader);
@@ -172,7 +172,7 @@ final class StoreWrites {
     void mergeGrowing(Key key, Record record) {
         StoreWriter writer = writerOf(key);
         memtables.putGrowing(writer, key, record);
-        writer.log.add(key, record);
+        writer.log.get().add(key, record);
         noteChange(key, record);
     }
 
@@ -198,12 +198,12 @@ final class StoreWrites {
 
     /** See {@link ResidentHost#logAhead}. */
     void logAhead(Key key, Record record) {
-        writerOf(key).log.add(key, record);
+        writerOf(key).log.get().add(key, record);
     }
 
     /** See {@link ResidentHost#logDelta}. */
     void logDelta(Key key, long hlc, long actor, byte[] array, int offset, int size) {
-        writerOf(key).log.addDelta(key, array, offset, size);
+        writerOf(key).log.get().addDelta(key, array, offset, size);
         changes.changed(key);
         for (KeyListener told : keyListeners) {
             told.changedInPlace(key, hlc, actor);

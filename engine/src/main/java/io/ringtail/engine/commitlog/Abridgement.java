@@ -1,5 +1,6 @@
 package io.ringtail.engine.commitlog;
 
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Difference;
 import io.ringtail.engine.record.Key;
 import java.util.Arrays;
@@ -75,7 +76,7 @@ public final class Abridgement {
             out = new byte[Math.max(note.length + 2 * VARINT_BYTES_MAX, Math.min(2 * out.length, NOTE_BYTES_MAX))];
         }
         out[0] = note[0];
-        int written = FrameBuffer.putVarint(out, 1, note.length);
+        int written = Varints.put(out, 1, note.length);
         int literal = 1;
         for (int i = 0; i < offsetCount; i++) {
             in = note;
@@ -108,7 +109,7 @@ public final class Abridgement {
     }
 
     private int putLiteral(int offset, byte[] source, int from, int to) {
-        int start = FrameBuffer.putVarint(out, offset, to - from);
+        int start = Varints.put(out, offset, to - from);
         System.arraycopy(source, from, out, start, to - from);
         return start + to - from;
     }
@@ -145,8 +146,8 @@ public final class Abridgement {
             if (size < 0) {
                 return null;
             }
-            require(LogFormat.varintSize(size) <= note.length - written, "its size");
-            written = copyLiteral(note, put(note, FrameBuffer.putVarint(note, written, size), header, 0, size));
+            require(Varints.size(size) <= note.length - written, "its size");
+            written = copyLiteral(note, put(note, Varints.put(note, written, size), header, 0, size));
         }
         require(written == note.length, "its size");
         return note;
@@ -196,7 +197,7 @@ public final class Abridgement {
     private int readVarint() {
         int value = LogFormat.varint(in, at, in.length);
         require(value >= 0, "a number");
-        at += LogFormat.varintSize(value);
+        at += Varints.size(value);
         return value;
     }
 

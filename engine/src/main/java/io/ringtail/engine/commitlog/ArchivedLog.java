@@ -57,9 +57,8 @@ public final class ArchivedLog {
         long end = from;
         try (SegmentReader reader = SegmentReader.open(files, segment, id)) {
             while (reader.next()) {
-                long position = LogPosition.toLong(id, reader.frameOffset());
-                if (position == end || reader.link() == end) {
-                    end = position + reader.frameSize();
+                if (reader.follows(end)) {
+                    end = reader.endPosition();
                 }
             }
         }
@@ -75,32 +74,48 @@ public final class ArchivedLog {
     public static void replay(
             FileSystem files, SortedMap<Long, Path> segments, long from, long to, long throughHlc, CommitLogReplay into)
             throws IOException {
-        Key key = new Key();
-        Record record = new Record();
         Latest latest = new Latest();
         Cut cut = new Cut(into);
         long unmerged = throughHlc == -1 ? to : UnmergedSpills.firstCommit(files, segments, from, to);
-        long end = from;
         // Only a log that was repaired lacks bases, and its server has left those differences out too.
         try (Differences looking = new Differences(latest, _ -> {});
                 Differences taking = new Differences(cut, _ -> {})) {
             long restart = RestartAhead.find(files, segments, from);
             looking.beginAtRestart(restart);
             taking.beginAtRestart(restart);
-            for (Map.Entry<Long, Path> segment : segments.entrySet()) {
-                try (SegmentReader reader = SegmentReader.open(files, segment.getValue(), segment.getKey())) {
-                    while (end < to && reader.next()) {
-                        long position = LogPosition.toLong(segment.getKey(), reader.frameOffset());
-                        if (position == end || reader.link() == end) {
-                            int ignored = throughHlc == -1 ? 0 : reader.replay(looking, key, record);
-                            boolean isBehindCut =
-                                    position >= unmerged || Long.compareUnsigned(latest.hlc, throughHlc) > 0;
-                            if (isBehindCut && !cut.isPassedForSpills()) {
-                                return;
-                            }
-                            ignored = reader.replay(taking, key, record);
-                            end = position + reader.frameSize();
+            walk(files, segments, from, to, reader -> {
+                int ignored = throughHlc == -1 ? 0 : reader.replay(looking);
+                boolean isBehindCut = reader.position() >= unmerged || Long.compareUnsigned(latest.hlc, throughHlc) > 0;
+                if (isBehindCut && !cut.isPassedForSpills()) {
+                    return false;
+                }
+                ignored = reader.replay(taking);
+                return true;
+            });
+        }
+    }
+
+    /** Takes the frame that a reader stands at, and returns whether it wants the next one. */
+    interface FrameVisitor {
+        boolean visit(SegmentReader reader) throws IOException;
+    }
+
+    /**
+     * Visits the frames at positions {@code [from, to)}.
+     *
+     * @throws CorruptionException if a frame that the visitor wants is damaged or missing
+     */
+    static void walk(FileSystem files, SortedMap<Long, Path> segments, long from, long to, FrameVisitor visitor)
+            throws IOException {
+        long end = from;
+        for (Map.Entry<Long, Path> segment : segments.entrySet()) {
+            try (SegmentReader reader = SegmentReader.open(files, segment.getValue(), segment.getKey())) {
+                while (end < to && reader.next()) {
+                    if (reader.follows(end)) {
+                        if (!visitor.visit(reader)) {
+                            return;
                         }
+                        end = reader.endPosition();
                     }
                 }
             }

@@ -4,7 +4,6 @@ import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.lock.Spinning;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ValuePatch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Segments} has the files and the last three locks, and {@link LogSyncer} the log's thread. Files and the memory
  * of the buffers are freed by {@link #close}.
  */
-public final class CommitLog implements EntrySink, Closeable {
+public final class CommitLog implements Closeable {
     /** Some tens of microseconds: about as long as another thread takes to write its frame. */
     private static final int APPEND_SPINS = 2048;
 
@@ -57,26 +56,21 @@ public final class CommitLog implements EntrySink, Closeable {
     // Guarded by frameLock (pending is swapped under appendLock and frameLock).
     private FrameBuffer pending = new FrameBuffer();
     private final LogLanes lanes = new LogLanes();
-    private boolean hasHeaders;
     private long lastRestart;
 
     // Guarded by appendLock.
     private final ReentrantLock appendLock = new ReentrantLock();
     private FrameBuffer writing = new FrameBuffer();
-    private boolean closed;
 
-    private CommitLog(
-            FileSystem fileSystem,
-            Path directory,
-            CommitLogOptions options,
-            Recovery recovery,
-            Lock frameLock,
-            CommitLogListener listener) {
+    /** Written under the append lock, and read anywhere. */
+    private volatile boolean closed;
+
+    private CommitLog(LogContext log, RecoveredLog found, LogPosition replayFrom, Lock frameLock) {
         this.frameLock = frameLock;
-        this.listener = listener;
-        lastRestart = recovery.replayFrom();
-        segments = new Segments(fileSystem, directory, options, listener, recovery);
-        syncer = new LogSyncer(options, segments, this::append);
+        listener = log.listener();
+        lastRestart = replayFrom.toLong();
+        segments = new Segments(log, found);
+        syncer = new LogSyncer(log.options(), segments, this::append);
     }
 
     /**
@@ -96,8 +90,8 @@ public final class CommitLog implements EntrySink, Closeable {
             Lock frameLock,
             CommitLogListener listener)
             throws IOException {
-        Recovery recovery = Recovery.run(fileSystem, directory, options, replayFrom, target, listener);
-        CommitLog log = new CommitLog(fileSystem, directory, options, recovery, frameLock, listener);
+        LogContext context = new LogContext(fileSystem, directory, options, listener);
+        CommitLog log = new CommitLog(context, Recovery.run(context, replayFrom, target), replayFrom, frameLock);
         log.segments.prepareSegment();
         log.syncer.start();
         return log;
@@ -105,10 +99,13 @@ public final class CommitLog implements EntrySink, Closeable {
 
     // ---- writing
 
-    /** The pending frame, with all that the lanes have. Whatever is added now comes behind that. */
-    private FrameBuffer frame() {
-        if (!lanes.isUnused() && lanes.mergeInto(pending)) {
-            hasHeaders = true;
+    /**
+     * The pending frame, with all that the lanes have. Whatever is added now comes behind that. The caller holds the
+     * frame lock, and asks again for each entry.
+     */
+    public FrameBuffer frame() {
+        if (!lanes.isUnused()) {
+            lanes.mergeInto(pending);
         }
         return pending;
     }
@@ -124,20 +121,9 @@ public final class CommitLog implements EntrySink, Closeable {
         lanes.close(lane);
     }
 
-    @Override
+    /** Adds a record to the next frame. The caller holds the frame lock. */
     public void add(Key key, Record record) {
         frame().add(key, record);
-    }
-
-    @Override
-    public void addWhole(Key key, Record record) {
-        frame().addWhole(key, record);
-    }
-
-    @Override
-    public void addHeader(Key key, Record header, boolean isWhole, byte[] base, int baseSize) {
-        hasHeaders = true;
-        frame().addHeader(key, header, isWhole, base, baseSize);
     }
 
     /**
@@ -147,22 +133,12 @@ public final class CommitLog implements EntrySink, Closeable {
     public LogPosition restart() {
         long position = segments.appended();
         FrameBuffer frame = frame();
-        if (hasHeaders) {
+        if (frame.hasHeaders) {
             // If two restarts share a position, a replay from there may be meant for the first one.
             frame.addRestart(position == lastRestart ? LogFormat.NO_POSITION : position);
         }
         lastRestart = position;
         return LogPosition.of(position);
-    }
-
-    @Override
-    public void addPatch(Key key, ValuePatch patch) {
-        frame().addPatch(key, patch);
-    }
-
-    @Override
-    public void addDelta(Key key, byte[] delta, int offset, int size) {
-        frame().addDelta(key, delta, offset, size);
     }
 
     /**
@@ -181,26 +157,9 @@ public final class CommitLog implements EntrySink, Closeable {
         frame().addClear(database, hlc);
     }
 
-    @Override
-    public void addNote(long id, byte[] note) {
-        frame().addNote(id, note);
-    }
-
-    @Override
-    public void addAbridgedNote(long id, byte[] abridged) {
-        frame().addAbridgedNote(id, abridged);
-    }
-
-    @Override
-    public void addQuote(long noteId, int offset, boolean isHeader) {
-        hasHeaders |= isHeader;
-        frame().addQuote(noteId, offset);
-    }
-
     /** Adds entries that were encoded ahead to the next frame, and empties the batch. The caller holds the lock. */
-    public void addAll(EntryBatch batch) {
-        hasHeaders |= batch.hasHeaders;
-        frame().addAll(batch.frame);
+    public void addAll(FrameBuffer batch) {
+        frame().addAll(batch);
         batch.reset();
     }
 
@@ -275,6 +234,7 @@ public final class CommitLog implements EntrySink, Closeable {
                 FrameBuffer swap = writing;
                 writing = pending;
                 pending = swap;
+                pending.hasHeaders |= writing.hasHeaders;
             }
         } finally {
             frameLock.unlock();
@@ -393,7 +353,7 @@ public final class CommitLog implements EntrySink, Closeable {
     @Override
     public void close() throws IOException {
         IOException problem = null;
-        if (isClosed()) {
+        if (closed) {
             return;
         }
         // First the thread, which would go on retrying a failed write after the log is closed.
@@ -421,7 +381,7 @@ public final class CommitLog implements EntrySink, Closeable {
 
     /** Frees files and memory as they are; nothing more is written. As {@link #close} otherwise. */
     public void abandon() throws IOException {
-        if (isClosed()) {
+        if (closed) {
             return;
         }
         syncer.stop();
@@ -441,15 +401,6 @@ public final class CommitLog implements EntrySink, Closeable {
             frameLock.unlock();
         }
         writing.close();
-    }
-
-    private boolean isClosed() {
-        appendLock.lock();
-        try {
-            return closed;
-        } finally {
-            appendLock.unlock();
-        }
     }
 
     private void markClosed() {

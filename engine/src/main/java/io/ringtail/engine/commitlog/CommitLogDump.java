@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Prints what a log, or one of its segments, holds, one line a frame and on request one a entry. Changes nothing;
+ * Prints what a log holds, one line a frame and on request one a entry. Changes nothing;
  * damage is printed where it is, and what is whole after it too. Called by the command line. Confined to one thread.
  */
 public final class CommitLogDump {
@@ -22,7 +22,7 @@ public final class CommitLogDump {
     private final Appendable out;
     private final boolean entries;
     /** Follows the headers of all frames, to tell which differences have no base. */
-    private final Differences differences = new Differences(new Print(null), this::baseMissing);
+    private final Differences differences = new Differences(new CommitLogReplay.Ignoring(), this::baseMissing);
 
     private CommitLogDump(FileSystem fileSystem, Appendable out, boolean entries) {
         this.fileSystem = fileSystem;
@@ -42,19 +42,6 @@ public final class CommitLogDump {
             for (var segment : ArchivedLog.segments(fileSystem, directory).entrySet()) {
                 dump.segment(segment.getValue(), segment.getKey());
             }
-        }
-    }
-
-    /** Prints one segment, by its file. */
-    public static void dumpSegment(FileSystem fileSystem, Path file, boolean entries, Appendable out)
-            throws IOException {
-        Long id = LogFormat.segmentId(file);
-        if (id == null) {
-            throw new IllegalArgumentException(file + " has no name of a commit log segment");
-        }
-        CommitLogDump dump = new CommitLogDump(fileSystem, out, entries);
-        try (Differences _ = dump.differences) {
-            dump.segment(file, id);
         }
     }
 
@@ -90,7 +77,7 @@ public final class CommitLogDump {
     private void frame(SegmentReader reader) throws IOException {
         int count;
         try {
-            count = reader.replay(new Print(null), new Key(), new Record());
+            count = reader.replay(new CommitLogReplay.Ignoring());
         } catch (CorruptionException e) {
             line("  %d frame of %d bytes: %s",
                     reader.frameOffset(), reader.frameSize(), String.valueOf(e.getMessage()));
@@ -104,8 +91,8 @@ public final class CommitLogDump {
                 LogPosition.of(reader.synced()),
                 link < 0 ? "" : ", after " + LogPosition.of(link));
         if (entries) {
-            reader.replay(new Print(out), new Key(), new Record());
-            reader.replay(differences, new Key(), new Record());
+            reader.replay(new Print(out));
+            reader.replay(differences);
         }
     }
 
@@ -114,80 +101,62 @@ public final class CommitLogDump {
         out.append(String.format(Locale.ROOT, format, arguments)).append('\n');
     }
 
-    /** Prints entries; to null, only reads them. */
-    private record Print(@org.jspecify.annotations.Nullable Appendable to) implements CommitLogReplay {
+    /** Prints entries. */
+    private record Print(Appendable to) implements CommitLogReplay {
         @Override
         public void record(Key key, Record record) throws IOException {
-            if (to != null) {
-                to.append("    merge db ").append(Integer.toString(key.database()));
-                to.append(" key ").append(printable(key));
-                to.append(' ').append(record.toString()).append('\n');
-            }
+            to.append("    merge db ").append(Integer.toString(key.database()));
+            to.append(" key ").append(printable(key));
+            to.append(' ').append(record.toString()).append('\n');
         }
 
         @Override
         public void patch(Key key, ValuePatch patch) throws IOException {
-            if (to != null) {
-                to.append("    patch db ").append(Integer.toString(key.database()));
-                to.append(" key ").append(printable(key));
-                to.append(' ').append(patch.toString()).append('\n');
-            }
+            to.append("    patch db ").append(Integer.toString(key.database()));
+            to.append(" key ").append(printable(key));
+            to.append(' ').append(patch.toString()).append('\n');
         }
 
         @Override
         public void delta(Key key, ByteBuffer delta) throws IOException {
-            if (to != null) {
-                to.append("    delta db " + key.database() + " key " + printable(key));
-                to.append(" of " + delta.remaining() + " bytes, from hlc " + TreeDelta.baseHlc(delta));
-                to.append(" to " + TreeDelta.hlc(delta) + "\n");
-            }
+            to.append("    delta db " + key.database() + " key " + printable(key));
+            to.append(" of " + delta.remaining() + " bytes, from hlc " + TreeDelta.baseHlc(delta));
+            to.append(" to " + TreeDelta.hlc(delta) + "\n");
         }
 
         @Override
         public void clear(int database, long hlc) throws IOException {
-            if (to != null) {
-                to.append("    clear db " + database + " up to hlc " + Long.toUnsignedString(hlc) + "\n");
-            }
+            to.append("    clear db " + database + " up to hlc " + Long.toUnsignedString(hlc) + "\n");
         }
 
         @Override
         public void note(long id, byte[] note) throws IOException {
-            if (to != null) {
-                String what = note.length == 0 ? " removed" : " of " + note.length + " bytes";
-                to.append("    note " + Long.toHexString(id) + what + "\n");
-            }
+            String what = note.length == 0 ? " removed" : " of " + note.length + " bytes";
+            to.append("    note " + Long.toHexString(id) + what + "\n");
         }
 
         @Override
         public boolean quote(long noteId, int offset) throws IOException {
-            if (to != null) {
-                to.append("    record at " + offset + " of note " + Long.toHexString(noteId) + "\n");
-            }
+            to.append("    record at " + offset + " of note " + Long.toHexString(noteId) + "\n");
             return true;
         }
 
         @Override
         public boolean header(Key key, HeaderEntry entry) throws IOException {
-            if (to != null) {
-                to.append("    header db " + key.database() + " key " + printable(key) + " " + entry + "\n");
-            }
+            to.append("    header db " + key.database() + " key " + printable(key) + " " + entry + "\n");
             return true;
         }
 
         @Override
         public boolean abridgedNote(long id, byte[] abridged) throws IOException {
-            if (to != null) {
-                to.append("    note " + Long.toHexString(id) + " abridged to " + abridged.length + " bytes\n");
-            }
+            to.append("    note " + Long.toHexString(id) + " abridged to " + abridged.length + " bytes\n");
             return true;
         }
 
         @Override
         public void restart(long position) throws IOException {
-            if (to != null) {
-                String of = position == LogFormat.NO_POSITION ? "" : " for a replay from " + LogPosition.of(position);
-                to.append("    restart" + of + "\n");
-            }
+            String of = position == LogFormat.NO_POSITION ? "" : " for a replay from " + LogPosition.of(position);
+            to.append("    restart" + of + "\n");
         }
     }
 

@@ -53,8 +53,6 @@ public final class CommitLogRepair {
     private @Nullable SegmentWriter writer;
     private final FrameBuffer frame = new FrameBuffer();
     private final Copy copy = new Copy();
-    private final Key key = new Key();
-    private final Record record = new Record();
 
     private CommitLogRepair(FileSystem fileSystem, Path directory, boolean dryRun, boolean mayLoseAll) {
         this.fileSystem = fileSystem;
@@ -166,7 +164,7 @@ public final class CommitLogRepair {
             }
         }
         if (!damages.isEmpty()) {
-            damages.addAll(LostBases.in(fileSystem, segments, storeId, Discard.INSTANCE));
+            damages.addAll(LostBases.in(fileSystem, segments, storeId));
         }
         for (Path file : misnamed) {
             lookAtMisnamed(file);
@@ -225,7 +223,7 @@ public final class CommitLogRepair {
     private long findStoreId(NavigableMap<Long, Path> segments, List<Path> misnamed) throws IOException {
         CorruptionException unreadable = null;
         for (Path file : misnamed) {
-            try (SegmentReader reader = SegmentReader.open(fileSystem, file, SegmentReader.segmentIdIn(fileSystem, file))) {
+            try (SegmentReader reader = SegmentReader.openMisnamed(fileSystem, file)) {
                 return reader.storeId();
             } catch (CorruptionException e) {
                 unreadable = e;
@@ -258,8 +256,9 @@ public final class CommitLogRepair {
                     damagesBefore++;
                 }
                 first = false;
-                reader.replay(Discard.INSTANCE, key, record);
-                sourceEnd = LogPosition.toLong(id, reader.endOffset());
+                // Entries are read to see that they can be.
+                reader.replay(new CommitLogReplay.Ignoring());
+                sourceEnd = reader.endPosition();
             }
             if (reader.endOffset() < reader.limit()) {
                 damages.add(path + " at offset " + reader.endOffset() + ": no whole frame");
@@ -297,7 +296,7 @@ public final class CommitLogRepair {
         frame.reset();
         int entries;
         try {
-            entries = reader.replay(copy, key, record);
+            entries = reader.replay(copy);
         } catch (CorruptionException e) {
             damages.add(String.valueOf(e.getMessage()));
             return false;
@@ -319,7 +318,7 @@ public final class CommitLogRepair {
                 now.seal();
             }
             long capacity = Math.max(CommitLogOptions.DEFAULT_SEGMENT_SIZE, SegmentWriter.capacityFor(frameSize));
-            now = SegmentWriter.create(fileSystem, directory, storeId, ++lastId, salts.nextLong(), capacity);
+            now = SegmentWriter.create(fileSystem, directory, storeId, ++lastId, salts.nextLong(), capacity, capacity);
             writer = now;
         }
         return now;
@@ -353,7 +352,7 @@ public final class CommitLogRepair {
 
         @Override
         public boolean quote(long noteId, int offset) {
-            frame.addQuote(noteId, offset);
+            frame.addQuote(noteId, offset, false);
             return true;
         }
 
@@ -373,22 +372,5 @@ public final class CommitLogRepair {
         public void restart(long position) {
             frame.addRestart(position);
         }
-    }
-
-    /** Entries are read to see that they can be. */
-    private enum Discard implements CommitLogReplay {
-        INSTANCE;
-
-        @Override
-        public void record(Key key, Record record) {}
-
-        @Override
-        public void patch(Key key, ValuePatch patch) {}
-
-        @Override
-        public void delta(Key key, ByteBuffer delta) {}
-
-        @Override
-        public void clear(int database, long hlc) {}
     }
 }

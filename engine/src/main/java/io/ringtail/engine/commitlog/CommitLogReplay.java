@@ -37,7 +37,7 @@ public interface CommitLogReplay {
     default void note(long id, byte[] note) throws IOException {}
 
     /**
-     * A record that stands in a note. Only tools that read single segments meet this: replays go through {@link Quotes}.
+     * A record that stands in a note. Only tools meet this: replays go through {@link Differences}.
      *
      * @return false if the note has no record at that offset
      */
@@ -66,4 +66,19 @@ public interface CommitLogReplay {
 
     /** See {@link CommitLog#restart}. Only tools meet this. */
     default void restart(long position) throws IOException {}
+
+    /** Passes over all entries. A reader that looks for some of them extends it. */
+    class Ignoring implements CommitLogReplay {
+        @Override
+        public void record(Key key, Record record) {}
+
+        @Override
+        public void patch(Key key, ValuePatch patch) {}
+
+        @Override
+        public void delta(Key key, ByteBuffer delta) {}
+
+        @Override
+        public void clear(int database, long hlc) {}
+    }
 }

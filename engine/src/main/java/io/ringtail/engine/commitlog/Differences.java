@@ -1,16 +1,19 @@
 package io.ringtail.engine.commitlog;
 
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Difference;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
- * Turns each {@link HeaderEntry} and each {@link Abridgement} of a replay into what was logged, and has {@link Quotes}
- * resolve the quotes. It takes the bases from the log alone, so it does not matter what tables hold, what a flush
- * has purged, or where the memtables of the replay end.
+ * Turns each {@link HeaderEntry}, each {@link Abridgement} and each quote of a replay into what was logged. It takes the
+ * bases from the log alone, so it does not matter what tables hold, what a flush has purged, or where the memtables of
+ * the replay end.
  *
  * <p>Confined to the thread that made it. {@link #close} frees its memory.
  */
@@ -28,11 +31,17 @@ final class Differences implements CommitLogReplay, AutoCloseable {
     private final byte[] resolved = new byte[Difference.RECORD_BYTES_MAX];
     private final Abridgement abridgement = new Abridgement();
     private final Record header = new Record();
+
+    /** The notes that are live, which quotes refer to. */
+    private final Map<Long, byte[]> notes = new HashMap<>();
+
+    private final Key quotedKey = new Key();
+    private final Record quoted = new Record();
     /** Until the restart entry with this position, records are left out. */
     private long awaitedRestart = LogFormat.NO_POSITION;
 
     Differences(CommitLogReplay target, Losses losses) {
-        this.target = new Quotes(target, bases);
+        this.target = target;
         this.losses = losses;
     }
 
@@ -90,7 +99,32 @@ final class Differences implements CommitLogReplay, AutoCloseable {
 
     @Override
     public boolean quote(long noteId, int offset) throws IOException {
-        return !hasBegun() || target.quote(noteId, offset);
+        byte[] note = notes.get(noteId);
+        if (!hasBegun() || note == null) {
+            // A replay may begin with entries that a table or a rewrite has already.
+            return true;
+        }
+        int keySize = offset < 0 ? -1 : LogFormat.varint(note, offset, note.length);
+        int keyOffset = offset + Varints.size(keySize);
+        if (keySize < 0 || keySize > note.length - keyOffset || !LogFormat.isKey(note, keyOffset, keySize)) {
+            return false;
+        }
+        int size = LogFormat.varint(note, keyOffset + keySize, note.length);
+        int from = keyOffset + keySize + Varints.size(size);
+        if (size < 0 || size > note.length - from) {
+            return false;
+        }
+        try {
+            quoted.wrap(note, from, size);
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+        quotedKey.setEncoded(note, keyOffset, keySize);
+        if (quoted.isCollection() && size <= Difference.RECORD_BYTES_MAX) {
+            bases.put(quotedKey, note, from, size);
+        }
+        target.record(quotedKey, quoted);
+        return true;
     }
 
     @Override
@@ -105,6 +139,7 @@ final class Differences implements CommitLogReplay, AutoCloseable {
 
     @Override
     public void note(long id, byte[] note) throws IOException {
+        notes.compute(id, (_, _) -> note.length == 0 ? null : note);
         target.note(id, note);
     }
 
@@ -123,7 +158,7 @@ final class Differences implements CommitLogReplay, AutoCloseable {
         if (note == null) {
             losses.baseMissing(abridgement.lastKey());
         } else {
-            target.note(id, note);
+            note(id, note);
         }
         return true;
     }

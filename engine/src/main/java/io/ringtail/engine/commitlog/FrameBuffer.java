@@ -8,6 +8,7 @@ import static io.ringtail.engine.commitlog.LogFormat.ENTRY_RECORD;
 import static io.ringtail.engine.commitlog.LogFormat.FRAME_HEADER_SIZE;
 import static io.ringtail.engine.commitlog.LogFormat.LINK_SIZE;
 
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Difference;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -18,17 +19,18 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Entries on their way into one frame. A log has two, used by turns: one is filled while the other is written.
+ * Entries on their way into one frame. A log has two, used by turns: one is filled while the other is written. Others
+ * are <i>batches</i>, in which a thread encodes entries before it takes the lock of the frame.
  *
- * <p>Confined to whoever holds the lock that guards it at the time (see {@link CommitLog}). Its memory is outside the
- * heap, so that writing it copies nothing; it grows to fit, is given back after a large frame, and is freed by
- * {@link #close}.
+ * <p>Confined to that thread, or to whoever holds the lock that guards it at the time (see {@link CommitLog}). Its
+ * memory is outside the heap, so that writing it copies nothing; it grows to fit, is given back after a large frame,
+ * and is freed by {@link #close}.
  *
  * <pre>
  *   room for a frame header (24) · room for a link (9) · entries      a frame with a link starts at 0, one without at 9
  * </pre>
  */
-final class FrameBuffer implements AutoCloseable {
+public final class FrameBuffer implements AutoCloseable {
     /** The largest frame: more than two of the largest values. */
     static final int MAX_CAPACITY = Integer.MAX_VALUE - 64;
 
@@ -48,6 +50,12 @@ final class FrameBuffer implements AutoCloseable {
     private ByteBuffer buffer;
     private int entryCount;
 
+    /** Whether it has ever had a header, or the entries of a buffer that had. A {@link #reset} does not change this. */
+    boolean hasHeaders;
+
+    /** Whether it has a note or a quote. */
+    boolean hasNotes;
+
     /** The key of the last records that were added whole, where their entries begin and end, and how many they are. */
     private final Key wholeKey = new Key();
 
@@ -59,7 +67,7 @@ final class FrameBuffer implements AutoCloseable {
     private final Difference encoder = new Difference();
 
     @SuppressWarnings("MustBeClosedChecker") // closed by close
-    FrameBuffer() {
+    public FrameBuffer() {
         arena = Arena.ofShared();
         buffer = allocate(arena, INITIAL_CAPACITY);
     }
@@ -77,7 +85,7 @@ final class FrameBuffer implements AutoCloseable {
     }
 
     /** Bytes of the entries. */
-    int size() {
+    public int size() {
         return end() - ENTRIES_OFFSET;
     }
 
@@ -99,14 +107,23 @@ final class FrameBuffer implements AutoCloseable {
         return size <= STAGE_BYTES;
     }
 
-    void add(Key key, Record record) {
-        int keySize = key.size();
+    /** Begins an entry on the stage, and returns the offset behind its key. */
+    private int stageKey(byte type, Key key) {
+        stage[staged] = type;
+        int at = Varints.put(stage, staged + 1, key.size());
+        System.arraycopy(key.bytes(), 0, stage, at, key.size());
+        return at + key.size();
+    }
+
+    /** Begins an entry in the buffer. */
+    private ByteBuffer putKey(byte type, Key key) {
+        return buffer.put(type).put(scratch, 0, Varints.put(scratch, 0, key.size())).put(key.bytes(), 0, key.size());
+    }
+
+    public void add(Key key, Record record) {
         int recordSize = record.size();
-        if (makeRoom(11L + keySize + recordSize)) {
-            stage[staged] = ENTRY_RECORD;
-            int at = putVarint(stage, staged + 1, keySize);
-            System.arraycopy(key.bytes(), 0, stage, at, keySize);
-            at = putVarint(stage, at + keySize, recordSize);
+        if (makeRoom(11L + key.size() + recordSize)) {
+            int at = Varints.put(stage, stageKey(ENTRY_RECORD, key), recordSize);
             staged = at + record.encode(stage, at);
         } else {
             addLarge(key, record);
@@ -115,8 +132,7 @@ final class FrameBuffer implements AutoCloseable {
     }
 
     private void addLarge(Key key, Record record) {
-        buffer.put(ENTRY_RECORD).put(scratch, 0, putVarint(scratch, 0, key.size())).put(key.bytes(), 0, key.size());
-        buffer.put(scratch, 0, putVarint(scratch, 0, record.size()));
+        putKey(ENTRY_RECORD, key).put(scratch, 0, Varints.put(scratch, 0, record.size()));
         if (record.isCausal()) {
             buffer.put(record.encoded(), 0, record.size());
         } else {
@@ -129,7 +145,7 @@ final class FrameBuffer implements AutoCloseable {
      * Adds a record that contains all earlier ones of its key. If the last entry is one of those, the record takes its
      * place: a collection that many commands of a turn change is logged once.
      */
-    void addWhole(Key key, Record record) {
+    public void addWhole(Key key, Record record) {
         boolean ignored = makeRoom(11L + key.size() + record.size());
         continueWholes(key);
         dropWholes();
@@ -158,8 +174,18 @@ final class FrameBuffer implements AutoCloseable {
         }
     }
 
-    /** See {@link EntrySink#addHeader}. Once a row of one key's entries is as long as its header, that replaces it. */
-    void addHeader(Key key, Record header, boolean isWhole, byte[] base, int baseSize) {
+    /**
+     * Adds the header of a collection, as a difference if that is clearly shorter. Once a row of one key's entries is
+     * as long as its header, that replaces it.
+     *
+     * @param header of at most {@link Difference#RECORD_BYTES_MAX} bytes
+     * @param isWhole as for {@link #addWhole}
+     * @param base begins with the header that was last added for the key
+     * @param baseSize 0 if the caller does not have that header, or if there was a {@link CommitLog#restart} since, or
+     *     another record of the key
+     */
+    public void addHeader(Key key, Record header, boolean isWhole, byte[] base, int baseSize) {
+        hasHeaders = true;
         if (!isWhole) {
             addHeader(key, headerEntry.set(header, base, baseSize, encoder));
             return;
@@ -179,15 +205,10 @@ final class FrameBuffer implements AutoCloseable {
     }
 
     void addHeader(Key key, HeaderEntry entry) {
-        int keySize = key.size();
-        if (makeRoom(6L + keySize + entry.encodedSizeMax())) {
-            stage[staged] = LogFormat.ENTRY_HEADER;
-            int at = putVarint(stage, staged + 1, keySize);
-            System.arraycopy(key.bytes(), 0, stage, at, keySize);
-            staged = entry.encode(stage, at + keySize);
+        if (makeRoom(6L + key.size() + entry.encodedSizeMax())) {
+            staged = entry.encode(stage, stageKey(LogFormat.ENTRY_HEADER, key));
         } else {
-            buffer.put(LogFormat.ENTRY_HEADER).put(scratch, 0, putVarint(scratch, 0, keySize));
-            buffer.put(key.bytes(), 0, keySize);
+            putKey(LogFormat.ENTRY_HEADER, key);
             staged = entry.encode(stage, 0);
         }
         entryCount++;
@@ -207,11 +228,9 @@ final class FrameBuffer implements AutoCloseable {
     int addWithoutValue(Key key, Record header, int valueSize) {
         int recordSize = header.headerSize() + valueSize;
         ensureRoom(11L + key.size() + recordSize + INITIAL_CAPACITY);
-        byte[] small = scratch;
-        small[0] = ENTRY_RECORD;
-        buffer.put(small, 0, putVarint(small, 1, key.size())).put(key.bytes(), 0, key.size());
-        int at = putVarint(small, 0, recordSize);
-        buffer.put(small, 0, at + header.encodeHeader(small, at));
+        putKey(ENTRY_RECORD, key);
+        int at = Varints.put(scratch, 0, recordSize);
+        buffer.put(scratch, 0, at + header.encodeHeader(scratch, at));
         int start = buffer.position();
         buffer.position(start + valueSize);
         entryCount++;
@@ -257,37 +276,30 @@ final class FrameBuffer implements AutoCloseable {
             buffer.put(other.unstage().duplicate().flip().position(ENTRIES_OFFSET));
         }
         entryCount += other.entryCount;
+        hasHeaders |= other.hasHeaders;
     }
 
-    void addPatch(Key key, ValuePatch patch) {
-        int keySize = key.size();
-        if (makeRoom(11L + keySize + PatchEntry.HEADER_SIZE + patch.size())) {
-            stage[staged] = ENTRY_PATCH;
-            int at = putVarint(stage, staged + 1, keySize);
-            System.arraycopy(key.bytes(), 0, stage, at, keySize);
-            at = PatchEntry.encodeHeader(patch, stage, at + keySize);
+    /** Adds a change of a value that an earlier entry has brought. */
+    public void addPatch(Key key, ValuePatch patch) {
+        if (makeRoom(11L + key.size() + PatchEntry.HEADER_SIZE + patch.size())) {
+            int at = PatchEntry.encodeHeader(patch, stage, stageKey(ENTRY_PATCH, key));
             System.arraycopy(patch.array(), patch.offset(), stage, at, patch.size());
             staged = at + patch.size();
         } else {
-            buffer.put(ENTRY_PATCH).put(scratch, 0, putVarint(scratch, 0, keySize));
-            buffer.put(key.bytes(), 0, keySize).put(scratch, 0, PatchEntry.encodeHeader(patch, scratch, 0));
+            putKey(ENTRY_PATCH, key).put(scratch, 0, PatchEntry.encodeHeader(patch, scratch, 0));
             buffer.put(patch.array(), patch.offset(), patch.size());
         }
         entryCount++;
     }
 
-    void addDelta(Key key, byte[] delta, int offset, int size) {
-        int keySize = key.size();
-        if (makeRoom(11L + keySize + size)) {
-            stage[staged] = LogFormat.ENTRY_DELTA;
-            int at = putVarint(stage, staged + 1, keySize);
-            System.arraycopy(key.bytes(), 0, stage, at, keySize);
-            at = putVarint(stage, at + keySize, size);
+    /** Adds what a command has changed in a resident tree. */
+    public void addDelta(Key key, byte[] delta, int offset, int size) {
+        if (makeRoom(11L + key.size() + size)) {
+            int at = Varints.put(stage, stageKey(LogFormat.ENTRY_DELTA, key), size);
             System.arraycopy(delta, offset, stage, at, size);
             staged = at + size;
         } else {
-            buffer.put(LogFormat.ENTRY_DELTA).put(scratch, 0, putVarint(scratch, 0, keySize));
-            buffer.put(key.bytes(), 0, keySize).put(scratch, 0, putVarint(scratch, 0, size)).put(delta, offset, size);
+            putKey(LogFormat.ENTRY_DELTA, key).put(scratch, 0, Varints.put(scratch, 0, size)).put(delta, offset, size);
         }
         entryCount++;
     }
@@ -298,36 +310,36 @@ final class FrameBuffer implements AutoCloseable {
         entryCount++;
     }
 
-    void addNote(long id, byte[] note) {
+    public void addNote(long id, byte[] note) {
         addNote(LogFormat.ENTRY_NOTE, id, note);
     }
 
-    void addAbridgedNote(long id, byte[] abridged) {
+    /** Adds a {@linkplain Abridgement short form} of a note, whose bases are as {@link #addHeader} asks. */
+    public void addAbridgedNote(long id, byte[] abridged) {
         addNote(LogFormat.ENTRY_ABRIDGED_NOTE, id, abridged);
     }
 
     private void addNote(byte type, long id, byte[] note) {
+        hasNotes = true;
         ensureRoom((long) LogFormat.NOTE_HEADER_SIZE + note.length);
         buffer.put(type).putLong(id).putInt(note.length).put(note);
         entryCount++;
     }
 
-    void addQuote(long noteId, int offset) {
+    /**
+     * Adds a record that stands in a live note.
+     *
+     * @param isHeader whether it is the header of a collection, which can then be a base as after {@link #addHeader}
+     */
+    public void addQuote(long noteId, int offset, boolean isHeader) {
+        hasHeaders |= isHeader;
+        hasNotes = true;
         boolean ignored = makeRoom(LogFormat.QUOTE_SIZE);
         stage[staged] = LogFormat.ENTRY_QUOTE;
         LogFormat.LONG.set(stage, staged + 1, noteId);
         LogFormat.INT.set(stage, staged + 1 + Long.BYTES, offset);
         staged += LogFormat.QUOTE_SIZE;
         entryCount++;
-    }
-
-    static int putVarint(byte[] target, int offset, int value) {
-        while ((value & ~0x7F) != 0) {
-            target[offset++] = (byte) (value | 0x80);
-            value >>>= 7;
-        }
-        target[offset++] = (byte) value;
-        return offset;
     }
 
     void ensureRoom(long size) {
@@ -389,6 +401,7 @@ final class FrameBuffer implements AutoCloseable {
     @SuppressWarnings("MustBeClosedChecker") // closed by close, or when it is replaced
     void reset() {
         entryCount = 0;
+        hasNotes = false;
         wholeEnd = 0;
         staged = 0;
         buffer.position(ENTRIES_OFFSET);

@@ -1,5 +1,7 @@
 package io.ringtail.engine.commitlog;
 
+import io.ringtail.engine.io.Checksums;
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Difference;
 import io.ringtail.engine.record.Record;
 import java.util.zip.CRC32C;
@@ -42,15 +44,9 @@ public final class HeaderEntry {
             array = encoder.bytes();
             size = encoded;
             isDifference = true;
-            baseChecksum = checksum(base, baseSize);
+            baseChecksum = Checksums.of(crc, base, 0, baseSize);
         }
         return this;
-    }
-
-    private int checksum(byte[] base, int baseSize) {
-        crc.reset();
-        crc.update(base, 0, baseSize);
-        return (int) crc.getValue();
     }
 
     boolean isDifference() {
@@ -58,7 +54,7 @@ public final class HeaderEntry {
     }
 
     boolean hasBase(byte[] base, int baseSize) {
-        return baseSize > 0 && checksum(base, baseSize) == baseChecksum;
+        return baseSize > 0 && Checksums.of(crc, base, 0, baseSize) == baseChecksum;
     }
 
     /** Writes the header to the start of an array, as {@link Difference#apply} does. */
@@ -76,7 +72,7 @@ public final class HeaderEntry {
 
     /** Returns the offset behind the entry. */
     int encode(byte[] target, int start) {
-        int at = FrameBuffer.putVarint(target, start, 2 * size + (isDifference ? 1 : 0));
+        int at = Varints.put(target, start, 2 * size + (isDifference ? 1 : 0));
         if (isDifference) {
             LogFormat.INT.set(target, at, baseChecksum);
             at += CHECKSUM_SIZE;
@@ -94,7 +90,7 @@ public final class HeaderEntry {
         array = source;
         size = sizeAndForm >>> 1;
         isDifference = (sizeAndForm & 1) != 0;
-        offset = start + LogFormat.varintSize(sizeAndForm) + (isDifference ? CHECKSUM_SIZE : 0);
+        offset = start + Varints.size(sizeAndForm) + (isDifference ? CHECKSUM_SIZE : 0);
         if (size > Difference.RECORD_BYTES_MAX || size > end - offset) {
             return -1;
         }

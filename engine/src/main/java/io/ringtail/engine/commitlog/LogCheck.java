@@ -2,11 +2,7 @@ package io.ringtail.engine.commitlog;
 
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.FileSystem;
-import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -23,11 +19,11 @@ public final class LogCheck {
     public static SortedSet<Long> rehearseStart(
             FileSystem files, Path directory, CommitLogOptions options, LogPosition replayFrom) throws IOException {
         OpenSpills spills = new OpenSpills();
-        Recovery.rehearse(files, directory, options, replayFrom, spills);
+        Recovery.rehearse(new LogContext(files, directory, options, CommitLogListener.NONE), replayFrom, spills);
         return spills.numbers;
     }
 
-    private static final class OpenSpills implements CommitLogReplay {
+    private static final class OpenSpills extends CommitLogReplay.Ignoring {
         private final SortedSet<Long> numbers = new TreeSet<>();
 
         @Override
@@ -37,17 +33,5 @@ public final class LogCheck {
                 SpillNote.decode(note).forEach(item -> numbers.add(item.spillNumber()));
             }
         }
-
-        @Override
-        public void record(Key key, Record record) {}
-
-        @Override
-        public void patch(Key key, ValuePatch patch) {}
-
-        @Override
-        public void delta(Key key, ByteBuffer delta) {}
-
-        @Override
-        public void clear(int database, long hlc) {}
     }
 }

@@ -1,5 +1,6 @@
 package io.ringtail.engine.commitlog;
 
+import io.ringtail.engine.io.Checksums;
 import io.ringtail.engine.io.FileHeader;
 import io.ringtail.engine.record.Key;
 import java.lang.invoke.MethodHandles;
@@ -126,18 +127,7 @@ final class LogFormat {
     }
 
     static int saltCrc(byte[] start) {
-        CRC32C crc = new CRC32C();
-        crc.update(start, SALT_OFFSET, 8);
-        return (int) crc.getValue();
-    }
-
-    static int varintSize(int value) {
-        int size = 1;
-        while ((value & ~0x7F) != 0) {
-            value >>>= 7;
-            size++;
-        }
-        return size;
+        return Checksums.of(start, SALT_OFFSET, 8);
     }
 
     /** Whether the bytes are an internal key, so that {@link Key#setEncoded} can read them. */

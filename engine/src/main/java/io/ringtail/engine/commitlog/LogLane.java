@@ -54,9 +54,9 @@ public final class LogLane {
      *
      * @param order greater than that of each batch, in any lane, which has changed the same keys before
      */
-    public boolean maybeAdd(EntryBatch batch, long order) {
+    public boolean maybeAdd(FrameBuffer batch, long order) {
         // A note may be quoted or dropped under other stripes, and no order tells which of the two came first.
-        if (batch.hasNotes || !batch.frame.isAllStaged()) {
+        if (batch.hasNotes || !batch.isAllStaged()) {
             return false;
         }
         lock();
@@ -65,10 +65,10 @@ public final class LogLane {
             if (to.count == BATCHES_MAX || batch.size() > BYTES_MAX - to.size) {
                 return false;
             }
-            to.size += batch.frame.copyStaged(to.bytes, to.size);
+            to.size += batch.copyStaged(to.bytes, to.size);
             to.orders[to.count] = order;
             to.ends[to.count++] = to.size;
-            to.entryCount += batch.frame.entryCount();
+            to.entryCount += batch.entryCount();
             to.hasHeaders |= batch.hasHeaders;
             if (!hasAny) {
                 hasAny = true;

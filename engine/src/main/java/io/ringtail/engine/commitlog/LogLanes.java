@@ -30,9 +30,8 @@ final class LogLanes {
         return all.isEmpty();
     }
 
-    /** Empties all lanes into a frame. Returns whether that has brought headers. */
-    boolean mergeInto(FrameBuffer frame) {
-        boolean hasHeaders = false;
+    /** Empties all lanes into a frame.  */
+    void mergeInto(FrameBuffer frame) {
         takeAll(frame);
         while (!taken.isEmpty()) {
             int first = 0;
@@ -45,12 +44,11 @@ final class LogLanes {
             frame.addEncoded(from.bytes, start, from.ends[from.merged - 1] - start);
             if (from.merged == from.count) {
                 frame.countEntries(from.entryCount);
-                hasHeaders |= from.hasHeaders;
+                frame.hasHeaders |= from.hasHeaders;
                 from.clear();
                 taken.remove(first);
             }
         }
-        return hasHeaders;
     }
 
     private static long nextOrder(LogLane.Batches batches) {

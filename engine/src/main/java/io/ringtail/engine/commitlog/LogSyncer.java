@@ -1,7 +1,7 @@
 package io.ringtail.engine.commitlog;
 
+import io.ringtail.engine.io.Threads;
 import java.io.IOException;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -37,11 +37,7 @@ final class LogSyncer {
         policy = options.policy();
         syncIntervalNanos = options.syncInterval().toNanos();
         retryIntervalNanos = options.retryInterval().toNanos();
-        ThreadFactory threads = options.threads();
-        thread = threads == null ? null : threads.newThread(this::runUntilStopped);
-        if (thread != null) {
-            thread.setName("store-log");
-        }
+        thread = Threads.maybeCreate(options.threads(), "store-log", this::runUntilStopped);
     }
 
     void start() {
@@ -136,20 +132,9 @@ final class LogSyncer {
     void stop() {
         stopping = true;
         segments.stopPreparing();
-        if (thread == null || thread == Thread.currentThread()) {
-            return;
-        }
-        boolean interrupted = false;
-        wake();
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+        if (!isCurrentThread()) {
+            wake();
+            Threads.join(thread);
         }
     }
 }

@@ -3,7 +3,6 @@ package io.ringtail.engine.commitlog;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,15 +26,10 @@ final class LostBases {
 
     private LostBases() {}
 
-    /**
-     * Returns one sentence for each key.
-     *
-     * @param ignoring takes all entries and does nothing
-     */
-    static List<String> in(FileSystem files, SortedMap<Long, Path> segments, long storeId, CommitLogReplay ignoring)
-            throws IOException {
+    /** Returns one sentence for each key. */
+    static List<String> in(FileSystem files, SortedMap<Long, Path> segments, long storeId) throws IOException {
         LostBases lost = new LostBases();
-        try (Differences differences = new Differences(ignoring, lost::add)) {
+        try (Differences differences = new Differences(new CommitLogReplay.Ignoring(), lost::add)) {
             long end = LogFormat.NO_POSITION;
             for (Map.Entry<Long, Path> segment : segments.entrySet()) {
                 try (SegmentReader reader =
@@ -56,13 +50,12 @@ final class LostBases {
     private long read(SegmentReader reader, long endBefore, Differences differences) throws IOException {
         long end = endBefore;
         while (reader.next() || reader.skipDamage()) {
-            long position = LogPosition.toLong(reader.segmentId(), reader.frameOffset());
             isBehindGap |= end == LogFormat.NO_POSITION
                     ? reader.frameOffset() != LogFormat.FRAMES_OFFSET
-                    : position != end && reader.link() != end;
-            end = position + reader.frameSize();
+                    : !reader.follows(end);
+            end = reader.endPosition();
             try {
-                int ignored = reader.replay(differences, new Key(), new Record());
+                int ignored = reader.replay(differences);
             } catch (CorruptionException e) {
                 // The repair has reported this frame, and leaves it out.
                 isBehindGap = true;

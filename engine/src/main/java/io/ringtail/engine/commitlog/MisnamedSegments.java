@@ -1,13 +1,11 @@
 package io.ringtail.engine.commitlog;
 
 import io.ringtail.engine.io.CorruptionException;
-import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.NavigableMap;
 
 /**
  * Brings segments back into the log that are named with the digits of a language, {@code log-۰۰۰۰۰۰۰۰۰۰۰۰۰۰۰۱.rtl} for
@@ -21,95 +19,54 @@ import java.util.NavigableMap;
  * <p>Used once by {@link Recovery}, after it has tidied the rest. Confined to one thread.
  */
 final class MisnamedSegments {
-    private final FileSystem fileSystem;
-    private final Path directory;
-    private final CommitLogOptions options;
+    private final LogContext log;
     private final CommitLogReplay target;
-    private final CommitLogListener listener;
+    private final RecoveredLog found;
 
-    private final Key key = new Key();
-    private final Record record = new Record();
-    private long lastId;
-    private long end;
-    private long frameCount;
-    private long entryCount;
-
-    /**
-     * @param lastId the greatest segment id given so far
-     * @param end where the log ends
-     */
-    MisnamedSegments(
-            FileSystem fileSystem,
-            Path directory,
-            CommitLogOptions options,
-            CommitLogReplay target,
-            CommitLogListener listener,
-            long lastId,
-            long end) {
-        this.fileSystem = fileSystem;
-        this.directory = directory;
-        this.options = options;
+    /** @param found gets the copies */
+    MisnamedSegments(LogContext log, CommitLogReplay target, RecoveredLog found) {
+        this.log = log;
         this.target = target;
-        this.listener = listener;
-        this.lastId = lastId;
-        this.end = end;
-    }
-
-    /** Where the log ends now. */
-    long end() {
-        return end;
-    }
-
-    long lastId() {
-        return lastId;
-    }
-
-    long frameCount() {
-        return frameCount;
-    }
-
-    long entryCount() {
-        return entryCount;
+        this.found = found;
     }
 
     /**
      * Replays and copies each of {@code files}, and deletes it.
      *
-     * @param kept the log's segments, to which the copies are added
      * @throws CorruptionException when one is damaged; then that one and those after it are as they were
      */
-    void bringBack(List<Path> files, NavigableMap<Long, Recovery.Segment> kept) throws IOException {
+    void bringBack(List<Path> files) throws IOException {
+        if (files.isEmpty()) {
+            return;
+        }
         for (Path file : files) {
-            if (fileSystem.size(file) > LogFormat.FRAMES_OFFSET) {
-                try (SegmentReader reader =
-                        SegmentReader.open(fileSystem, file, SegmentReader.segmentIdIn(fileSystem, file))) {
-                    copy(reader, kept);
+            if (log.files().size(file) > LogFormat.FRAMES_OFFSET) {
+                try (SegmentReader reader = SegmentReader.openMisnamed(log.files(), file)) {
+                    copy(reader);
                 }
             }
-            fileSystem.delete(file);
+            log.files().delete(file);
         }
-        fileSystem.syncDirectory(directory);
+        log.files().syncDirectory(log.directory());
     }
 
-    private void copy(SegmentReader reader, NavigableMap<Long, Recovery.Segment> kept) throws IOException {
+    private void copy(SegmentReader reader) throws IOException {
         Path file = reader.path();
-        Recovery.requireStore(reader, options.storeId());
+        Recovery.requireStore(reader, log.options().storeId());
         if (!reader.next()) {
             checkEnd(reader);
             return;
         }
-        long id = ++lastId;
-        SegmentWriter copy = SegmentWriter.create(
-                fileSystem, directory, options.storeId(), id, options.salts().getAsLong(),
-                reader.fileSize() + LogFormat.LINK_SIZE);
+        long id = ++found.lastId;
+        long capacity = reader.fileSize() + LogFormat.LINK_SIZE;
+        SegmentWriter copy = log.createSegment(id, capacity, capacity);
         try (FrameBuffer frame = new FrameBuffer()) {
             Tee tee = new Tee(frame, target);
             do {
                 frame.reset();
-                entryCount += reader.replay(tee, key, record);
-                frameCount++;
-                copy.write(frame, 0, end);
-                end = copy.endPosition();
+                found.entryCount += reader.replay(tee);
+                copy.write(frame, 0, found.end);
+                found.end = copy.endPosition();
             } while (reader.next());
             checkEnd(reader);
             copy.seal();
@@ -117,14 +74,14 @@ final class MisnamedSegments {
             discard(copy, e);
             throw e;
         }
-        kept.put(id, copy.sealed());
-        listener.misnamedSegmentRead(file, copy.path());
+        found.segments.put(id, copy.sealed());
+        log.listener().misnamedSegmentRead(file, copy.path());
     }
 
     private void discard(SegmentWriter copy, Exception e) {
         try {
             copy.close();
-            fileSystem.delete(copy.path());
+            log.files().delete(copy.path());
         } catch (IOException again) {
             e.addSuppressed(again); // replayed once more beside the original, which changes nothing
         }
@@ -149,7 +106,7 @@ final class MisnamedSegments {
                 frames++;
             } while (reader.next());
         }
-        listener.tornTailCut(reader.path(), hole, reader.limit() - hole, frames);
+        log.listener().tornTailCut(reader.path(), hole, reader.limit() - hole, frames);
     }
 
     /** Hands each entry to the store, and adds it to the frame that is copied. */

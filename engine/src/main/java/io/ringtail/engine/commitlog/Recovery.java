@@ -3,10 +3,7 @@ package io.ringtail.engine.commitlog;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.DiskFullException;
 import io.ringtail.engine.io.FileFooter;
-import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.io.WritableFile;
-import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -36,33 +33,21 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class Recovery {
-    private final FileSystem fileSystem;
-    private final Path directory;
-    private final CommitLogOptions options;
+    private final LogContext log;
     private final long replayFrom;
     private final Differences target;
-    private final CommitLogListener listener;
 
-    private final Key key = new Key();
-    private final Record record = new Record();
-
-    /** Segments to be kept and their sizes. */
-    private final NavigableMap<Long, Segment> kept = new TreeMap<>();
+    private final RecoveredLog found = new RecoveredLog();
     private final List<Path> deletable = new ArrayList<>();
     private final List<Path> misnamed = new ArrayList<>();
     private boolean isRepaired;
-    private long lastId;
-    private long end;
     private boolean endIsKnown;
     private long maxSynced;
-    private long frameCount;
-    private long entryCount;
     private long baselessCount;
 
     private @Nullable Path holeFile;
     private long holePosition = -1;
     private String holeReason = "";
-    private long cutBytes;
     private long cutFrames;
     private @Nullable Path footerlessFile;
     private long footerlessPosition;
@@ -70,105 +55,53 @@ final class Recovery {
     /** A segment on disk. */
     record Segment(Path path, long size, boolean sealed, long framesEnd, int contentChecksum) {}
 
-    private Recovery(
-            FileSystem fileSystem,
-            Path directory,
-            CommitLogOptions options,
-            LogPosition replayFrom,
-            CommitLogReplay target,
-            CommitLogListener listener) {
-        this.fileSystem = fileSystem;
-        this.directory = directory;
-        this.options = options;
+    private Recovery(LogContext log, LogPosition replayFrom, CommitLogReplay target) {
+        this.log = log;
         this.replayFrom = replayFrom.toLong();
-        this.end = this.replayFrom;
-        this.lastId = replayFrom.segmentId();
         this.target = new Differences(target, _ -> baselessCount++);
-        this.listener = listener;
+        found.end = this.replayFrom;
+        found.lastId = replayFrom.segmentId();
     }
 
-    static Recovery run(
-            FileSystem fileSystem,
-            Path directory,
-            CommitLogOptions options,
-            LogPosition replayFrom,
-            CommitLogReplay target,
-            CommitLogListener listener)
-            throws IOException {
-        Recovery recovery = new Recovery(fileSystem, directory, options, replayFrom, target, listener);
+    static RecoveredLog run(LogContext log, LogPosition replayFrom, CommitLogReplay target) throws IOException {
+        Recovery recovery = new Recovery(log, replayFrom, target);
         try (Differences _ = recovery.target) {
             recovery.readAll(replayFrom.segmentId());
             recovery.judge();
             recovery.tidy();
-            recovery.bringBackMisnamed();
+            new MisnamedSegments(log, recovery.target, recovery.found).bringBack(recovery.misnamed);
         }
         if (recovery.baselessCount > 0) {
-            listener.basesMissing(recovery.baselessCount);
+            log.listener().basesMissing(recovery.baselessCount);
         }
-        return recovery;
+        return recovery.found;
     }
 
     /** Replays and judges the log as {@link #run} does, and changes no file. */
-    static void rehearse(
-            FileSystem fileSystem,
-            Path directory,
-            CommitLogOptions options,
-            LogPosition replayFrom,
-            CommitLogReplay target)
-            throws IOException {
-        Recovery recovery = new Recovery(fileSystem, directory, options, replayFrom, target, CommitLogListener.NONE);
+    static void rehearse(LogContext log, LogPosition replayFrom, CommitLogReplay target) throws IOException {
+        Recovery recovery = new Recovery(log, replayFrom, target);
         try (Differences _ = recovery.target) {
             recovery.readAll(replayFrom.segmentId());
             recovery.judge();
         }
     }
 
-    long replayFrom() {
-        return replayFrom;
-    }
-
-    /** Position at which the last frame ended; everything before it is durable. */
-    long end() {
-        return end;
-    }
-
-    /** The greatest segment id ever seen. */
-    long lastId() {
-        return lastId;
-    }
-
-    NavigableMap<Long, Segment> segments() {
-        return kept;
-    }
-
-    long frameCount() {
-        return frameCount;
-    }
-
-    long entryCount() {
-        return entryCount;
-    }
-
-    long cutBytes() {
-        return cutBytes;
-    }
-
     private void readAll(long firstId) throws IOException {
         NavigableMap<Long, Path> files = new TreeMap<>();
-        for (Path file : fileSystem.list(directory)) {
+        for (Path file : log.files().list(log.directory())) {
             Long id = LogFormat.segmentId(file);
             if (id != null) {
                 files.put(id, file);
-                lastId = Math.max(lastId, id);
+                found.lastId = Math.max(found.lastId, id);
             } else if (LogFormat.isMisnamed(file)) {
                 misnamed.add(file);
             } else if (LogFormat.isSetAside(file)) {
                 isRepaired = true;
             } else {
-                listener.unknownFile(file);
+                log.listener().unknownFile(file);
             }
         }
-        target.beginAtRestart(RestartAhead.find(fileSystem, files, replayFrom));
+        target.beginAtRestart(RestartAhead.find(log.files(), files, replayFrom));
         for (var file : files.entrySet()) {
             if (file.getKey() < firstId) {
                 deletable.add(file.getValue()); // released; the deletion was not durable
@@ -179,12 +112,12 @@ final class Recovery {
     }
 
     private void readSegment(long id, Path path) throws IOException {
-        if (fileSystem.size(path) <= LogFormat.FRAMES_OFFSET) {
+        if (log.files().size(path) <= LogFormat.FRAMES_OFFSET) {
             deletable.add(path); // made ahead of time, or while making it the power went
             return;
         }
-        try (SegmentReader reader = SegmentReader.open(fileSystem, path, id)) {
-            requireStore(reader, options.storeId());
+        try (SegmentReader reader = SegmentReader.open(log.files(), path, id)) {
+            requireStore(reader, log.options().storeId());
             int frames = readFrames(reader);
             long framesEnd = reader.endOffset();
             int checksum = reader.contentChecksum();
@@ -193,12 +126,8 @@ final class Recovery {
             } else if (reader.isSealed() && !reader.contentMatchesFooter()) {
                 throw new CorruptionException(path, framesEnd, "the footer is not that of these frames");
             }
-            if (holePosition < 0 || ((holePosition >>> 32) == id && frames > 0)) {
-                if (frames > 0) {
-                    kept.put(id, new Segment(path, reader.fileSize(), reader.isSealed(), framesEnd, checksum));
-                } else {
-                    deletable.add(path);
-                }
+            if (frames > 0 && (holePosition < 0 || (holePosition >>> 32) == id)) {
+                found.segments.put(id, new Segment(path, reader.fileSize(), reader.isSealed(), framesEnd, checksum));
             } else {
                 deletable.add(path);
             }
@@ -226,16 +155,14 @@ final class Recovery {
             }
             if (holePosition >= 0) {
                 cutFrames++;
-                cutBytes += reader.frameSize();
+                found.cutBytes += reader.frameSize();
                 continue;
             }
-            long position = LogPosition.toLong(reader.segmentId(), reader.frameOffset());
-            if (position >= replayFrom) {
-                entryCount += reader.replay(target, key, record);
-                frameCount++;
+            if (reader.position() >= replayFrom) {
+                found.entryCount += reader.replay(target);
             }
             frames++;
-            end = LogPosition.toLong(reader.segmentId(), reader.endOffset());
+            found.end = reader.endPosition();
             endIsKnown = true;
         }
         return frames;
@@ -248,16 +175,16 @@ final class Recovery {
             throw new CorruptionException(reader.path(), reader.frameOffset(),
                     "first frame of a segment without a link");
         }
-        if (holePosition >= 0 || (endIsKnown ? link == end : link <= replayFrom)) {
+        if (holePosition >= 0 || (endIsKnown ? link == found.end : link <= replayFrom)) {
             return;
         }
-        if (link < end) {
+        if (link < found.end) {
             throw new CorruptionException(
                     reader.path(),
                     reader.frameOffset(),
-                    "continues the log at " + LogPosition.of(link) + ", which ended at " + LogPosition.of(end));
+                    "continues the log at " + LogPosition.of(link) + ", which ended at " + LogPosition.of(found.end));
         }
-        hole(reader.path(), end, "the frames from " + LogPosition.of(end) + " to "
+        hole(reader.path(), found.end, "the frames from " + LogPosition.of(found.end) + " to "
                 + LogPosition.of(link) + " are missing");
     }
 
@@ -281,12 +208,12 @@ final class Recovery {
                 cutFrames++;
             } while (reader.next());
         }
-        cutBytes += reader.limit() - offset;
+        found.cutBytes += reader.limit() - offset;
         if (holePosition >= 0) {
             return;
         }
         if (framesFollow || frames == 0) {
-            hole(reader.path(), frames == 0 ? end : position,
+            hole(reader.path(), frames == 0 ? found.end : position,
                     "frame damaged or cut at " + reader.path() + ":" + offset);
         } else if (footerlessFile == null) {
             // Perhaps only half a footer: it is a hole when the next segment does not link to here.
@@ -317,57 +244,43 @@ final class Recovery {
      * under a name that is looked at later.
      */
     private void requireKnownEnd() throws CorruptionException {
-        LogPosition known = options.durableUntil();
-        if (isRepaired || !misnamed.isEmpty() || (endIsKnown ? end : 0) >= known.toLong()) {
+        LogPosition known = log.options().durableUntil();
+        if (isRepaired || !misnamed.isEmpty() || (endIsKnown ? found.end : 0) >= known.toLong()) {
             return;
         }
         throw new CorruptionException(
-                LogFormat.segmentFile(directory, known.segmentId()),
+                LogFormat.segmentFile(log.directory(), known.segmentId()),
                 known.offset(),
-                (endIsKnown ? "the commit log ends at " + LogPosition.of(end) : "the commit log is missing")
+                (endIsKnown ? "the commit log ends at " + LogPosition.of(found.end) : "the commit log is missing")
                         + ", and it was durable up to " + known + "; bring it back, or create the file "
-                        + directory.resolve("lost" + LogFormat.ASIDE) + " to start without what it held");
+                        + log.directory().resolve("lost" + LogFormat.ASIDE) + " to start without what it held");
     }
 
     /**
      * Cuts, deletes and seals, so that every segment kept is whole and durable; then a crash changes nothing any more.
      */
     private void tidy() throws IOException {
-        if (cutBytes > 0) {
+        if (found.cutBytes > 0) {
             Path file = holeFile != null ? holeFile : footerlessFile;
             if (file != null) {
                 long position = holeFile != null ? holePosition : footerlessPosition;
-                listener.tornTailCut(file, LogPosition.of(position).offset(), cutBytes, cutFrames);
+                log.listener().tornTailCut(file, LogPosition.of(position).offset(), found.cutBytes, cutFrames);
             }
         }
         for (Path file : deletable) {
-            fileSystem.delete(file);
+            log.files().delete(file);
         }
-        for (var entry : kept.entrySet()) {
+        for (var entry : found.segments.entrySet()) {
             Segment segment = entry.getValue();
             if (!segment.sealed()) {
                 entry.setValue(seal(entry.getKey(), segment));
-                listener.segmentSealed(segment.path());
             }
         }
-        fileSystem.syncDirectory(directory);
-    }
-
-    private void bringBackMisnamed() throws IOException {
-        if (misnamed.isEmpty()) {
-            return;
-        }
-        MisnamedSegments segments =
-                new MisnamedSegments(fileSystem, directory, options, target, listener, lastId, end);
-        segments.bringBack(misnamed, kept);
-        lastId = segments.lastId();
-        end = segments.end();
-        frameCount += segments.frameCount();
-        entryCount += segments.entryCount();
+        log.files().syncDirectory(log.directory());
     }
 
     private Segment seal(long id, Segment segment) throws IOException {
-        try (WritableFile file = fileSystem.append(segment.path())) {
+        try (WritableFile file = log.files().append(segment.path())) {
             file.truncate(segment.framesEnd());
             file.sync();
             try {

@@ -2,11 +2,7 @@ package io.ringtail.engine.commitlog;
 
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.FileSystem;
-import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.SortedMap;
@@ -20,7 +16,7 @@ import java.util.SortedMap;
  *
  * <p>Confined to one thread.
  */
-final class RestartAhead implements CommitLogReplay {
+final class RestartAhead extends CommitLogReplay.Ignoring {
     /** When a position is taken, one frame may be under way to the disk, and one is being filled. */
     private static final int FRAMES_MAX = 2;
 
@@ -48,8 +44,8 @@ final class RestartAhead implements CommitLogReplay {
         int frames = 0;
         try (SegmentReader reader = SegmentReader.open(files, segment, id)) {
             while (frames < framesMax && reader.next()) {
-                if (LogPosition.toLong(id, reader.frameOffset()) >= from) {
-                    int ignored = reader.replay(this, new Key(), new Record());
+                if (reader.position() >= from) {
+                    int ignored = reader.replay(this);
                     frames++;
                 }
             }
@@ -64,16 +60,4 @@ final class RestartAhead implements CommitLogReplay {
     public void restart(long position) {
         isFound |= position == from;
     }
-
-    @Override
-    public void record(Key key, Record record) {}
-
-    @Override
-    public void patch(Key key, ValuePatch patch) {}
-
-    @Override
-    public void delta(Key key, ByteBuffer delta) {}
-
-    @Override
-    public void clear(int database, long hlc) {}
 }

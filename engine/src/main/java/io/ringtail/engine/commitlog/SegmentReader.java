@@ -6,11 +6,13 @@ import static io.ringtail.engine.commitlog.LogFormat.INT;
 import static io.ringtail.engine.commitlog.LogFormat.LINK_SIZE;
 import static io.ringtail.engine.commitlog.LogFormat.LONG;
 
+import io.ringtail.engine.io.Checksums;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.FileFooter;
 import io.ringtail.engine.io.FileHeader;
 import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.io.ReadableFile;
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
@@ -44,6 +46,8 @@ final class SegmentReader implements Closeable {
 
     private final CRC32C crc = new CRC32C();
     private final CRC32C frameCrcs = new CRC32C();
+    private final Key key = new Key();
+    private final Record record = new Record();
     private final ValuePatch patch = new ValuePatch();
     private final HeaderEntry headerEntry = new HeaderEntry();
     private byte[] window = new byte[0];
@@ -101,6 +105,10 @@ final class SegmentReader implements Closeable {
                     .require(LogFormat.FILE_TYPE, LogFormat.VERSION, path)
                     .fileId();
         }
+    }
+
+    static SegmentReader openMisnamed(FileSystem fileSystem, Path path) throws IOException {
+        return open(fileSystem, path, segmentIdIn(fileSystem, path));
     }
 
     /**
@@ -225,9 +233,8 @@ final class SegmentReader implements Closeable {
             return false;
         }
         at = load(offset, size);
-        crc.reset();
-        crc.update(window, at + LogFormat.SIZE_OFFSET, size - LogFormat.SIZE_OFFSET);
-        return (int) crc.getValue() == (int) INT.get(window, at);
+        int computed = Checksums.of(crc, window, at + LogFormat.SIZE_OFFSET, size - LogFormat.SIZE_OFFSET);
+        return computed == (int) INT.get(window, at);
     }
 
     /** Makes {@code [offset, offset + size)} of the file, which has it, stand in the window; returns where. */
@@ -263,6 +270,19 @@ final class SegmentReader implements Closeable {
         return nextOffset;
     }
 
+    long position() {
+        return LogPosition.toLong(segmentId(), frameOffset);
+    }
+
+    long endPosition() {
+        return LogPosition.toLong(segmentId(), nextOffset);
+    }
+
+    /** Whether the frame goes on from a position without a gap, be that in this segment or in an earlier one. */
+    boolean follows(long end) throws IOException {
+        return position() == end || link() == end;
+    }
+
     /** Position up to which the log was durable when the frame was written. */
     long synced() {
         return synced;
@@ -286,8 +306,8 @@ final class SegmentReader implements Closeable {
                 : -1;
     }
 
-    /** Hands over the frame's entries, in order; returns how many. Key and record are scratch objects of the caller. */
-    int replay(CommitLogReplay target, Key key, Record record) throws IOException {
+    /** Hands over the frame's entries, in order; returns how many. */
+    int replay(CommitLogReplay target) throws IOException {
         int start = load(frameOffset, frameSize);
         int end = start + frameSize;
         int at = start + FRAME_HEADER_SIZE;
@@ -297,19 +317,19 @@ final class SegmentReader implements Closeable {
             byte type = window[at++];
             switch (type) {
                 case LogFormat.ENTRY_RECORD -> {
-                    at = readKey(at, end, key, entry - start);
+                    at = readKey(at, end, entry - start);
                     int recordSize = LogFormat.varint(window, at, end);
-                    at += recordSize < 0 ? 0 : LogFormat.varintSize(recordSize);
+                    at += recordSize < 0 ? 0 : Varints.size(recordSize);
                     if (recordSize < 0 || recordSize > end - at) {
                         throw malformed(entry - start, "record of " + recordSize + " bytes");
                     }
-                    wrap(record, at, recordSize, entry - start);
+                    wrap(at, recordSize, entry - start);
                     at += recordSize;
                     target.record(key, record);
                     count++;
                 }
                 case LogFormat.ENTRY_PATCH -> {
-                    at = PatchEntry.decode(window, readKey(at, end, key, entry - start), end, patch);
+                    at = PatchEntry.decode(window, readKey(at, end, entry - start), end, patch);
                     if (at < 0) {
                         throw malformed(entry - start, "change of a value cut");
                     }
@@ -317,9 +337,9 @@ final class SegmentReader implements Closeable {
                     count++;
                 }
                 case LogFormat.ENTRY_DELTA -> {
-                    at = readKey(at, end, key, entry - start);
+                    at = readKey(at, end, entry - start);
                     int size = LogFormat.varint(window, at, end);
-                    at += size < 0 ? 0 : LogFormat.varintSize(size);
+                    at += size < 0 ? 0 : Varints.size(size);
                     if (size < 0 || size > end - at || !TreeDelta.hasVersions(ByteBuffer.wrap(window, at, size))) {
                         throw malformed(entry - start, "delta of " + size + " bytes");
                     }
@@ -359,7 +379,7 @@ final class SegmentReader implements Closeable {
                     count++;
                 }
                 case LogFormat.ENTRY_HEADER -> {
-                    at = headerEntry.decode(window, readKey(at, end, key, entry - start), end);
+                    at = headerEntry.decode(window, readKey(at, end, entry - start), end);
                     if (at < 0 || !target.header(key, headerEntry)) {
                         throw malformed(entry - start, "header that is cut or is no record");
                     }
@@ -385,9 +405,9 @@ final class SegmentReader implements Closeable {
     }
 
     /** Reads the key at {@code at}, its size before it; returns the offset behind it. */
-    private int readKey(int at, int end, Key key, int entryOffset) throws CorruptionException {
+    private int readKey(int at, int end, int entryOffset) throws CorruptionException {
         int size = LogFormat.varint(window, at, end);
-        int from = size < 0 ? at : at + LogFormat.varintSize(size);
+        int from = size < 0 ? at : at + Varints.size(size);
         if (size < 0 || size > end - from || !LogFormat.isKey(window, from, size)) {
             throw malformed(entryOffset, "no internal key");
         }
@@ -395,7 +415,7 @@ final class SegmentReader implements Closeable {
         return from + size;
     }
 
-    private void wrap(Record record, int at, int size, int entryOffset) throws CorruptionException {
+    private void wrap(int at, int size, int entryOffset) throws CorruptionException {
         try {
             record.wrap(window, at, size);
         } catch (IllegalArgumentException e) {

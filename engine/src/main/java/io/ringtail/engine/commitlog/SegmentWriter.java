@@ -48,13 +48,10 @@ final class SegmentWriter {
         this.capacity = capacity;
     }
 
-    /** Makes a durable, empty segment with room for {@code capacity} bytes; leaves nothing behind when that fails. */
-    static SegmentWriter create(
-            FileSystem fileSystem, Path directory, long storeId, long id, long salt, long capacity) throws IOException {
-        return create(fileSystem, directory, storeId, id, salt, capacity, capacity);
-    }
-
-    /** Likewise, but on a full disk the segment may have room for only {@code least} bytes. */
+    /**
+     * Makes a durable, empty segment with room for {@code wanted} bytes, or on a full disk perhaps for only
+     * {@code least}. Leaves nothing behind when that fails.
+     */
     static SegmentWriter create(
             FileSystem fileSystem, Path directory, long storeId, long id, long salt, long least, long wanted)
             throws IOException {
@@ -126,9 +123,7 @@ final class SegmentWriter {
      */
     void write(FrameBuffer buffer, long synced, long previousEnd) throws IOException {
         if (endIsDirty) {
-            file.truncate(end);
-            file.reserve(capacity);
-            endIsDirty = false;
+            cutBack();
         }
         ByteBuffer frame = buffer.frame(endPosition() ^ salt, synced, hasFrames ? -1 : previousEnd);
         int size = frame.remaining();
@@ -137,26 +132,22 @@ final class SegmentWriter {
             file.write(frame);
         } catch (IOException | RuntimeException e) {
             endIsDirty = true;
-            cutBack(e);
+            try {
+                cutBack();
+            } catch (IOException again) {
+                e.addSuppressed(again); // done before the next write
+            }
             throw e;
         }
         frameCrcs.update(frameCrc, 0, 4);
         hasFrames = true;
-        end = endAfter(size);
+        end = end + size;
     }
 
-    private long endAfter(int size) {
-        return end + size;
-    }
-
-    private void cutBack(Exception e) {
-        try {
-            file.truncate(end);
-            file.reserve(capacity);
-            endIsDirty = false;
-        } catch (IOException again) {
-            e.addSuppressed(again); // done before the next write
-        }
+    private void cutBack() throws IOException {
+        file.truncate(end);
+        file.reserve(capacity);
+        endIsDirty = false;
     }
 
     void sync() throws IOException {

@@ -1,6 +1,5 @@
 package io.ringtail.engine.commitlog;
 
-import io.ringtail.engine.io.FileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +19,7 @@ final class Segments {
     /** The size of a segment that has to come out of the reserve of a full disk. */
     private static final long SEGMENT_BYTES_WHEN_FULL = 256 << 10;
 
-    private final FileSystem fileSystem;
-    private final Path directory;
-    private final CommitLogOptions options;
-    private final CommitLogListener listener;
+    private final LogContext log;
 
     // Guarded by stateLock; the volatile ones are written under it and read anywhere.
     private final Object stateLock = new Object();
@@ -56,41 +51,31 @@ final class Segments {
     private boolean syncing;
 
     // Statistics, guarded by stateLock.
-    private long appendCount;
     private long entryCount;
     /** Also read without the lock. */
     private volatile long byteCount;
 
     private long failedAppendCount;
     private long syncCount;
-    private long syncNanos;
     private long lastSyncNanos;
-    private @Nullable String lastError;
-    private final long replayedFrames;
     private final long replayedEntries;
     private final long cutBytes;
 
     private volatile boolean stopping;
 
-    Segments(
-            FileSystem fileSystem,
-            Path directory,
-            CommitLogOptions options,
-            CommitLogListener listener,
-            Recovery recovery) {
-        this.fileSystem = fileSystem;
-        this.directory = directory;
-        this.options = options;
-        this.listener = listener;
-        sealed = new TreeMap<>(recovery.segments());
-        lastId = recovery.lastId();
-        appended = recovery.end();
-        synced = recovery.end();
-        replayedFrames = recovery.frameCount();
-        replayedEntries = recovery.entryCount();
-        cutBytes = recovery.cutBytes();
-        lastSyncStartNanos =
-                options.nanoClock().getAsLong() - options.syncInterval().toNanos();
+    Segments(LogContext log, RecoveredLog found) {
+        this.log = log;
+        sealed = found.segments;
+        lastId = found.lastId;
+        appended = found.end;
+        synced = found.end;
+        replayedEntries = found.entryCount;
+        cutBytes = found.cutBytes;
+        lastSyncStartNanos = nowNanos() - log.options().syncInterval().toNanos();
+    }
+
+    private long nowNanos() {
+        return log.options().nanoClock().getAsLong();
     }
 
     /**
@@ -108,9 +93,8 @@ final class Segments {
         segment.write(writing, synced, appended);
         int entries = writing.entryCount();
         writing.reset();
-        long now = options.nanoClock().getAsLong();
+        long now = nowNanos();
         synchronized (stateLock) {
-            appendCount++;
             entryCount += entries;
             byteCount += segment.end() - before;
             if (!unsynced) {
@@ -191,20 +175,13 @@ final class Segments {
         return current;
     }
 
-    private void noteError(IOException e) {
-        synchronized (stateLock) {
-            lastError = e.getMessage();
-        }
-    }
-
     /** Called with the create lock held. */
     private SegmentWriter createSegment(long neededBytes) throws IOException {
-        long least = Math.max(neededBytes, Math.min(options.segmentSize(), SEGMENT_BYTES_WHEN_FULL));
-        long wanted = Math.max(neededBytes, options.segmentSize());
+        long least = Math.max(neededBytes, Math.min(log.options().segmentSize(), SEGMENT_BYTES_WHEN_FULL));
+        long wanted = Math.max(neededBytes, log.options().segmentSize());
         // An id is used once, even when making the segment fails.
         long id = ++lastId;
-        return SegmentWriter.create(
-                fileSystem, directory, options.storeId(), id, options.salts().getAsLong(), least, wanted);
+        return log.createSegment(id, least, wanted);
     }
 
     /** Makes the next segment ahead of time; that it fails is told, and no failure as long as the current one lasts. */
@@ -215,7 +192,7 @@ final class Segments {
             if (!hasRoom()) {
                 writeFailure = e;
             }
-            listener.segmentNotCreated(e);
+            log.listener().segmentNotCreated(e);
         }
     }
 
@@ -232,7 +209,6 @@ final class Segments {
             preparationFailure = null;
         } catch (IOException e) {
             preparationFailure = e;
-            noteError(e);
             throw e;
         } finally {
             createLock.unlock();
@@ -251,34 +227,29 @@ final class Segments {
 
     /** Seals full segments and, if {@code currentToo}, syncs the current one; tells of the outcome. */
     void sync(boolean currentToo) {
-        List<Path> sealedNow = new ArrayList<>(0);
         boolean advanced = false;
         IOException problem = null;
         syncLock.lock();
         try {
-            advanced = failure == null && syncLocked(currentToo, sealedNow);
+            advanced = failure == null && syncLocked(currentToo);
         } catch (IOException e) {
             problem = e;
-            noteError(e);
             failure = e;
         } finally {
             syncLock.unlock();
         }
-        for (Path file : sealedNow) {
-            listener.segmentSealed(file);
-        }
         if (problem != null) {
-            listener.failed(problem);
+            log.listener().failed(problem);
         } else if (advanced) {
-            listener.synced(synced);
+            log.listener().synced(synced);
         }
     }
 
-    private boolean syncLocked(boolean currentToo, List<Path> sealedNow) throws IOException {
+    private boolean syncLocked(boolean currentToo) throws IOException {
         List<SegmentWriter> toSeal;
         SegmentWriter toSync;
         long target;
-        long startNanos = options.nanoClock().getAsLong();
+        long startNanos = nowNanos();
         synchronized (stateLock) {
             toSeal = full.isEmpty() ? List.of() : List.copyOf(full);
             toSync = currentToo && appended > synced ? current : null;
@@ -299,15 +270,13 @@ final class Segments {
         }
         for (SegmentWriter segment : toSeal) {
             segment.seal();
-            sealedNow.add(segment.path());
         }
         if (toSync != null && toSync.hasFrames()) {
             toSync.sync();
         }
-        long tookNanos = options.nanoClock().getAsLong() - startNanos;
+        long tookNanos = nowNanos() - startNanos;
         synchronized (stateLock) {
             syncCount++;
-            syncNanos += tookNanos;
             lastSyncNanos = tookNanos;
             for (SegmentWriter segment : toSeal) {
                 full.remove(segment);
@@ -347,7 +316,7 @@ final class Segments {
         sync(false);
         for (SegmentWriter segment : unused) {
             segment.close();
-            fileSystem.delete(segment.path());
+            log.files().delete(segment.path());
         }
         if (failure != null) {
             for (SegmentWriter segment : full) {
@@ -357,7 +326,7 @@ final class Segments {
     }
 
     long syncLagMillis() {
-        long now = options.nanoClock().getAsLong();
+        long now = nowNanos();
         synchronized (stateLock) {
             long sinceNanos = syncing ? syncingSinceNanos : unsynced ? unsyncedSinceNanos : now;
             return Math.max(0, (now - sinceNanos) / 1_000_000);
@@ -386,17 +355,7 @@ final class Segments {
     CommitLogStatistics statistics() {
         synchronized (stateLock) {
             return new CommitLogStatistics(
-                    appendCount,
-                    entryCount,
-                    byteCount,
-                    failedAppendCount,
-                    syncCount,
-                    syncNanos,
-                    lastSyncNanos,
-                    replayedFrames,
-                    replayedEntries,
-                    cutBytes,
-                    lastError);
+                    entryCount, byteCount, failedAppendCount, syncCount, lastSyncNanos, replayedEntries, cutBytes);
         }
     }
 
@@ -411,12 +370,11 @@ final class Segments {
         for (int i = 0; i < released.size(); i++) {
             Path file = released.get(i).getValue().path();
             try {
-                fileSystem.delete(file);
+                log.files().delete(file);
             } catch (IOException e) {
                 putBack(released.subList(i, released.size()));
                 throw e;
             }
-            listener.segmentDeleted(file);
         }
     }
 
@@ -424,7 +382,6 @@ final class Segments {
     void appendFailed(IOException cause) {
         synchronized (stateLock) {
             failedAppendCount++;
-            lastError = cause.getMessage();
         }
         if (failure == null) {
             writeFailure = cause;

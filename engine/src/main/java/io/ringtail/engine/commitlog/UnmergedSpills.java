@@ -2,11 +2,7 @@ package io.ringtail.engine.commitlog;
 
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.FileSystem;
-import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +12,7 @@ import java.util.SortedMap;
  * Looks for the spills whose commit a copy of the log has, and whose last records it lacks. A copy has no spill files,
  * so a replay has to end before such a commit. Confined to one thread.
  */
-final class UnmergedSpills implements CommitLogReplay {
+final class UnmergedSpills extends CommitLogReplay.Ignoring {
     /** By the number of a spill, the position of the first frame that names it. */
     private Map<Long, Long> commits = Map.of();
 
@@ -30,23 +26,16 @@ final class UnmergedSpills implements CommitLogReplay {
      */
     static long firstCommit(FileSystem files, SortedMap<Long, Path> segments, long from, long to) throws IOException {
         UnmergedSpills search = new UnmergedSpills();
-        Key key = new Key();
-        Record record = new Record();
-        long end = from;
-        for (Map.Entry<Long, Path> segment : segments.entrySet()) {
-            try (SegmentReader reader = SegmentReader.open(files, segment.getValue(), segment.getKey())) {
-                while (end < to && reader.next()) {
-                    search.position = LogPosition.toLong(segment.getKey(), reader.frameOffset());
-                    if (search.position == end || reader.link() == end) {
-                        int ignored = reader.replay(search, key, record);
-                        end = search.position + reader.frameSize();
-                    }
-                }
-            } catch (CorruptionException e) {
-                return to;
-            }
+        try {
+            ArchivedLog.walk(files, segments, from, to, reader -> {
+                search.position = reader.position();
+                int ignored = reader.replay(search);
+                return true;
+            });
+        } catch (CorruptionException e) {
+            return to;
         }
-        return end < to ? to : search.commits.values().stream().reduce(to, Math::min);
+        return search.commits.values().stream().reduce(to, Math::min);
     }
 
     @Override
@@ -59,16 +48,4 @@ final class UnmergedSpills implements CommitLogReplay {
             commits = named;
         }
     }
-
-    @Override
-    public void record(Key key, Record record) {}
-
-    @Override
-    public void patch(Key key, ValuePatch patch) {}
-
-    @Override
-    public void delta(Key key, ByteBuffer delta) {}
-
-    @Override
-    public void clear(int database, long hlc) {}
 }

@@ -1,5 +1,6 @@
 package io.ringtail.engine.manifest;
 
+import io.ringtail.engine.io.Checksums;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.FileFooter;
 import io.ringtail.engine.io.FileHeader;
@@ -7,11 +8,9 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.zip.CRC32C;
 
 /**
  * The bytes of a manifest; {@code docs/formats/manifest.md} has them. Pure functions.
@@ -50,7 +49,7 @@ final class ManifestFile {
         for (Map.Entry<Long, Long> attribute : state.attributes().entrySet()) {
             out.putLong(attribute.getKey()).putLong(attribute.getValue());
         }
-        out.put(FileFooter.encode(out.position(), number, crc(out.array(), out.position())));
+        out.put(FileFooter.encode(out.position(), number, Checksums.of(out.array(), 0, out.position())));
         return out.flip();
     }
 
@@ -64,12 +63,9 @@ final class ManifestFile {
             throw new CorruptionException(
                     path, 0, "manifest " + header.fileId() + " and " + footer.fileId() + ", expected " + number);
         }
-        int computed = crc(bytes, end);
+        int computed = Checksums.of(bytes, 0, end);
         if (computed != footer.contentChecksum()) {
-            throw new CorruptionException(
-                    path,
-                    end,
-                    String.format(Locale.ROOT, "content has CRC32C %08x, its bytes give %08x", footer.contentChecksum(), computed));
+            throw new CorruptionException(path, end, Checksums.mismatch("content", footer.contentChecksum(), computed));
         }
         ByteBuffer in = ByteBuffer.wrap(bytes, FileHeader.SIZE, end - FileHeader.SIZE);
         try {
@@ -100,11 +96,5 @@ final class ManifestFile {
             attributes.put(in.getLong(), in.getLong());
         }
         return new ManifestState(storeId, nextFileId, logSegment, logOffset, tables, floors, attributes);
-    }
-
-    private static int crc(byte[] bytes, int size) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, size);
-        return (int) crc.getValue();
     }
 }

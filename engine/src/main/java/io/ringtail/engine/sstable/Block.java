@@ -1,5 +1,6 @@
 package io.ringtail.engine.sstable;
 
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -54,38 +55,6 @@ final class Block {
                 : (short) SHORT.get(block, offsets + (index << 1)) & 0xFFFF;
     }
 
-    /** Size of the varint at {@code at}. */
-    static int varintSize(int value) {
-        return value < 0x80 ? 1 : value < 0x4000 ? 2 : value < 0x200000 ? 3 : value < 0x10000000 ? 4 : 5;
-    }
-
-    static int putVarint(byte[] target, int offset, int value) {
-        int at = offset;
-        int rest = value;
-        while ((rest & ~0x7F) != 0) {
-            target[at++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        target[at++] = (byte) rest;
-        return at;
-    }
-
-    static int varint(byte[] source, int offset) {
-        int value = source[offset];
-        if (value >= 0) {
-            return value;
-        }
-        value &= 0x7F;
-        for (int shift = 7, at = offset + 1; shift < 35; shift += 7) {
-            byte b = source[at++];
-            value |= (b & 0x7F) << shift;
-            if (b >= 0) {
-                return value;
-            }
-        }
-        throw new IllegalArgumentException("varint longer than 5 bytes");
-    }
-
     /** The index of the entry with {@code key}, or -1. */
     static int find(byte[] block, int size, Key key) {
         int count = count(block);
@@ -131,15 +100,15 @@ final class Block {
     }
 
     private static int compareRest(byte[] block, int entryOffset, Key key) {
-        int restSize = varint(block, entryOffset);
-        int rest = entryOffset + varintSize(restSize);
+        int restSize = Varints.read(block, entryOffset);
+        int rest = entryOffset + Varints.size(restSize);
         return Arrays.compareUnsigned(block, rest, rest + restSize, key.bytes(), Key.DATABASE_OFFSET, key.size());
     }
 
     /** Where the record of the entry at {@code entryOffset} begins. */
     static int recordOffset(byte[] block, int entryOffset) {
-        int restSize = varint(block, entryOffset);
-        return entryOffset + varintSize(restSize) + restSize;
+        int restSize = Varints.read(block, entryOffset);
+        return entryOffset + Varints.size(restSize) + restSize;
     }
 
     /** Bytes of the header of a last-write-wins record with these flags. */

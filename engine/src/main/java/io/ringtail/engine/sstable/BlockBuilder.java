@@ -1,5 +1,6 @@
 package io.ringtail.engine.sstable;
 
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.Arrays;
@@ -38,7 +39,7 @@ final class BlockBuilder {
 
     static long entrySize(Key key, Record record) {
         int restSize = key.size() - Key.DATABASE_OFFSET;
-        return (long) Block.varintSize(restSize) + restSize + record.size();
+        return (long) Varints.size(restSize) + restSize + record.size();
     }
 
     void add(Key key, Record record) {
@@ -58,7 +59,7 @@ final class BlockBuilder {
 
     private static int putKey(Key key, byte[] target, int offset) {
         int restSize = key.size() - Key.DATABASE_OFFSET;
-        int at = Block.putVarint(target, offset, restSize);
+        int at = Varints.put(target, offset, restSize);
         System.arraycopy(key.bytes(), Key.DATABASE_OFFSET, target, at, restSize);
         return at + restSize;
     }

@@ -1,10 +1,10 @@
 package io.ringtail.engine.sstable;
 
+import io.ringtail.engine.io.Checksums;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.MappedFaults;
 import io.ringtail.engine.io.Region;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -173,10 +173,8 @@ final class BlockReader {
     private void requireChecksum(int expected) throws CorruptionException {
         int computed = (int) crc.getValue();
         if (computed != expected) {
-            throw new CorruptionException(
-                    path,
-                    offset,
-                    String.format(Locale.ROOT, "block of %d bytes has CRC32C %08x, its bytes give %08x", size, expected, computed));
+            String what = "block of " + size + " bytes";
+            throw new CorruptionException(path, offset, Checksums.mismatch(what, expected, computed));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ringtail.engine.sstable;
 
 import io.ringtail.engine.io.Region;
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -36,7 +37,7 @@ final class CachedBlock {
         Lookup lookup = index == MISSING && ring.isIntact(position) ? Lookup.MISSING : Lookup.COLD;
         if (index >= 0) {
             int restSize = key.size() - Key.DATABASE_OFFSET;
-            long start = (long) entryOffset(region, block, size, count, index) + Block.varintSize(restSize) + restSize;
+            long start = (long) entryOffset(region, block, size, count, index) + Varints.size(restSize) + restSize;
             int end = entryOffset(region, block, size, count, index + 1);
             boolean isInside = start > 0 && start + 2 <= end && end <= size;
             if (isInside && copy(ring, position, block + start, (int) (end - start), into, part)) {
@@ -97,7 +98,7 @@ final class CachedBlock {
             if (order == 0) {
                 int entry = entryOffset(region, block, size, count, middle);
                 int restSize = entry < 0 || entry > size - 3 ? -1 : keyVarint(region, block + entry);
-                int rest = entry + Block.varintSize(restSize);
+                int rest = entry + Varints.size(restSize);
                 if (restSize < 0 || restSize > size - rest) {
                     return UNREADABLE;
                 }

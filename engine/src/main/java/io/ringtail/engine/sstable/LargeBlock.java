@@ -1,5 +1,6 @@
 package io.ringtail.engine.sstable;
 
+import io.ringtail.engine.io.Checksums;
 import io.ringtail.engine.io.Region;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -75,18 +76,12 @@ final class LargeBlock {
         int offset = headSize(summary, size) + from / chunkBytes * 4;
         CRC32C crc = new CRC32C();
         for (int at = 0; at < count; at += chunkBytes, offset += 4) {
-            Block.INT.set(summary, offset, crcOf(crc, bytes, at, Math.min(chunkBytes, count - at)));
+            Block.INT.set(summary, offset, Checksums.of(crc, bytes, at, Math.min(chunkBytes, count - at)));
         }
     }
 
     private static int chunkBytes(int size) {
         return Math.clamp(Integer.highestOneBit(size / USUAL_CHUNKS), CHUNK_BYTES_MIN, CHUNK_BYTES);
-    }
-
-    private static int crcOf(CRC32C crc, byte[] array, int offset, int size) {
-        crc.reset();
-        crc.update(array, offset, size);
-        return (int) crc.getValue();
     }
 
     /** Where in the raw block the first chunk begins that has any of a part. */
@@ -123,7 +118,7 @@ final class LargeBlock {
             int expected = (int) Block.INT.get(summary, headSize + at / chunkBytes * 4);
             int count = Math.min(chunkBytes, to - at);
             region.read(rawOffset + at, array, headerSize + at - from, count);
-            if (crcOf(crc, array, headerSize + at - from, count) != expected) {
+            if (Checksums.of(crc, array, headerSize + at - from, count) != expected) {
                 return false;
             }
         }

@@ -1,5 +1,6 @@
 package io.ringtail.engine.sstable;
 
+import io.ringtail.engine.io.Checksums;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.FileFooter;
 import io.ringtail.engine.io.FileHeader;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
@@ -167,10 +167,7 @@ public final class Sstable {
             crc.update(chunk, 0, part);
         }
         if ((int) crc.getValue() != expected) {
-            throw new CorruptionException(
-                    path,
-                    offset,
-                    String.format(Locale.ROOT, "%s has CRC32C %08x, its bytes give %08x", what, expected, (int) crc.getValue()));
+            throw new CorruptionException(path, offset, Checksums.mismatch(what, expected, (int) crc.getValue()));
         }
     }
 

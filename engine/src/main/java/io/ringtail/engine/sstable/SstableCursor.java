@@ -3,6 +3,7 @@ package io.ringtail.engine.sstable;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.MappedFaults;
 import io.ringtail.engine.io.Region;
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
@@ -100,8 +101,8 @@ final class SstableCursor implements RecordCursor {
     }
 
     private void readEntry(long token, int offset, int end) {
-        int restSize = Block.varint(raw, offset);
-        int rest = offset + Block.varintSize(restSize);
+        int restSize = Varints.read(raw, offset);
+        int rest = offset + Varints.size(restSize);
         int keySize = Key.DATABASE_OFFSET + restSize;
         if (keyBytes.length < keySize) {
             keyBytes = new byte[keySize * 2];

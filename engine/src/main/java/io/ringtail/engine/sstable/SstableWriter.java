@@ -1,5 +1,6 @@
 package io.ringtail.engine.sstable;
 
+import io.ringtail.engine.io.Checksums;
 import io.ringtail.engine.io.FileFooter;
 import io.ringtail.engine.io.FileHeader;
 import io.ringtail.engine.io.FileSystem;
@@ -225,7 +226,7 @@ public final class SstableWriter implements Closeable {
         }
         Block.INT.set(stored, 4, rawSize);
         stored[8] = compression.id();
-        Block.INT.set(stored, 0, crcOf(stored, 4, header - 4 + size));
+        Block.INT.set(stored, 0, Checksums.of(crc, stored, 4, header - 4 + size));
         put(stored, 0, header + size);
         rawBytes += rawSize;
         block.clear();
@@ -356,16 +357,10 @@ public final class SstableWriter implements Closeable {
         byte[] tail = Arrays.copyOf(encoded, encoded.length + 4);
         Block.INT.set(tail, encoded.length, encoded.length);
         put(tail, 0, tail.length);
-        put(FileFooter.encode(position, fileId, crcOf(tail, 0, tail.length)), 0, FileFooter.SIZE);
+        put(FileFooter.encode(position, fileId, Checksums.of(crc, tail, 0, tail.length)), 0, FileFooter.SIZE);
     }
 
     // ---- bytes
-
-    private int crcOf(byte[] bytes, int offset, int size) {
-        crc.reset();
-        crc.update(bytes, offset, size);
-        return (int) crc.getValue();
-    }
 
     private void put(byte[] bytes, int offset, int size) throws IOException {
         int at = offset;

@@ -2,6 +2,7 @@ package io.ringtail.engine.commitlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Key;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
@@ -41,7 +42,7 @@ class AbridgementTest {
             abridgement.mark(note.size());
             note.write(key.size());
             note.write(key.bytes(), 0, key.size());
-            note.write(size, 0, FrameBuffer.putVarint(size, 0, header.length));
+            note.write(size, 0, Varints.put(size, 0, header.length));
             note.writeBytes(header);
         }
         note.writeBytes(bytes(random.nextInt(3)));

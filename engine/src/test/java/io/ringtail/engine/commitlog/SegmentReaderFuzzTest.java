@@ -38,10 +38,10 @@ class SegmentReaderFuzzTest {
             public void clear(int database, long hlc) {}
         };
         StringBuilder dump = new StringBuilder();
-        CommitLogDump.dumpSegment(disk, file, true, dump);
+        CommitLogDump.dumpDirectory(disk, DIRECTORY, true, dump);
         try (SegmentReader reader = SegmentReader.open(disk, file, segmentId)) {
             while (reader.next() || reader.skipDamage()) {
-                reader.replay(target, new Key(), new Record());
+                reader.replay(target);
             }
         } catch (CorruptionException e) {
             if (!String.valueOf(e.getMessage()).contains(file.toString())) {

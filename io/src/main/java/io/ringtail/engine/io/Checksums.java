@@ -1,12 +1,25 @@
 package io.ringtail.engine.io;
 
 import java.util.Locale;
+import java.util.zip.CRC32C;
 
-/** How a wrong checksum is told to people: the same words for every file. */
-final class Checksums {
+/** The checksum that all files have, CRC32C. Pure. */
+public final class Checksums {
     private Checksums() {}
 
-    static String mismatch(String what, int stored, int computed) {
+    public static int of(byte[] bytes, int offset, int size) {
+        return of(new CRC32C(), bytes, offset, size);
+    }
+
+    /** The same for a caller that keeps a {@link CRC32C}, so that nothing is allocated. */
+    public static int of(CRC32C reused, byte[] bytes, int offset, int size) {
+        reused.reset();
+        reused.update(bytes, offset, size);
+        return (int) reused.getValue();
+    }
+
+    /** How a wrong checksum is told to people: the same words for every file. */
+    public static String mismatch(String what, int stored, int computed) {
         return String.format(Locale.ROOT, "%s has CRC32C %08x, its bytes give %08x", what, stored, computed);
     }
 }

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +77,7 @@ public final class ChunkFile implements Closeable {
     public synchronized int append(byte[] bytes, int size) throws IOException {
         WritableFile out = writable();
         long offset = out.position();
-        out.write(ByteBuffer.allocate(HEAD_SIZE).putInt(0, size).putInt(Integer.BYTES, checksum(bytes, size)));
+        out.write(ByteBuffer.allocate(HEAD_SIZE).putInt(0, size).putInt(Integer.BYTES, Checksums.of(bytes, 0, size)));
         out.write(ByteBuffer.wrap(bytes, 0, size));
         offsets.add(offset);
         return offsets.size() - 1;
@@ -87,7 +86,7 @@ public final class ChunkFile implements Closeable {
     public synchronized byte[] read(int number) throws IOException {
         long offset = offsets.get(number);
         byte[] bytes = readAt(offset + HEAD_SIZE, sizeAt(offset)).array();
-        if (checksum(bytes, bytes.length) != readAt(offset, HEAD_SIZE).getInt(Integer.BYTES)) {
+        if (Checksums.of(bytes, 0, bytes.length) != readAt(offset, HEAD_SIZE).getInt(Integer.BYTES)) {
             throw new CorruptionException(path, offset, "the checksum of a chunk is wrong");
         }
         return bytes;
@@ -120,12 +119,6 @@ public final class ChunkFile implements Closeable {
             throw new CorruptionException(path, offset, "a chunk is cut off");
         }
         return bytes;
-    }
-
-    private static int checksum(byte[] bytes, int size) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, size);
-        return (int) crc.getValue();
     }
 
     /** Closes the file and keeps it. Returns whether it was open. */

@@ -46,7 +46,7 @@ public record FileFooter(long contentSize, long fileId, int contentChecksum) {
         LONG.set(footer, FILE_ID_OFFSET, fileId);
         INT.set(footer, CHECKSUM_OFFSET, contentChecksum);
         System.arraycopy(MAGIC, 0, footer, MAGIC_OFFSET, MAGIC.length);
-        INT.set(footer, CRC_OFFSET, crc(footer));
+        INT.set(footer, CRC_OFFSET, Checksums.of(footer, 0, CRC_OFFSET));
         return footer;
     }
 
@@ -54,7 +54,7 @@ public record FileFooter(long contentSize, long fileId, int contentChecksum) {
     public static boolean isFooter(byte[] bytes) {
         return bytes.length >= SIZE
                 && Arrays.equals(bytes, MAGIC_OFFSET, MAGIC_OFFSET + MAGIC.length, MAGIC, 0, MAGIC.length)
-                && (int) INT.get(bytes, CRC_OFFSET) == crc(bytes);
+                && (int) INT.get(bytes, CRC_OFFSET) == Checksums.of(bytes, 0, CRC_OFFSET);
     }
 
     /**
@@ -81,7 +81,7 @@ public record FileFooter(long contentSize, long fileId, int contentChecksum) {
             throw new CorruptionException(file, offset, "no footer at the end: the file was cut or never sealed");
         }
         int stored = (int) INT.get(bytes, CRC_OFFSET);
-        int computed = crc(bytes);
+        int computed = Checksums.of(bytes, 0, CRC_OFFSET);
         if (stored != computed) {
             throw new CorruptionException(
                     file, offset + CRC_OFFSET, Checksums.mismatch("file footer", stored, computed));
@@ -92,11 +92,5 @@ public record FileFooter(long contentSize, long fileId, int contentChecksum) {
                     file, offset, "footer is at " + offset + " but says the content is " + contentSize + " bytes");
         }
         return new FileFooter(contentSize, (long) LONG.get(bytes, FILE_ID_OFFSET), (int) INT.get(bytes, CHECKSUM_OFFSET));
-    }
-
-    private static int crc(byte[] footer) {
-        CRC32C crc = new CRC32C();
-        crc.update(footer, 0, CRC_OFFSET);
-        return (int) crc.getValue();
     }
 }

@@ -53,7 +53,7 @@ public record FileHeader(String type, int version, long storeId, long fileId) {
         INT.set(header, VERSION_OFFSET, version);
         LONG.set(header, STORE_ID_OFFSET, storeId);
         LONG.set(header, FILE_ID_OFFSET, fileId);
-        INT.set(header, CRC_OFFSET, crc(header));
+        INT.set(header, CRC_OFFSET, Checksums.of(header, 0, CRC_OFFSET));
         return header;
     }
 
@@ -72,7 +72,7 @@ public record FileHeader(String type, int version, long storeId, long fileId) {
             throw new CorruptionException(file, 0, "not a file of Ringtail: it does not begin with RINGTAIL");
         }
         int stored = (int) INT.get(bytes, CRC_OFFSET);
-        int computed = crc(bytes);
+        int computed = Checksums.of(bytes, 0, CRC_OFFSET);
         if (stored != computed) {
             throw new CorruptionException(file, CRC_OFFSET, Checksums.mismatch("file header", stored, computed));
         }
@@ -102,11 +102,5 @@ public record FileHeader(String type, int version, long storeId, long fileId) {
                     : CorruptionException.newerFormat(file, VERSION_OFFSET, what);
         }
         return this;
-    }
-
-    private static int crc(byte[] header) {
-        CRC32C crc = new CRC32C();
-        crc.update(header, 0, CRC_OFFSET);
-        return (int) crc.getValue();
     }
 }

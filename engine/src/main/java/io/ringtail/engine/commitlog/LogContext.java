@@ -1,0 +1,16 @@
+package io.ringtail.engine.commitlog;
+
+import io.ringtail.engine.io.FileSystem;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * What the parts of one commit log share. Immutable.
+ */
+record LogContext(FileSystem files, Path directory, CommitLogOptions options, CommitLogListener listener) {
+    /** See {@link SegmentWriter#create}. */
+    SegmentWriter createSegment(long id, long leastBytes, long wantedBytes) throws IOException {
+        long salt = options.salts().getAsLong();
+        return SegmentWriter.create(files, directory, options.storeId(), id, salt, leastBytes, wantedBytes);
+    }
+}
